@@ -124,4 +124,31 @@ class ClientCertificateTest {
             }
         }
     }
+
+    @Test
+    void aFleetMovesIntoAClusterWithTheTlsSettingsOfItsUri(@TempDir Path folder) throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-port");
+        List<Integer> ports = FreePorts.take(2);
+        Path identity = Files.writeString(
+                folder.resolve("identity.pem"),
+                Files.readString(Path.of(CERTIFICATE)) + Files.readString(Path.of(KEY)));
+        try (RedisServer source = RedisServer.start();
+                RedisServer primary = member(ports.get(0), ports.get(1));
+                TestClient direct = primary.connect()) {
+            Path file = Files.writeString(
+                    folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: '127.0.0.1:" + source.port() + "' }]\n");
+            direct.call("CLUSTER ADDSLOTSRANGE 0 16383");
+            try (RouterServer router = router(folder, "t.yaml", "");
+                    TestClient talk = talk(router)) {
+                await().until(() -> direct.call("CLUSTER INFO").contains("cluster_state:ok"));
+                talk.call("SET k 1");
+                CommandRun.expecting(
+                        0,
+                        "move --yes --force --patience 10 " + file + " cluster://127.0.0.1:" + ports.get(0) + "?ca="
+                                + CERTIFICATE + "&identity=" + identity);
+                assertThat(talk.call("INCR k")).isEqualTo(":2\r\n");
+                assertThat(direct.call("GET k")).isEqualTo("$1\r\n2\r\n");
+            }
+        }
+    }
 }

@@ -90,12 +90,10 @@ public final class AuditCommand extends ReportCommand {
     public Integer call() {
         location = location.orLocalDefault(terminal);
         int maxKeysPerServer = NumericOptions.parseInt("--budget", budget, 1, 1_000_000_000, "1000000");
-        if (location.isCluster()) {
-            throw new CliException("audit does not support cluster://, because Redis Cluster rejects keys sent to the"
-                    + " wrong node: use clockwise check");
-        }
+        rejectCluster(location);
         checkOptions();
         Revision revision = location.read();
+        rejectCluster(location.resolve(revision));
         if (remove && revision.state() != Revision.State.PLAIN) {
             throw new CliException(
                     "--remove would delete keys copied by the move in progress (version " + revision.version() + " is "
@@ -122,6 +120,13 @@ public final class AuditCommand extends ReportCommand {
                     ? removeStrayKeys(audit, revision, report)
                     : new StrayKeyRemoval.Outcome(0, 0, null);
             return finish(report, removal, repaired);
+        }
+    }
+
+    private static void rejectCluster(TopologyLocation resolved) {
+        if (resolved.isCluster()) {
+            throw new CliException(
+                    "audit does not support cluster://, because Redis Cluster rejects keys sent to the wrong node: use clockwise check");
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Set;
  */
 record CheckReport(
         String name,
+        boolean isCluster,
         CheckInput input,
         List<CheckFinding> findings,
         List<String> hints,
@@ -31,6 +32,7 @@ record CheckReport(
         Check.all().forEach(check -> findings.addAll(check.findings(input)));
         return new CheckReport(
                 named.name(),
+                false,
                 input,
                 findings,
                 ReplicationCheck.hints(named.revision(), input.topologyArguments()),
@@ -41,7 +43,7 @@ record CheckReport(
     /** Runs the checks that apply to Redis Cluster. */
     static CheckReport ofCluster(TopologyLocation location, CheckInput input, Set<FindingName> accepted) {
         List<CheckFinding> findings = ClusterCheck.findings(location, input);
-        return new CheckReport(location.toString(), input, findings, List.of(), List.of(), accepted);
+        return new CheckReport(location.toString(), true, input, findings, List.of(), List.of(), accepted);
     }
 
     boolean isAccepted(CheckFinding finding) {

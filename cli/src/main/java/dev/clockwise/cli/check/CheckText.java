@@ -6,7 +6,6 @@ import dev.clockwise.cli.check.AccessLogReport.HeavyKey;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
-import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.text.Formatting;
 import java.util.Comparator;
@@ -28,9 +27,7 @@ final class CheckText {
     void print() {
         Topology topology = report.input().topology();
         // The topology of a Redis Cluster does not include its replicas.
-        String copies = ClusterAddress.isClusterUri(report.name())
-                ? ""
-                : ", " + Formatting.copies(topology.replicas()) + " of each key";
+        String copies = report.isCluster() ? "" : ", " + Formatting.copies(topology.replicas()) + " of each key";
         terminal.println(
                 Styled.bold(report.name()),
                 ": " + topology.rule().type() + " over "

@@ -25,13 +25,16 @@ import dev.clockwise.mover.move.LastMove;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.preflight.ClusterChecks;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,6 +74,7 @@ import picocli.CommandLine.Spec;
             "  clockwise move -t cluster://10.0.0.1:6379 --add 10.0.0.5:6379",
             "  clockwise move -t topology.yaml --replicas 2",
             "  clockwise move topology.yaml next.yaml --yes",
+            "  clockwise move topology.yaml cluster://10.0.1.1:6379,10.0.1.2:6379",
             "  clockwise move -t topology.yaml --reverse",
             "",
             "Exit codes: 0 if the move completed, even with a warning about leftover keys; 1 if it was"
@@ -151,14 +155,20 @@ public final class MoveCommand implements Callable<Integer> {
                         Duration.ofSeconds(NumericOptions.parseInt("--patience", routerTimeoutSeconds, 1, 10, "1")));
         TopologyLocation location = targetOptions.resolveStore(terminal);
         if (location.isCluster()) {
-            ClusterMove.Settings settings =
-                    new ClusterMove.Settings(options.throttle(), tlsOptions, allKeys, yes, force, json);
-            return new ClusterMove(terminal, location, settings).run(targetOptions, spec);
+            return moveSlots(location, options);
         }
         location.files().stream().filter(Files::exists).forEach(TopologyPublisher::requireWritable);
         try (TopologySource source = BusyIndicator.run(
                         terminal, "reading the topology", () -> TopologySource.open(location.withSecrets()));
                 ProvisioningClient provisioner = new ProvisioningClient()) {
+            TopologyLocation resolved = location.resolve(source.current());
+            if (resolved.isCluster() && !targetOptions.hasDocuments()) {
+                if (targetOptions.isReverse() && !Files.exists(ClusterMoveRecord.file(resolved))) {
+                    throw new CliException(
+                            "a move into a Redis Cluster cannot be reversed, and no later slot move is recorded on this machine: see docs/guides/moving-to-a-cluster.md; nothing was changed");
+                }
+                return moveSlots(resolved, options);
+            }
             replicated = source.current().replication().isPresent();
             progressTopologies = List.of(source.current().topology());
             if (targetOptions.isCancel()) {
@@ -186,6 +196,9 @@ public final class MoveCommand implements Callable<Integer> {
                 // another user's move.
                 TopologyPublisher.requireNoActiveMove(current, force);
             } else {
+                ClusterChecks.checkDirection(current, after).ifPresent(refusal -> {
+                    throw new CliException(refusal.text() + "; nothing was changed");
+                });
                 showPlan(before, new NamedTopology(target.name(), current.then(after)));
                 Preflight preflight = BusyIndicator.run(
                                 terminal, "checking the servers", () -> runPreflight(source, current, after))
@@ -204,6 +217,12 @@ public final class MoveCommand implements Callable<Integer> {
                             ? mover.replicate(current.topology(), after)
                             : mover.move(current.topology(), after));
         }
+    }
+
+    private int moveSlots(TopologyLocation cluster, MoveOptions options) {
+        ClusterMove.Settings settings =
+                new ClusterMove.Settings(options.throttle(), tlsOptions, allKeys, yes, force, json);
+        return new ClusterMove(terminal, cluster, settings).run(targetOptions, spec);
     }
 
     private Preflight runPreflight(TopologySource source, Revision current, Topology after) {
@@ -250,6 +269,9 @@ public final class MoveCommand implements Callable<Integer> {
 
     /** Reports changes that could make working multi-key commands fail with CROSSNODE. */
     private static List<PreflightFinding> checkColocation(Topology before, Topology after) {
+        if (ClusterReference.isCluster(after)) {
+            return List.of(); // the preflight has its own checks for a cluster
+        }
         List<PreflightFinding> findings = new ArrayList<>(checkHashTagKept(before, after));
         List<String> removedPrefixes = new ArrayList<>(tagPrefixes(before));
         removedPrefixes.removeAll(tagPrefixes(after));
@@ -284,6 +306,12 @@ public final class MoveCommand implements Callable<Integer> {
     }
 
     private void showPlan(NamedTopology before, NamedTopology after) {
+        Optional<String> cluster = ClusterReference.uriOf(after.topology()).map(RedactedAddress::of);
+        if (cluster.isPresent()) {
+            jsonReport.addTargetCluster(cluster.get());
+            printText(() -> text.printClusterPlan(before, cluster.get()));
+            return;
+        }
         ChangePlan plan =
                 replicated ? ChangePlan.ofReplication(before, after, terminal) : ChangePlan.of(before, after, terminal);
         jsonReport.add(plan);

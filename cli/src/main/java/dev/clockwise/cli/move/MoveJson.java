@@ -8,17 +8,22 @@ import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.topology.json.Json;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects and writes the sections of {@code move --json}. Sections for stages that were not reached are null. */
 final class MoveJson {
 
-    private @Nullable ChangePlan plan;
+    private @Nullable Consumer<Json> plan;
     private @Nullable Preflight preflight;
     private @Nullable MoveOutcome outcome;
 
     void add(ChangePlan section) {
-        plan = section;
+        plan = section::write;
+    }
+
+    void addTargetCluster(String cluster) {
+        plan = json -> json.text("cluster", cluster).bool("reversible", false);
     }
 
     void add(Preflight section) {
@@ -35,7 +40,7 @@ final class MoveJson {
 
     void write(TopologyLocation location, String status, Json json) {
         json.text("name", location.toString()).text("end", status);
-        json.objectOrNull("plan", plan, section -> section.write(json));
+        json.objectOrNull("plan", plan, section -> section.accept(json));
         json.objectOrNull("preflight", preflight, section -> writePreflight(section, json));
         json.objectOrNull("outcome", outcome, section -> writeOutcome(section, json));
     }

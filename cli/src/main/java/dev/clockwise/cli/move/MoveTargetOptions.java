@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NumericOptions;
+import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.ChangeOptions;
@@ -14,6 +15,8 @@ import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.move.LastMove;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -32,7 +35,8 @@ final class MoveTargetOptions {
     @Parameters(
             paramLabel = "BEFORE AFTER",
             arity = "0..2",
-            description = "The topology file or store that the routers follow, and the target topology document.")
+            description =
+                    "The topology file or store that the routers follow, and the target: a topology document, or cluster://HOSTS to move into an empty Redis Cluster.")
     private List<TopologyLocation> documents = List.of();
 
     @Option(
@@ -101,9 +105,9 @@ final class MoveTargetOptions {
             throw error("specify either BEFORE and AFTER, or -t with one of: a change (--add, --remove,"
                     + " --weight, --replace, --placement, --replicas), --reverse, --cancel");
         }
-        if (documents.stream().anyMatch(TopologyLocation::isCluster)) {
-            throw error("BEFORE and AFTER are not supported with cluster://, because Redis Cluster has no"
-                    + " topology document: use -t cluster://… with --add, --remove or --weight");
+        if (!documents.isEmpty() && documents.get(0).isCluster()) {
+            throw error(
+                    "BEFORE and AFTER are not supported with cluster:// as BEFORE, because keys cannot move out of a cluster: use -t cluster://… with --add, --remove or --weight");
         }
         if (!documents.isEmpty()) {
             return documents.get(0);
@@ -143,6 +147,12 @@ final class MoveTargetOptions {
             TopologyLocation location, NamedTopology before, TopologySource source, Terminal terminal) {
         if (reverse) {
             return beforeLastMove(before.revision(), source);
+        }
+        if (!documents.isEmpty() && documents.get(1).isCluster()) {
+            // The routers read the files that the URI names, and their working directories differ.
+            String uri = RouterRegistration.withAbsolutePaths(documents.get(1).withSecrets());
+            return new NamedTopology(
+                    ClusterAddress.parse(uri).toString(), before.revision().then(ClusterReference.topology(uri)));
         }
         if (!documents.isEmpty()) {
             NamedTopology draft = NamedTopology.read(documents.get(1));

@@ -2,6 +2,7 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
@@ -14,6 +15,7 @@ import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -60,6 +62,20 @@ final class MoveText {
                         " from " + oldServer.get() + " to " + server + ".");
             }
         }
+    }
+
+    void printClusterPlan(NamedTopology before, String cluster) {
+        terminal.println(
+                Styled.bold("All keys move"),
+                " from the " + Formatting.plural(before.topology().nodes().size(), "node") + " of " + before.name()
+                        + " into " + cluster + ".");
+        terminal.println("Clients stay connected to the routers. You can cancel until the cutover.");
+        terminal.println(
+                Styled.boldWarning("There is no way back after the cutover."),
+                " The old servers keep their keys, but receive no more writes.");
+        terminal.println(
+                "From then on, keys that are used together must share a {tag}, and a failover can lose the latest writes.");
+        terminal.println();
     }
 
     void printPreflight(Preflight preflight, Throttle throttle, boolean replicated) {
@@ -183,7 +199,10 @@ final class MoveText {
             terminal.println("The topology is now at epoch "
                     + outcome.revision().topology().epoch() + ", version "
                     + outcome.revision().version() + ".");
-            if (outcome.problem() == null) {
+            if (ClusterReference.isCluster(outcome.revision().topology())) {
+                terminal.println(
+                        "The cluster serves all keys. Stop the old servers once you have checked it. Do not flush them: their fences keep outdated routers out.");
+            } else if (outcome.problem() == null) {
                 terminal.println("To undo: "
                         + moveCommandLine(
                                 location,
@@ -199,7 +218,13 @@ final class MoveText {
 
     /** Prints any problem to standard error, so that it also appears with {@code --json}. */
     void printProblem(MoveOutcome outcome, TopologyLocation location, NodeTlsOptions tlsOptions) {
-        if (outcome.originalsKept()) {
+        if (outcome.problem() != null
+                && outcome.status() == MoveOutcome.Status.MOVED
+                && ClusterReference.isCluster(outcome.revision().topology())) {
+            terminal.warn(
+                    "warning: " + outcome.problem()
+                            + "; keep the old servers until you have checked the cluster, and run the same command again to finish");
+        } else if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
             terminal.warn("Do not delete anything yet. For the recovery steps, see the section "
                     + "\"A new server has lost its keys\" in docs/guides/failures.md.");

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 
 /** A topology revision with its display name. */
@@ -22,5 +23,12 @@ public record NamedTopology(String name, Revision revision) {
      */
     public Topology topology() {
         return revision.topology();
+    }
+
+    /** Returns the primaries and their slots if this topology refers to a Redis Cluster, and otherwise this topology. */
+    public NamedTopology withClusterResolved() {
+        return ClusterReference.uriOf(topology())
+                .map(uri -> new NamedTopology(name, new TopologyLocation(uri).read()))
+                .orElse(this);
     }
 }

@@ -55,7 +55,7 @@ public record RouterRegistration(String adminUrl, String topology) {
     }
 
     /** Makes a topology path, or the file parameters of a store URL, absolute. */
-    private static String withAbsolutePaths(String topology) {
+    public static String withAbsolutePaths(String topology) {
         Path file = new TopologyLocation(topology).file();
         if (file != null) {
             return topology.isEmpty() ? "" : file.toAbsolutePath().normalize().toString();

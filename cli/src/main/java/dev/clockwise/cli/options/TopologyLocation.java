@@ -9,6 +9,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
@@ -43,13 +44,21 @@ public final class TopologyLocation {
     /** Standard input if the document is read from it; otherwise null. */
     private final @Nullable StandardInput stdin;
 
+    /** The URI of the Redis Cluster that the document at this location refers to, once {@linkplain #resolve resolved}. */
+    private final @Nullable String clusterUri;
+
     public TopologyLocation(String text) {
         this(text, null);
     }
 
     /** Creates a location from a command-line argument, in which {@code -} means standard input. */
     public TopologyLocation(String text, @Nullable StandardInput stdin) {
+        this(text, stdin, null);
+    }
+
+    private TopologyLocation(String text, @Nullable StandardInput stdin, @Nullable String clusterUri) {
         this.text = text;
+        this.clusterUri = clusterUri;
         this.stdin = text.equals(StandardInput.ARGUMENT) ? stdin : null;
     }
 
@@ -74,7 +83,14 @@ public final class TopologyLocation {
 
     /** Returns whether the location is a Redis Cluster. */
     public boolean isCluster() {
-        return ClusterAddress.isClusterUri(text);
+        return clusterUri != null || ClusterAddress.isClusterUri(text);
+    }
+
+    /** Returns the location of the cluster that this location's document refers to, or this location if there is none. The result is displayed like this location. */
+    public TopologyLocation resolve(Revision document) {
+        return ClusterReference.uriOf(document.topology())
+                .map(uri -> new TopologyLocation(text, null, uri))
+                .orElse(this);
     }
 
     /** Returns a list containing the file, or an empty list if the location is a URL. */
@@ -92,7 +108,7 @@ public final class TopologyLocation {
             throw new CliException("a topology on standard input cannot be watched or modified: specify a file or a"
                     + " store; nothing was changed");
         }
-        return text;
+        return clusterUri == null ? text : clusterUri;
     }
 
     /** Reads the document once. Files are read directly, which supports pipes and avoids loading the store clients. */
@@ -102,14 +118,14 @@ public final class TopologyLocation {
                     DocumentFile.read(stdin.claim("a topology"), StandardInput.NAME), StandardInput.NAME);
         }
         Path file = file();
-        if (file != null) {
+        if (file != null && !isCluster()) {
             try {
                 return TopologyDocument.parseRevision(DocumentFile.read(file), file.toString());
             } catch (DocumentException e) {
                 throw TopologyOptions.withImportAdvice(e);
             }
         }
-        try (TopologySource source = isCluster() ? ClusterSource.open(text) : TopologySource.open(text)) {
+        try (TopologySource source = isCluster() ? ClusterSource.open(withSecrets()) : TopologySource.open(text)) {
             return isCluster() ? prepareClusterForDisplay(source.current()) : source.current();
         }
     }

@@ -155,7 +155,9 @@ public final class TopologyOptions {
             throw new CliException("--placement requires --nodes: in a topology file, set the \"placement\" field");
         }
         if (location != null) {
-            return NamedTopology.read(location);
+            NamedTopology document = NamedTopology.read(location);
+            location = location.resolve(document.revision());
+            return document.withClusterResolved();
         }
         if (nodes == null) {
             throw new CliException("no topology: specify -t FILE or --nodes ID[=W],…");

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeAddress;
 import java.util.HashMap;
@@ -63,6 +64,16 @@ public final class AddressValidator {
                         + " have the same address, " + MovingKeys.server(node)
                         + ", but replicas need distinct servers: give each node its own address; nothing was written");
             }
+        }
+    }
+
+    /** Rejects a change into or out of a Redis Cluster, which would leave all keys behind. */
+    public static void requireSameBackend(Topology before, Topology after, boolean force) {
+        if (!force && ClusterReference.isCluster(before) != ClusterReference.isCluster(after)) {
+            throw new CliException((ClusterReference.isCluster(after)
+                            ? "the routers would switch to a Redis Cluster without their keys: use clockwise move TOPOLOGY cluster://HOSTS, or add --force"
+                            : "the routers would leave their Redis Cluster, and lose every write that it has received: add --force to accept that")
+                    + "; nothing was written");
         }
     }
 

@@ -56,6 +56,7 @@ final class ApplyOptions {
             throw error("--apply would leave no node with a weight above 0: keep or add at least one");
         }
         AddressValidator.requireEmbeddedOnlyInFile(location, after.topology());
+        AddressValidator.requireSameBackend(before.topology(), after.topology(), force);
         TopologyPublisher.requireNoActiveMove(before, force);
         TopologyPublisher.requireNoMoveIn(after);
         if (before.replication().isPresent()) {

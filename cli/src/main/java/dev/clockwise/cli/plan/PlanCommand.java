@@ -143,12 +143,10 @@ public final class PlanCommand extends ReportCommand {
         if (documents.isEmpty()) {
             topology.defaultToLocal(terminal);
         }
-        if (isCluster()) {
-            ClusterOptions.rejectUnsupportedChanges(spec);
-            ClusterOptions.reject(
-                    spec, "a slot cannot change owner without migrating its keys: use clockwise move", "--apply");
-        }
+        rejectOptionsUnsupportedByCluster();
         NamedTopology before = readBefore();
+        rejectOptionsUnsupportedByCluster(); // the document may refer to a cluster
+
         NamedTopology after = resolveAfter(before);
         if (isCluster() && before.topology().rule().equals(after.topology().rule())) {
             slotTransfers = SlotTransfer.between(before.topology(), after.topology());
@@ -163,6 +161,14 @@ public final class PlanCommand extends ReportCommand {
         } catch (CliException e) {
             resultMessages.forEach(terminal::printErr); // report the files written before the failure
             throw e;
+        }
+    }
+
+    private void rejectOptionsUnsupportedByCluster() {
+        if (isCluster()) {
+            ClusterOptions.rejectUnsupportedChanges(spec);
+            ClusterOptions.reject(
+                    spec, "a slot cannot change owner without migrating its keys: use clockwise move", "--apply");
         }
     }
 

@@ -73,7 +73,10 @@ public final class RebalanceCommand extends ReportCommand {
             throw new CliException("--yes requires --move, and --move cannot be combined with --json: omit one, or run"
                     + " the command given in the JSON output");
         }
-        Topology topology = BusyIndicator.run(terminal, "reading the topology", () -> NamedTopology.read(store))
+        Topology topology = BusyIndicator.run(
+                        terminal,
+                        "reading the topology",
+                        () -> NamedTopology.read(store).withClusterResolved())
                 .topology();
         TopologyOptions.requireActiveNode(topology);
         MeasuredLoad load = loadOptions.measure(topology, terminal);

@@ -142,6 +142,7 @@ abstract class ChangeCommand extends StoreCommand {
         } else if (hasChanges && expectedVersion != null && expectedVersion != current.version()) {
             throw publisher.conflictError(expectedVersion);
         }
+        AddressValidator.requireSameBackend(current.topology(), target.topology(), force);
         TopologyPublisher.requireNoActiveMove(current, force);
         requireStoreNotBehind(current, target);
         TopologyPublisher.requireValidReplication(next);

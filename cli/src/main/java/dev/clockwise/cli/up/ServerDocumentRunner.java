@@ -113,7 +113,7 @@ final class ServerDocumentRunner {
 
     private void printListener(RouterServer.RunningCluster served) {
         String host = served.listener().address().getAddress().getHostAddress();
-        Topology topology = served.source().current().topology();
+        Topology topology = served.listener().fleet().table().topology();
         terminal.println("serving cluster " + served.settings().name() + " on "
                 + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
                 + served.listener().address().getPort() + ": "

@@ -17,6 +17,7 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.session.Authenticator;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
@@ -67,6 +68,7 @@ import picocli.CommandLine.Option;
             "  clockwise up --replicas 2 --traffic",
             "  clockwise up --traffic --celebrity --near-cache",
             "  clockwise up --cluster --traffic",
+            "  clockwise up --empty-cluster --traffic",
             "  clockwise up -t topology.yaml --port 6400",
             "  clockwise up --nodes 10.0.0.1:6379,10.0.0.2:6379",
             "  clockwise up -t cluster://10.0.0.1:6379,10.0.0.2:6379",
@@ -115,6 +117,12 @@ public final class UpCommand implements Callable<Integer> {
             description = "Start a demo Redis Cluster with three primaries (or --embedded N), each with one"
                     + " replica. For an existing cluster, use -t cluster://HOST:PORT.")
     private boolean cluster;
+
+    @Option(
+            names = "--empty-cluster",
+            description =
+                    "With the demo, also start an empty Redis Cluster, and print the command that moves all keys into it.")
+    private boolean emptyCluster;
 
     @Option(
             names = "--port",
@@ -199,6 +207,10 @@ public final class UpCommand implements Callable<Integer> {
             throw new CliException("--cluster starts a demo cluster and cannot be combined with -c, -t, --nodes or"
                     + " --replicas: for an existing cluster, use only -t cluster://HOST:PORT; nothing was started");
         }
+        if (emptyCluster && (cluster || config != null || replication != null || topology.isGiven())) {
+            throw new CliException(
+                    "--empty-cluster extends the standalone demo and cannot be combined with --cluster, -c, -t, --nodes or --replicas; nothing was started");
+        }
         if (config != null) {
             if (allowSlowlog) {
                 throw new CliException("--allow-slowlog cannot be combined with -c: set slowlogUsers in the server"
@@ -243,7 +255,7 @@ public final class UpCommand implements Callable<Integer> {
                 Logs logs = Logs.start(terminal.error(), format, System::nanoTime);
                 DemoTopology demoTopology = createDemoTopology();
                 DemoCluster demoCluster = startDemoCluster();
-                TopologySource source = demoCluster == null
+                TopologySource source = demoCluster == null || emptyCluster
                         ? openSource(demoTopology, replication)
                         : ClusterSource.open(demoCluster.url());
                 RedisListener listener = RedisListener.start(
@@ -253,7 +265,12 @@ public final class UpCommand implements Callable<Integer> {
             listener.startAnnouncingPresence();
             WebPageLauncher.announce(terminal, admin, open);
             printStartupSummary(listener, admin, source, demoTopology, demoCluster);
-            try (DemoTraffic client = traffic ? new DemoTraffic(listener.address(), source::current, terminal) : null;
+            try (DemoTraffic client = traffic
+                            ? new DemoTraffic(
+                                    listener.address(),
+                                    () -> listener.fleet().table().revision(),
+                                    terminal)
+                            : null;
                     HotKeyTraffic hotKeyClient = celebrity ? new HotKeyTraffic(listener.address(), terminal) : null) {
                 signal.await();
             }
@@ -311,9 +328,9 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     private @Nullable DemoCluster startDemoCluster() throws IOException, InterruptedException {
-        return cluster
+        return cluster || emptyCluster
                 ? new DemoCluster(
-                        embedded == null
+                        embedded == null || emptyCluster
                                 ? DemoCluster.MIN_PRIMARIES
                                 : NumericOptions.parseInt(
                                         "--embedded",
@@ -347,19 +364,19 @@ public final class UpCommand implements Callable<Integer> {
             @Nullable DemoTopology demoTopology,
             @Nullable DemoCluster demoCluster)
             throws IOException, InterruptedException {
-        Topology current = source.current().topology();
+        Topology current = listener.fleet().table().topology();
         int listenPort = listener.address().getPort();
         terminal.println("serving Redis clients on 127.0.0.1:" + listenPort + ": "
                 + Formatting.plural(current.nodes().size(), "node") + ", " + placementName(source)
                 + replicasSuffix(source.current())
                 + ", version " + source.current().version());
-        if (demoCluster != null) {
-            demoCluster.printServers(terminal);
-        }
-        for (Node node : demoCluster == null ? current.nodes() : List.<Node>of()) {
+        for (Node node : cluster ? List.<Node>of() : current.nodes()) {
             OptionalLong pid = source instanceof EmbeddingSource embedding ? embedding.pid(node) : OptionalLong.empty();
             terminal.println("  " + Formatting.id(node) + " at " + displayAddress(node)
                     + (pid.isPresent() ? ", embedded " + RedisBinary.selected() + ", process " + pid.getAsLong() : ""));
+        }
+        if (demoCluster != null) {
+            demoCluster.printServers(terminal);
         }
         if (demoTopology != null) {
             terminal.println("topology in " + demoTopology.file()
@@ -377,7 +394,10 @@ public final class UpCommand implements Callable<Integer> {
         if (demoTopology != null) {
             terminal.println("  clockwise move --add node-" + (current.nodes().size() + 1));
         }
-        if (demoCluster != null) {
+        if (demoCluster != null && demoTopology != null) {
+            terminal.println("  clockwise move "
+                    + Formatting.shellQuote(demoTopology.file().toString()) + " " + demoCluster.url());
+        } else if (demoCluster != null) {
             demoCluster.printExampleCommands(terminal);
         }
         if (admin != null) {
@@ -394,6 +414,7 @@ public final class UpCommand implements Callable<Integer> {
 
     static String placementName(TopologySource source) {
         return source instanceof ClusterSource
+                        || ClusterReference.isCluster(source.current().topology())
                 ? "Redis Cluster"
                 : source.current().topology().rule().type();
     }

@@ -140,8 +140,12 @@ final class Model {
 
     /** Reads all of one server, while no client runs. Returns how it differs from the model. */
     List<String> differences(RedisServer server, Predicate<String> owns) throws IOException {
+        return differences(server.port(), owns);
+    }
+
+    List<String> differences(int port, Predicate<String> owns) throws IOException {
         List<String> wrongs = new ArrayList<>();
-        try (TestClient talk = Replies.connect(server.port())) {
+        try (TestClient talk = Replies.connect(port)) {
             Set<String> others = new HashSet<>(Replies.flat(talk.call("KEYS *")));
             for (List<Key> batch : batches(owns)) {
                 Replies.request(
@@ -161,7 +165,7 @@ final class Model {
                 }
             }
             others.removeIf(name -> name.equals("clockwise:fence") || (unsettled.contains(name) && owns.test(name)));
-            others.forEach(name -> wrongs.add(name + " does not belong at port " + server.port()));
+            others.forEach(name -> wrongs.add(name + " does not belong at port " + port));
         }
         return wrongs;
     }

@@ -11,6 +11,7 @@ import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import java.io.BufferedReader;
@@ -31,7 +32,7 @@ final class SteppedMover implements MoveListener {
 
     private SteppedMover() {}
 
-    /** The arguments are its name, the source, and the address of the fifth node. */
+    /** The arguments are its name, the source, and the address of the fifth node, or of a cluster that replaces all nodes. */
     public static void main(String[] arguments) {
         new SteppedMover()
                 .serve(arguments[0], arguments[1], Node.of(Site.JOINER).withAddress(arguments[2]));
@@ -42,8 +43,10 @@ final class SteppedMover implements MoveListener {
                 .ignoreExceptions()
                 .until(() -> TopologySource.open(sourceName), opened -> true);
         Topology first = source.current().topology();
-        Topology four = first.nodes().size() == 4 ? first : first.minus(Site.JOINER);
-        Topology five = four.plus(joiner);
+        Topology four = first.node(Site.JOINER).isEmpty() ? first : first.minus(Site.JOINER);
+        Topology five = ClusterReference.isClusterUri(joiner.address())
+                ? ClusterReference.topology(requireNonNull(joiner.address()))
+                : four.plus(joiner);
         MoveOptions usual =
                 MoveOptions.of(name).withForce(true).withListener(this).withNodeOptions(nodes -> named(nodes, name));
         while (true) {

@@ -34,4 +34,15 @@ class UpClusterTest {
             }
         }
     }
+
+    @Test
+    void theDemoMovesIntoItsEmptyClusterUnderTraffic() throws Exception {
+        try (Site site = new Site()) {
+            Program up = site.startClockwise("up", "--empty-cluster", "--traffic", "--port=0", "--admin-port=off");
+            String move = up.awaitLine("  clockwise move .*cluster://").replace("  clockwise ", "");
+            up.awaitLine(".*traffic on 4 nodes");
+            site.startClockwise((move + " --yes").split(" ", -1)).awaitSuccess();
+            assertThat(up.awaitLine(".*traffic on 3 nodes")).contains(" 0 misses, 0 stale values, 0 errors");
+        }
+    }
 }

@@ -2,8 +2,11 @@ package dev.clockwise.inspect;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
@@ -12,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -91,10 +95,21 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
      * @throws IllegalArgumentException if a node has no Redis address
      */
     public static ConnectedRouters query(Revision revision, UnaryOperator<NodeOptions> options) {
-        List<Node> allNodes = revision.topology().nodes();
+        Optional<String> uri = ClusterReference.uriOf(revision.topology());
+        if (uri.isEmpty()) {
+            return query(revision, revision.topology().nodes(), options, ClusterMembers.NONE);
+        }
+        try (ClusterSource cluster = ClusterSource.open(uri.get(), options)) {
+            List<Node> primaries = cluster.current().topology().nodes();
+            return query(revision, primaries, options, ClusterMembers.of(primaries, cluster::secured));
+        }
+    }
+
+    private static ConnectedRouters query(
+            Revision revision, List<Node> allNodes, UnaryOperator<NodeOptions> options, ClusterMembers members) {
         Map<String, RouterEntry> routers = new ConcurrentHashMap<>();
         Map<Node, String> problems = new ConcurrentHashMap<>();
-        try (NodeClientFactory clientFactory = NodeClientFactory.open(allNodes, revision.version(), options)) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(allNodes, revision.version(), options, members)) {
             BlockingNodeClient.forEachConcurrently(allNodes, node -> {
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
                     parse(client.clients(), node, revision)

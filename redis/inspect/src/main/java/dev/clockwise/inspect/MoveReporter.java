@@ -3,6 +3,7 @@ package dev.clockwise.inspect;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.ProbeConnections;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.NodeOptions;
 import java.time.Duration;
@@ -43,6 +44,7 @@ public final class MoveReporter implements AutoCloseable {
     public static List<Node> reportingNodes(Topology topology) {
         return topology.nodes().stream()
                 .filter(Node::isActive)
+                .filter(node -> !ClusterReference.isClusterUri(node.address()))
                 .limit(REPORT_NODE_COUNT)
                 .toList();
     }

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.RouterView;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.topology.document.Revision;
@@ -60,6 +61,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
     private Revision latest;
 
     private volatile @Nullable Future<?> timer;
+    private @Nullable Announcement readiness;
 
     private record Announcement(AsyncNodeClient client, String name) {}
 
@@ -127,7 +129,36 @@ public final class PresenceAnnouncer implements AutoCloseable {
         ticks++;
     }
 
+    /** Announces {@link ClusterReadiness} on one node, as long as the topology could move into a cluster. */
+    private void announceReadiness() {
+        Revision document = router.document();
+        boolean eligible = !router.reroutes()
+                && document.replication().isEmpty()
+                && !ClusterReference.isCluster(document.topology());
+        Node node = eligible
+                ? document.topology().nodes().stream()
+                        .filter(Node::isActive)
+                        .findFirst()
+                        .orElse(null)
+                : null;
+        if (readiness != null
+                && (readiness.client().isBroken() || !readiness.client().node().equals(node))) {
+            readiness.client().close();
+            readiness = null;
+        }
+        String name = new ClusterReadiness(router.name(), router.crossSlotCommands()).toClientName();
+        if (node != null
+                && (readiness == null
+                        ? !router.downNodeIds().contains(node.id())
+                        : !readiness.name().equals(name))) {
+            readiness = new Announcement(
+                    readiness == null ? router.clientFactory().newClient(node) : readiness.client(), name);
+            CompletableFuture<?> unused = readiness.client().execute("CLIENT", "SETNAME", name);
+        }
+    }
+
     private void refresh() {
+        announceReadiness();
         CompletableFuture<?> unused =
                 announce(); // a failure is safe to ignore: without a record, an audit does not remove keys by default
     }
@@ -150,7 +181,9 @@ public final class PresenceAnnouncer implements AutoCloseable {
         Set<String> down = router.downNodeIds();
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : activeNodes) {
-            String role = changing ? Presence.CHANGING : Presence.roleOf(topology, node);
+            String role = changing
+                    ? Presence.CHANGING
+                    : Presence.roleOf(router.document().topology(), node);
             String name = new Presence(
                             router.name(),
                             role,

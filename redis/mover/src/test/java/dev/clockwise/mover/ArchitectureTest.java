@@ -21,6 +21,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.mover.cluster"),
                 List.of(
                         "dev.clockwise",
+                        "dev.clockwise.hash",
                         "dev.clockwise.inspect..",
                         "dev.clockwise.placement",
                         "dev.clockwise.planner",

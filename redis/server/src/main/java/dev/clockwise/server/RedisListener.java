@@ -3,6 +3,7 @@ package dev.clockwise.server;
 import dev.clockwise.inspect.PresenceAnnouncer;
 import dev.clockwise.inspect.StaleValueMonitor;
 import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
@@ -135,7 +136,8 @@ public final class RedisListener implements AutoCloseable {
             if (detect) {
                 hotKeys.startReviewing(router);
             }
-            FleetLog.warnAboutLikelyMistakes("cluster " + options.clusterName(), source.current());
+            FleetLog.warnAboutLikelyMistakes(
+                    "cluster " + options.clusterName(), router.fleet().table().revision());
             return new RedisListener(threads, ownsThreads, source, router, hotKeys, options);
         } catch (IOException | RuntimeException e) {
             router.close();
@@ -185,7 +187,7 @@ public final class RedisListener implements AutoCloseable {
      * keys from nodes that do not own them. Does nothing for Redis Cluster. Call at most once.
      */
     public void startAnnouncingPresence() {
-        if (!fleet().table().isCluster()) {
+        if (!(source instanceof ClusterSource)) {
             presenceAnnouncer.start();
         }
     }

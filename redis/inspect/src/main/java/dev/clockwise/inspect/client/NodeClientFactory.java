@@ -5,7 +5,6 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
@@ -24,8 +23,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -46,12 +45,21 @@ public final class NodeClientFactory implements AutoCloseable {
     private final Runnable afterClose;
     private final List<NodeConnection> connections = new ArrayList<>();
 
-    /** The {@linkplain MovingKeys#server addresses} of the servers that are members of a Redis Cluster. */
-    private volatile Set<String> clusterMembers = Set.of();
+    private final ClusterMembers clusterMembers;
+    private final List<AsyncNodeClient> clusterClients = new CopyOnWriteArrayList<>();
 
     private boolean closed;
 
     NodeClientFactory(EventLoop loop, BiFunction<Node, RedisProtocol, NodeConnection> connector, Runnable afterClose) {
+        this(loop, connector, ClusterMembers.NONE, afterClose);
+    }
+
+    private NodeClientFactory(
+            EventLoop loop,
+            BiFunction<Node, RedisProtocol, NodeConnection> connector,
+            ClusterMembers clusterMembers,
+            Runnable afterClose) {
+        this.clusterMembers = clusterMembers;
         this.loop = loop;
         this.connector = connector;
         this.afterClose = afterClose;
@@ -65,7 +73,17 @@ public final class NodeClientFactory implements AutoCloseable {
      */
     public static NodeClientFactory forVersion(
             long version, TopologySource source, Environment environment, UnaryOperator<NodeOptions> options) {
-        return forVersion(version, source, environment, options, ClientName.MOVER_PREFIX, () -> {});
+        return forVersion(version, source, environment, options, ClusterMembers.NONE);
+    }
+
+    /** Creates a mover's factory that can also connect to cluster members. Each such connection checks its version in the store. */
+    public static NodeClientFactory forVersion(
+            long version,
+            TopologySource source,
+            Environment environment,
+            UnaryOperator<NodeOptions> options,
+            ClusterMembers members) {
+        return forVersion(version, source, environment, options, members, ClientName.MOVER_PREFIX, () -> {});
     }
 
     private static NodeClientFactory forVersion(
@@ -73,14 +91,22 @@ public final class NodeClientFactory implements AutoCloseable {
             TopologySource source,
             Environment environment,
             UnaryOperator<NodeOptions> options,
+            ClusterMembers members,
             String namePrefix,
             Runnable afterClose) {
         EventLoop loop = environment.loops().get(0);
         NodeOptions nodeOptions = options.apply(
                 NodeOptions.of(namePrefix + ProcessHandle.current().pid()));
-        Dialer dialer = Sentinels.newDialer(environment, loop, nodeOptions, new Fencing(source, loop, nodeOptions));
+        Fencing fencing = new Fencing(source, loop, nodeOptions);
+        Dialer dialer = Sentinels.newDialer(environment, loop, nodeOptions, fencing);
+        Dialer clusterDialer =
+                Sentinels.newDialer(environment, loop, members.tls().apply(nodeOptions), fencing.againstStore());
         return new NodeClientFactory(
-                loop, (node, protocol) -> NodeConnection.forMover(node, protocol, dialer, () -> version), afterClose);
+                loop,
+                (node, protocol) -> NodeConnection.forMover(
+                        node, protocol, members.contains(node) ? clusterDialer : dialer, () -> version),
+                members,
+                afterClose);
     }
 
     /**
@@ -90,12 +116,19 @@ public final class NodeClientFactory implements AutoCloseable {
      * @throws IllegalArgumentException if a node has no Redis address
      */
     public static NodeClientFactory open(List<Node> nodes, long version, UnaryOperator<NodeOptions> options) {
+        return open(nodes, version, options, ClusterMembers.NONE);
+    }
+
+    /** Creates a CLI command's factory that can also connect to cluster members. */
+    public static NodeClientFactory open(
+            List<Node> nodes, long version, UnaryOperator<NodeOptions> options, ClusterMembers members) {
         nodes.forEach(NodeAddress::of);
         TopologySource source =
                 new FixedTopologySource(Topology.of(Node.of("any")).withEpoch(version));
         EventLoops loops = EventLoops.start("clockwise-mover", 1);
         try {
-            return forVersion(version, source, loops, options, ClientName.MOVER_PREFIX + "visit-", loops::close);
+            return forVersion(
+                    version, source, loops, options, members, ClientName.MOVER_PREFIX + "visit-", loops::close);
         } catch (RuntimeException e) {
             loops.close();
             throw e;
@@ -145,7 +178,12 @@ public final class NodeClientFactory implements AutoCloseable {
     }
 
     boolean isClusterMember(Node node) {
-        return !clusterMembers.isEmpty() && clusterMembers.contains(MovingKeys.server(node));
+        return clusterMembers.contains(node);
+    }
+
+    /** Returns all clients that {@link #newClient} has created for cluster members. */
+    public List<AsyncNodeClient> clusterClients() {
+        return List.copyOf(clusterClients);
     }
 
     /** Returns the event loop that all connections use. */
@@ -174,7 +212,11 @@ public final class NodeClientFactory implements AutoCloseable {
 
     /** Creates a client that connects on its first command. */
     public AsyncNodeClient newClient(Node node) {
-        return new AsyncNodeClient(this, node, () -> connect(node, RedisProtocol.RESP2));
+        AsyncNodeClient client = new AsyncNodeClient(this, node, () -> connect(node, RedisProtocol.RESP2));
+        if (client.isClusterMember()) {
+            clusterClients.add(client);
+        }
+        return client;
     }
 
     /**

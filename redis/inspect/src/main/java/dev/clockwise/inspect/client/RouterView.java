@@ -8,6 +8,7 @@ import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.topology.document.Revision;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -94,5 +95,15 @@ public final class RouterView {
                 afterChange.run();
             }
         });
+    }
+
+    /** Returns the revision as it is stored, with any reference to a Redis Cluster unresolved. */
+    public Revision document() {
+        return fleet.table().document();
+    }
+
+    /** Returns the commands that have recently combined keys of different hash slots. */
+    public List<String> crossSlotCommands() {
+        return loop.crossSlotCommands().recent(loop.nanoTime());
     }
 }

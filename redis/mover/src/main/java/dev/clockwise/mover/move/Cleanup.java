@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.move.LeftoverRemover.DeletionScope;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import java.util.Optional;
 
@@ -55,6 +56,9 @@ final class Cleanup {
     }
 
     static String describeLeftovers(MoveJob job, RuntimeException error) {
+        if (ClusterReference.isCluster(job.source().current().topology())) {
+            return "a step after the cutover failed: " + MoveException.of(error).getMessage();
+        }
         return (job.stats().keepsOriginals()
                         ? "the remaining originals are kept, because they may be the only copies: "
                         : "keys may be left at servers that do not own them: ")

@@ -105,7 +105,11 @@ final class FenceBarrier {
     /** Raises the targets' fences and kills the connections of older movers (rule M2 in docs/design/resharding.md). */
     void fenceOldMovers(long version) {
         raiseFences(servers.targets(), version);
-        kill(listClients(servers.targets()), client -> !client.isRouter() && client.version() < version);
+        killOldMovers(servers.targets(), version);
+    }
+
+    void killOldMovers(List<AsyncNodeClient> subset, long version) {
+        kill(listClients(subset), client -> !client.isRouter() && client.version() < version);
     }
 
     /**
@@ -194,7 +198,9 @@ final class FenceBarrier {
     }
 
     private void raiseFences(List<AsyncNodeClient> connections, long version) {
-        waiter.awaitAll(connections, server -> server.raiseFence(version));
+        waiter.awaitAll(
+                connections.stream().filter(server -> !server.isClusterMember()).toList(),
+                server -> server.raiseFence(version));
     }
 
     /** Kills the matching connections and returns their names. */

@@ -6,6 +6,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
@@ -130,14 +131,23 @@ final class LeftoverRemover {
         if (!leaving.isReplicated()) {
             StrayKeyRemoval.requireNoClientReplicas(current);
         }
-        Participants participants = Participants.of(leaving).excludingOutOfSync(lastMoveRevision);
+        Optional<String> clusterUri = lastMoveRevision.next().flatMap(ClusterReference::uriOf);
         for (int tries = 1, restarts = 0; ; ) {
             Revision stable = publisher.read();
             if (!isStableAt(stable, current) || stable.storedReplicas() != leaving.copiesAfter()) {
                 throw new MoveException(publisher.describeChange(stable));
             }
-            try (MoveConnections servers = new MoveConnections(job, stable, participants.excludingOutOfSync(stable))) {
-                new Attempt(servers, stable, scope, tries == MAX_ATTEMPTS).run(known, fenceNeedsCleanup);
+            try {
+                if (clusterUri.isPresent()) {
+                    ClusterSteps.cleanUp(job, clusterUri.get(), lastMoveRevision, stable);
+                    return;
+                }
+                Participants participants = Participants.of(leaving)
+                        .excludingOutOfSync(lastMoveRevision)
+                        .excludingOutOfSync(stable);
+                try (MoveConnections servers = new MoveConnections(job, stable, participants)) {
+                    new Attempt(servers, stable, scope, tries == MAX_ATTEMPTS).run(known, fenceNeedsCleanup);
+                }
                 return;
             } catch (MoveException e) {
                 // Routers publish a version for each step of a failover or rejoin. An attempt that such a version

@@ -1,9 +1,14 @@
 package dev.clockwise.mover.move;
 
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Copier;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.copy.TargetCluster;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -11,6 +16,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to move unreplicated keys. It copies them in the background, and then cuts over during a hold (a short
@@ -34,10 +40,19 @@ final class Move implements Cutover.Copy {
 
     private final BigKeyPauses pauses;
 
+    /** The steps for a target that is a Redis Cluster; null for standalone targets. */
+    private final @Nullable ClusterSteps clusterSteps;
+
     private boolean hasBigKeys;
 
-    private Move(MoveJob job, Revision startRevision, MovingKeys moving, MoveConnections servers) {
+    private Move(
+            MoveJob job,
+            Revision startRevision,
+            MovingKeys moving,
+            MoveConnections servers,
+            @Nullable TargetCluster cluster) {
         this.job = job;
+        this.clusterSteps = cluster == null ? null : new ClusterSteps(job, cluster, servers, startRevision);
         this.publisher = job.publisher();
         this.waiter = job.waiter();
         this.stats = job.stats();
@@ -58,13 +73,21 @@ final class Move implements Cutover.Copy {
      * Runs one attempt, and returns after the cutover. The attempt first publishes its start, and opens its connections
      * with that version (rule M1 in docs/design/resharding.md).
      */
-    static KnownKeys runAttempt(MoveJob job, Revision current, MovingKeys moving) {
-        Participants participants = Participants.of(moving);
+    static KnownKeys runAttempt(MoveJob job, Revision current, MovingKeys requested) {
         job.stats().beginStep(Step.BEGIN);
-        Revision startRevision =
-                Cutover.begin(job, current.thenCopying(moving.after().topology()));
-        try (MoveConnections servers = new MoveConnections(job, startRevision, participants)) {
-            Move move = new Move(job, startRevision, moving, servers);
+        Topology after = requested.after().topology();
+        Revision startRevision = Cutover.begin(job, current.thenCopying(after));
+        TargetCluster cluster = ClusterReference.uriOf(after)
+                .map(uri -> ClusterSteps.awaitStable(job, uri))
+                .orElse(null);
+        MovingKeys moving =
+                cluster == null ? requested : MovingKeys.of(requested.before(), Placement.of(cluster.topology()));
+        try (MoveConnections servers = new MoveConnections(
+                job,
+                startRevision,
+                Participants.of(moving),
+                cluster == null ? ClusterMembers.NONE : cluster.members())) {
+            Move move = new Move(job, startRevision, moving, servers, cluster);
             try {
                 move.run();
                 return move.copier::keysAt;
@@ -80,8 +103,12 @@ final class Move implements Cutover.Copy {
         barrier.requireRouters(startRevision.version());
 
         stats.beginStep(Step.CLEAN);
-        barrier.fenceOldMovers(startRevision.version());
-        cleanTargets();
+        if (clusterSteps == null) {
+            barrier.fenceOldMovers(startRevision.version());
+            cleanTargets();
+        } else {
+            clusterSteps.claimAndClean();
+        }
 
         TargetReplicas replicas = new TargetReplicas(job, servers.targets());
         stats.beginStep(Step.COPY);
@@ -102,6 +129,9 @@ final class Move implements Cutover.Copy {
 
     @Override
     public Duration catchUp() {
+        if (clusterSteps != null) {
+            clusterSteps.requireNoCrossSlotCommands();
+        }
         waiter.await(copier.catchUp());
         pauses.copyDirtyBigKeys();
         return copier.finalCopyEstimate();
@@ -115,6 +145,11 @@ final class Move implements Cutover.Copy {
             release(holding);
             stats.reportNotice("a hold was released because copying the last changes would take too long: retrying");
             waiter.await(lastCopy);
+            return false;
+        }
+        if (clusterSteps != null && !clusterSteps.awaitReplicas(timeout)) {
+            release(holding);
+            stats.reportNotice("a hold was released because a replica in the cluster lacks the last changes: retrying");
             return false;
         }
         return true;
@@ -160,6 +195,9 @@ final class Move implements Cutover.Copy {
         waiter.sleep(POST_CUTOVER_DELAY);
         try {
             waiter.awaitAll(servers.targets(), client -> client.execute("PING"));
+            if (clusterSteps != null) {
+                clusterSteps.verifyUnchanged();
+            }
         } catch (MoveException e) {
             if (!waiter.isStopped()) {
                 stats.keepOriginals();

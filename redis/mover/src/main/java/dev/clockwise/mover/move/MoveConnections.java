@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
@@ -34,8 +35,12 @@ final class MoveConnections implements AutoCloseable {
     private final Map<String, AsyncNodeClient> clients = new LinkedHashMap<>();
 
     MoveConnections(MoveJob job, Revision revision, Participants participants) {
+        this(job, revision, participants, ClusterMembers.NONE);
+    }
+
+    MoveConnections(MoveJob job, Revision revision, Participants participants, ClusterMembers members) {
         this.job = job;
-        this.clientFactory = job.newClientFactory(revision);
+        this.clientFactory = job.newClientFactory(revision, members);
         this.participants = participants;
         participants.all().forEach(node -> clients.put(MovingKeys.server(node), clientFactory.newClient(node)));
     }

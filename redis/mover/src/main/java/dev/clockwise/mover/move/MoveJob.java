@@ -1,5 +1,6 @@
 package dev.clockwise.mover.move;
 
+import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.topology.TopologySource;
@@ -39,7 +40,7 @@ record MoveJob(
         return new MoveJob(source, environment, options.withForce(false), waiter, stats, publisher);
     }
 
-    NodeClientFactory newClientFactory(Revision revision) {
-        return NodeClientFactory.forVersion(revision.version(), source, environment, options.nodeOptions());
+    NodeClientFactory newClientFactory(Revision revision, ClusterMembers members) {
+        return NodeClientFactory.forVersion(revision.version(), source, environment, options.nodeOptions(), members);
     }
 }

@@ -4,6 +4,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -126,6 +127,9 @@ final class MoveRetryLoop {
         if (!job.stats().hasModifiedServers()
                 || LastMove.equalIgnoringEpoch(current.next().orElse(current.topology()), after)) {
             return "";
+        }
+        if (ClusterReference.isCluster(after)) {
+            return ", but its copies may remain in the cluster";
         }
         List<String> targets = Participants.of(moving).targets().stream()
                 .map(NodeClientFactory::hostAndPort)

@@ -5,6 +5,9 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.move.LeftoverRemover.DeletionScope;
 import dev.clockwise.mover.move.MoveOutcome.Status;
+import dev.clockwise.mover.preflight.ClusterChecks;
+import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Environment;
@@ -55,7 +58,7 @@ public final class Mover implements AutoCloseable {
 
     /**
      * Moves the keys and deletes them from their old servers, taking over any move in progress. If {@code after} is
-     * already the current topology, only finishes the cleanup. A replicated fleet gets the replication factor of
+     * already the current topology, only finishes the cleanup. If {@code after} {@linkplain ClusterReference refers to} an empty Redis Cluster, all keys move into it and the originals stay. A replicated fleet gets the replication factor of
      * {@code after}.
      *
      * @param before the expected current topology
@@ -92,6 +95,10 @@ public final class Mover implements AutoCloseable {
                         job,
                         Status.FAILED,
                         job.publisher().describeChange(current) + ": plan the move again; nothing was changed");
+            }
+            Optional<PreflightFinding> unsupported = ClusterChecks.checkDirection(current, after);
+            if (unsupported.isPresent()) {
+                return outcome(job, Status.FAILED, unsupported.get().text() + "; nothing was changed");
             }
             if (current.next()
                     .filter(next -> LastMove.equalIgnoringEpoch(next, after))
@@ -148,8 +155,10 @@ public final class Mover implements AutoCloseable {
                 return outcome(
                         job,
                         Status.OVERTAKEN,
-                        job.publisher().describeChange(current)
-                                + ", so the new owners serve and nothing was cancelled: to go back, use --reverse");
+                        job.publisher().describeChange(current) + ", so the new owners serve and nothing was cancelled"
+                                + (ClusterReference.isCluster(current.topology())
+                                        ? ""
+                                        : ": to go back, use --reverse"));
             }
             List<Topology> named = List.of(current.topology(), current.next().orElse(current.topology()));
             return outcome(

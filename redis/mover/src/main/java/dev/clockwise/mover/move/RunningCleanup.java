@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
@@ -35,6 +36,7 @@ public record RunningCleanup(Node node, String address, String process) {
     public static Optional<RunningCleanup> find(Topology next, TopologySource source) {
         Revision current = source.current();
         if (current.next().isPresent()
+                || ClusterReference.isCluster(next)
                 || source.history(current.version() - RECENT_VERSIONS, current.version()).stream()
                         .allMatch(entry -> entry.revision().next().isEmpty())) {
             return Optional.empty();

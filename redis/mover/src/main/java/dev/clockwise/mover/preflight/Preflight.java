@@ -3,12 +3,15 @@ package dev.clockwise.mover.preflight;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.copy.TargetCluster;
 import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
@@ -32,6 +35,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The estimated size of a move and the problems found before it.
@@ -67,21 +71,15 @@ public record Preflight(
             boolean allKeys,
             UnaryOperator<NodeOptions> options) {
         int replicas = Math.max(current.topology().replicas(), after.replicas());
-        if (current.storedReplicas() > 1 || replicas == 1) {
+        if (current.storedReplicas() > 1 || replicas == 1 || ClusterReference.isCluster(after)) {
             return ofReplication(source, current, after, allKeys, options);
         }
-        return new Preflight(
-                0,
-                0,
-                false,
-                List.of(),
-                List.of(),
-                List.of(new PreflightFinding(
-                        PreflightFinding.Level.REFUSED,
-                        "copies",
-                        "replicas: " + replicas
-                                + " is set without replication, and this move would keep each key on one node: run clockwise move --replicas "
-                                + replicas + " to replicate, or --replicas 1 if no client keeps copies")));
+        return withoutEstimate(List.of(new PreflightFinding(
+                PreflightFinding.Level.REFUSED,
+                "copies",
+                "replicas: " + replicas
+                        + " is set without replication, and this move would keep each key on one node: run clockwise move --replicas "
+                        + replicas + " to replicate, or --replicas 1 if no client keeps copies")));
     }
 
     /** Like {@link #of}, but also accepts a move that enables replication. */
@@ -91,12 +89,45 @@ public record Preflight(
             Topology after,
             boolean allKeys,
             UnaryOperator<NodeOptions> options) {
+        Optional<PreflightFinding> unsupported = ClusterChecks.checkDirection(current, after);
+        if (unsupported.isPresent()) {
+            return withoutEstimate(List.of(unsupported.get()));
+        }
+        Optional<String> clusterUri = ClusterReference.uriOf(after);
+        if (clusterUri.isEmpty()) {
+            return survey(source, current, after, null, allKeys, options);
+        }
+        try {
+            TargetCluster cluster = TargetCluster.read(clusterUri.get(), options);
+            return survey(source, current, cluster.topology(), cluster, allKeys, options);
+        } catch (MoveException e) {
+            return withoutEstimate(List.of(
+                    new PreflightFinding(PreflightFinding.Level.REFUSED, "cluster", String.valueOf(e.getMessage()))));
+        }
+    }
+
+    private static Preflight withoutEstimate(List<PreflightFinding> findings) {
+        return new Preflight(0, 0, false, List.of(), List.of(), List.of()).withFindings(findings);
+    }
+
+    private static Preflight survey(
+            TopologySource source,
+            Revision current,
+            Topology after,
+            @Nullable TargetCluster cluster,
+            boolean allKeys,
+            UnaryOperator<NodeOptions> options) {
         MovingKeys moving =
                 MovingKeys.of(current.topology(), after).withCopies(current.storedReplicas(), after.replicas());
         Participants participants = Participants.of(moving).excludingOutOfSync(current);
         Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
-        try (NodeClientFactory clientFactory = NodeClientFactory.open(participants.all(), current.version(), options)) {
+        boolean claimed = false;
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(
+                participants.all(),
+                current.version(),
+                options,
+                cluster == null ? ClusterMembers.NONE : cluster.members())) {
             BlockingNodeClient.forEachConcurrently(participants.all(), node -> {
                 String server = MovingKeys.server(node);
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
@@ -107,12 +138,16 @@ public record Preflight(
             });
             if (surveys.size() == participants.all().size()) {
                 findings.addAll(ServerAliasCheck.check(clientFactory, moving, new TreeMap<>(surveys).values()));
+                claimed = cluster != null
+                        && ClusterChecks.readClaim(clientFactory, cluster)
+                                .filter(claim -> claim.allowsDeletion(current.topology(), source))
+                                .isPresent();
             }
         }
         // With a wrong address, further findings may only be symptoms.
         if (surveys.size() < participants.all().size()
                 || findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
-            return new Preflight(0, 0, false, List.of(), List.of(), List.of()).withFindings(findings);
+            return withoutEstimate(findings);
         }
         Function<Node, ServerSurvey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<ServerSurvey> sources = participants.sources().stream().map(survey).toList();
@@ -125,6 +160,9 @@ public record Preflight(
                         node -> wasInFleet(node, source, current),
                         () -> dataLossRisk(source, current, participants.targets(), options))
                 .run());
+        if (cluster != null) {
+            findings.addAll(ClusterChecks.check(cluster, claimed, moving.before(), sources, targets));
+        }
         return estimate(sources, participants.targets(), moving).withFindings(findings);
     }
 
@@ -231,7 +269,8 @@ public record Preflight(
                     + ", and the order of BEFORE and AFTER");
         }
         Set<String> targetServers = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
-        return hold.filter(last -> last.nextStoredReplicas() == 1)
+        return hold.filter(last -> last.nextStoredReplicas() == 1
+                        && !ClusterReference.isCluster(last.next().orElseThrow()))
                 .flatMap(last -> lossSince(last, current, targetServers, options))
                 .map(loss -> loss + rollback);
     }

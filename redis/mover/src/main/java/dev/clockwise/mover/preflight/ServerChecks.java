@@ -59,7 +59,8 @@ final class ServerChecks {
         all.forEach(this::checkServerType);
 
         if (findings.isEmpty()) { // otherwise, further findings may only be symptoms of a wrong address
-            checkRouters(all);
+            checkRouters(
+                    all.stream().filter(server -> !server.inTargetCluster()).toList());
             all.forEach(this::checkDirectClients);
             findings.addAll(Safeguards.check(sources, targets, moving.copiesAfter() > 1));
             findings.addAll(checkWholeKeys(sources.stream()
@@ -75,7 +76,9 @@ final class ServerChecks {
                 }
                 checkMemory(target);
                 checkSettings(target);
-                checkConflictingKeys(target);
+                if (!target.inTargetCluster()) {
+                    checkConflictingKeys(target);
+                }
             }
         }
         return findings;
@@ -88,7 +91,7 @@ final class ServerChecks {
                     "version",
                     server + " must be Redis 6.2 or newer (was " + server.productAndVersion() + "): upgrade it");
         }
-        if (server.number("cluster_enabled") == 1) {
+        if (server.number("cluster_enabled") == 1 && !server.inTargetCluster()) {
             findings.add(clusterNodeFinding(server.node()));
         }
         if (!server.text("role").equals("master")) {

@@ -1,6 +1,7 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
+import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
@@ -27,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 record ServerSurvey(
         Node node,
+        boolean inTargetCluster,
         InfoReply info,
         @Nullable Boolean persistenceEnabled,
         int dumpFormat,
         MovePermissions permissions,
         List<ConnectedRouters.RouterEntry> routers,
+        List<ClusterReadiness> readiness,
         List<String> directClients,
         KeySample keys) {
 
@@ -40,7 +43,7 @@ record ServerSurvey(
     /** The commands that {@code CLIENT LIST} shows for monitoring tools, Sentinels and subscribers. */
     private static final Pattern KEYLESS_COMMANDS =
             Pattern.compile("NULL|auth|hello|ping|info|config|client|command|slowlog"
-                    + "|latency|memory|dbsize|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe");
+                    + "|cluster|latency|memory|dbsize|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe");
 
     static ServerSurvey of(
             BlockingNodeClient connection,
@@ -55,18 +58,21 @@ record ServerSurvey(
         MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated());
         KeySample keys = new KeySample(connection, moving, participants, info.number("db0"));
         List<ClientEntry> clients = List.of();
-        if (permissions.forbidden().isEmpty() && info.number("cluster_enabled") == 0) {
+        if (permissions.forbidden().isEmpty()
+                && (info.number("cluster_enabled") == 0 || connection.async().isClusterMember())) {
             clients = connection.clients();
             keys.scan(info.number("used_memory_dataset"), allKeys);
         }
         return new ServerSurvey(
                 connection.node(),
+                connection.async().isClusterMember(),
                 info,
                 readPersistenceEnabled(connection, info),
                 moving.isReplicated() ? dumpFormat(connection) : 0,
                 permissions,
                 List.copyOf(ConnectedRouters.parse(clients, connection.node(), current)
                         .values()),
+                ClusterReadiness.parseAll(clients),
                 directClients(clients),
                 keys);
     }

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.RoutePlanner;
 import io.netty.buffer.ByteBuf;
@@ -123,7 +124,9 @@ final class NotificationFilter {
      */
     private void deliverIfOwned(byte[] key, PushMessage message, ByteBuf bytes, RoutingTable current) {
         Node owner = RoutePlanner.ownerOf(table, key);
-        if (hub.findConnection(owner) == connection || (current.isOut(owner) && !table.moves(key))) {
+        // A cluster primary has no keys of other nodes, and it can receive a slot before the router sees that.
+        boolean clusterPrimary = table.isCluster() && current.has(Endpoint.of(node));
+        if (clusterPrimary || hub.findConnection(owner) == connection || (current.isOut(owner) && !table.moves(key))) {
             hub.deliver(message, bytes);
         }
     }

@@ -32,6 +32,7 @@ final class SubscriberConnection implements PushListener {
     private final SubscriptionHub hub;
     private final FleetLoop loop;
     private final DedicatedConnection connection;
+    private final boolean clusterMember;
     private final Set<Topic> topics = new LinkedHashSet<>();
 
     /** The number of unanswered SUNSUBSCRIBE commands per shard channel. */
@@ -42,7 +43,8 @@ final class SubscriberConnection implements PushListener {
 
     private boolean closed;
 
-    SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node) {
+    SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node, boolean clusterMember) {
+        this.clusterMember = clusterMember;
         this.hub = hub;
         this.loop = loop;
         this.connection = DedicatedConnection.forSubscriptions(loop, node, hub.isDedicated(), this);
@@ -54,7 +56,7 @@ final class SubscriberConnection implements PushListener {
         topics.add(topic);
         if (notifications == null
                 && topic.spansAllNodes()
-                && !hub.backend().planner().broadcastsMessages()) {
+                && !(clusterMember && loop.adoptedTable().isCluster())) {
             notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
             // If the node rejects this, the filter works without cutover announcements.
             CompletableFuture<?> unused = connection.sendControl("subscribe", Notifications.CUTOVER_CHANNEL);
@@ -146,6 +148,10 @@ final class SubscriberConnection implements PushListener {
                 }
             }
         }
+    }
+
+    boolean isClusterMember() {
+        return clusterMember;
     }
 
     Node node() {

@@ -2,6 +2,7 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -144,8 +145,15 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Subscribes to a topic on every node that can deliver its messages. */
     void subscribeOnOwners(RoutingTable table, Topic topic) {
-        if (backend().planner().broadcastsMessages()) {
-            subscribeOnSingleSource(table, topic);
+        ClusterFeed cluster = table.afterMove().cluster();
+        SubscriberConnection source = topic.source;
+        if (source != null && (cluster == null || !cluster.isMember(source.node()))) {
+            if (table.isCluster()) {
+                source.abort();
+            } // disconnects the subscribers that depend on it
+            topic.source = null;
+        }
+        if (topic.isClosed()) {
             return;
         }
         List<SubscriberConnection> ownerConnections = connectionsFor(table, topic);
@@ -154,26 +162,6 @@ public final class SubscriptionHub implements TableWatcher {
         } else {
             topic.setOwners(ownerConnections, table.isMoving() ? connectionsFor(table.afterMove(), topic) : List.of());
         }
-    }
-
-    /**
-     * Subscribes in Redis Cluster, where all nodes receive every message. One node is chosen as the topic's source and
-     * stays fixed, because switching would lose or duplicate messages.
-     */
-    private void subscribeOnSingleSource(RoutingTable table, Topic topic) {
-        SubscriberConnection source = topic.source;
-        if (source == null) {
-            source = connectionTo(RoutePlanner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
-            topic.source = source;
-        } else if (!backend().planner().isMessageSource(source.node())) {
-            source.abort();
-            return;
-        }
-        Set<SubscriberConnection> ownerConnections = new LinkedHashSet<>(List.of(source));
-        if (topic.spansAllNodes()) {
-            ownerConnections.addAll(connectionsFor(table, topic));
-        }
-        topic.setOwners(List.copyOf(ownerConnections), List.of());
     }
 
     /** Refreshes the topology after a redirect, and retries the subscription after a delay. */
@@ -191,16 +179,25 @@ public final class SubscriptionHub implements TableWatcher {
         return backend().redirects().failoverWait().toNanos() / REDIRECT_DELAY_NANOS;
     }
 
-    private SubscriberConnection connectionTo(Node node) {
-        return connections.computeIfAbsent(serverAddress(node), unused -> new SubscriberConnection(this, loop, node));
+    private SubscriberConnection connectionTo(RoutingTable table, Node node) {
+        return connections.computeIfAbsent(
+                serverAddress(node), unused -> new SubscriberConnection(this, loop, node, table.isCluster()));
     }
 
+    /** Returns the connections on which a topic must be subscribed. In Redis Cluster, all nodes receive every message, so one node is chosen as the topic's source. The source stays fixed, because switching would lose or duplicate messages. */
     private List<SubscriberConnection> connectionsFor(RoutingTable table, Topic topic) {
-        List<SubscriberConnection> found = new ArrayList<>();
-        for (Node node : ownersOf(table, topic)) {
-            found.add(connectionTo(node));
+        Set<SubscriberConnection> found = new LinkedHashSet<>();
+        if (table.isCluster()) {
+            if (topic.source == null) {
+                topic.source = connectionTo(
+                        table, RoutePlanner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
+            }
+            found.add(topic.source);
         }
-        return found;
+        if (!table.isCluster() || topic.spansAllNodes()) {
+            ownersOf(table, topic).forEach(node -> found.add(connectionTo(table, node)));
+        }
+        return List.copyOf(found);
     }
 
     private String serverAddress(Node node) {
@@ -277,9 +274,8 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Handles an incoming message. The caller retains ownership of the buffer. */
     void onMessage(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
-        if (backend().planner().broadcastsMessages()
-                ? shouldDeliverBroadcast(from, message, bytes)
-                : handover == null || !handover.tryHold(from, message, bytes)) {
+        if ((!from.isClusterMember() || shouldDeliverBroadcast(from, message, bytes))
+                && (handover == null || !handover.tryHold(from, message, bytes))) {
             deliver(message, bytes);
         }
     }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.cluster;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.store.StoreAddress;
@@ -59,7 +60,7 @@ public final class ClusterAddress {
 
     /** Returns whether a topology location has the {@code cluster://} scheme. */
     public static boolean isClusterUri(String uri) {
-        return uri.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
+        return ClusterReference.isClusterUri(uri);
     }
 
     /**

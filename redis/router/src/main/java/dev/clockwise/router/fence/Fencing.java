@@ -2,6 +2,7 @@ package dev.clockwise.router.fence;
 
 import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -61,6 +62,24 @@ public final class Fencing implements Handshake.Step {
     public void run(Handshake handshake) {
         preCheck.accept(handshake);
         FenceCheck.enforce(this, handshake);
+    }
+
+    /** Returns the step for a mover's connection to a Redis Cluster member, which has no fence. The step reads the store after the server has recorded the connection's name (rule I2 in docs/design/resharding.md). */
+    public Handshake.Step againstStore() {
+        return handshake -> {
+            CompletableFuture<?> unused = handshake
+                    .client()
+                    .execute("PING")
+                    .thenCompose(pong -> readStoreVersion())
+                    .whenComplete((version, error) -> {
+                        if (error == null) {
+                            applyFence(handshake, version);
+                        } else {
+                            handshake.reject("the topology version cannot be checked: "
+                                    + NodeClient.CommandFailure.of(error).error());
+                        }
+                    });
+        };
     }
 
     /** Restores a lost fence, so that new connections do not depend on the topology store. */

@@ -2,17 +2,17 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.TopologySource;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Redis Cluster state that a router needs in addition to the topology. Implemented by the cluster's topology
- * source. Thread-safe.
+ * The topology source of a Redis Cluster, with the additional state that a router needs. Thread-safe.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
-public interface ClusterFeed {
+public interface ClusterFeed extends TopologySource {
 
     /** The reason reported for disconnecting a {@linkplain #isReplaced replaced} primary. */
     String REPLACED_REASON = "the cluster is failing over to its replica";

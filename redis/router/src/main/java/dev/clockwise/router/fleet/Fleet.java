@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,11 @@ public final class Fleet implements AutoCloseable {
 
     private final FleetOptions options;
     private final TopologySource source;
+
+    /** The source, if it is a cluster rather than a store of topology documents. */
     private final @Nullable ClusterFeed cluster;
+
+    private final ClusterResolver resolver;
     private final Map<EventLoop, FleetLoop> loops = new LinkedHashMap<>();
 
     private final FleetState state;
@@ -67,7 +72,8 @@ public final class Fleet implements AutoCloseable {
             Environment environment,
             FleetOptions baseOptions,
             Readmission readmission,
-            BiConsumer<Handshake, RoutingTable> handshakeHook) {
+            BiConsumer<Handshake, RoutingTable> handshakeHook,
+            Function<String, ClusterFeed> clusterOpener) {
         this.cluster = source instanceof ClusterFeed feed ? feed : null;
         this.options = cluster == null ? baseOptions : baseOptions.withNodes(cluster.secured(baseOptions.nodes()));
         this.source = source;
@@ -75,28 +81,23 @@ public final class Fleet implements AutoCloseable {
         requireServable(initial);
         requireCompatiblePolicy(initial);
 
+        resolver = new ClusterResolver(initial, clusterOpener);
         state = new FleetState(
-                RoutingTable.of(initial, cluster),
+                RoutingTable.of(withSourceCluster(resolver.current())),
                 options,
                 node -> readmission.readmit(this, node).whenComplete((result, error) -> onReadmissionDone(node, error)),
                 new LoopScheduler());
         Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
-        ConnectionPolicy connectionPolicy = connectionPolicy(handshakeHook);
+        ConnectionPolicies policies = new ConnectionPolicies(connectionPolicy(handshakeHook), resolver);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
         for (EventLoop loop : environment.loops()) {
             Dialer dialer = new Dialer(
-                    environment,
-                    loop,
-                    options.nodes(),
-                    inDoubt,
-                    connectionPolicy.handshakeStep(loop),
-                    sentinels::tracker);
-            loops.put(
-                    loop,
-                    new FleetLoop(environment, loop, dialer, sentinels, state, connectionPolicy, loops.isEmpty()));
+                    environment, loop, options.nodes(), inDoubt, policies.handshakeStep(loop), sentinels::tracker);
+            dialer.setTlsContexts(address -> policies.tlsContextFor(address, options.nodes()));
+            loops.put(loop, new FleetLoop(environment, loop, dialer, sentinels, state, policies, loops.isEmpty()));
         }
         loops.values().forEach(loop -> loop.eventLoop().execute(loop::connectAll));
-        checks = new HealthChecks(controlLoop(), state, connectionPolicy, options.checks());
+        checks = new HealthChecks(controlLoop(), state, policies, options.checks());
         acceptedTable = state.table();
         waits.onTableChanged(acceptedTable, controlLoop());
         HoldWatchdog watchdog = new HoldWatchdog(
@@ -106,6 +107,7 @@ public final class Fleet implements AutoCloseable {
                 });
         controlLoop().watch(watchdog);
         controlLoop().eventLoop().execute(() -> watchdog.onTableChanged(state.table()));
+        resolver.setListener(this::applyRevision);
         subscription = source.watch(new SourceListener());
     }
 
@@ -115,6 +117,7 @@ public final class Fleet implements AutoCloseable {
      * @param readmission runs before a recovered node serves again, under {@link FailurePolicy#REROUTE}
      * @param handshakeHook runs in each handshake before the server's minimum topology version is checked, and may
      *     reject the connection
+     * @param clusterOpener connects to the Redis Cluster that a topology document refers to; may block
      * @throws IllegalArgumentException if a node of the topology has no address
      */
     public static Fleet start(
@@ -122,8 +125,25 @@ public final class Fleet implements AutoCloseable {
             Environment environment,
             FleetOptions options,
             Readmission readmission,
+            BiConsumer<Handshake, RoutingTable> handshakeHook,
+            Function<String, ClusterFeed> clusterOpener) {
+        return new Fleet(source, environment, options, readmission, handshakeHook, clusterOpener);
+    }
+
+    /** Starts a fleet that cannot follow a topology document into a Redis Cluster. */
+    public static Fleet start(
+            TopologySource source,
+            Environment environment,
+            FleetOptions options,
+            Readmission readmission,
             BiConsumer<Handshake, RoutingTable> handshakeHook) {
-        return new Fleet(source, environment, options, readmission, handshakeHook);
+        return start(source, environment, options, readmission, handshakeHook, uri -> {
+            throw new IllegalStateException("this fleet was started without Redis Cluster support");
+        });
+    }
+
+    private ResolvedRevision withSourceCluster(ResolvedRevision resolved) {
+        return cluster == null ? resolved : ResolvedRevision.of(resolved.revision(), cluster);
     }
 
     private ConnectionPolicy connectionPolicy(BiConsumer<Handshake, RoutingTable> handshakeHook) {
@@ -174,7 +194,9 @@ public final class Fleet implements AutoCloseable {
         @Override
         public void onRevision(Revision revision) {
             sourceError = null;
-            applyRevision(revision);
+            if (revision.version() > acceptedTable.version() && validate(revision)) {
+                resolver.onDocument(revision);
+            }
         }
 
         @Override
@@ -188,31 +210,48 @@ public final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Applies a topology change in four steps. */
-    private synchronized void applyRevision(Revision revision) {
-        if (revision.version() <= acceptedTable.version()) {
-            return;
+    /** Returns whether this router can serve a document, and reports the reason if it cannot. */
+    private boolean validate(Revision document) {
+        RoutingTable accepted = acceptedTable;
+        try {
+            if (!accepted.isPreparedFor(document)) {
+                requireServable(document);
+            }
+            requireCompatiblePolicy(document);
+            if (document.version() == accepted.version() + 1) {
+                document.requireReplicationKept(accepted.revision());
+            }
+            return true;
+        } catch (IllegalArgumentException e) {
+            reject(document, e);
+            return false;
         }
+    }
+
+    private void reject(Revision document, IllegalArgumentException cause) {
+        String error = String.valueOf(cause.getMessage());
+        rejectionReason = error;
+        options.events().forEach(events -> events.onRefusal(document, table().revision(), error));
+    }
+
+    /** Applies a topology change in four steps. The resolver serializes the calls. */
+    private void applyRevision(ResolvedRevision resolved) {
         // 1. Build the next table. If that fails, keep the current one.
         RoutingTable next;
-        boolean alreadyPrepared = acceptedTable.isPreparedFor(revision);
+        boolean alreadyPrepared = acceptedTable.isPreparedFor(resolved.revision());
         try {
-            if (!alreadyPrepared) {
-                requireServable(revision);
-            }
-            requireCompatiblePolicy(revision);
-            if (revision.version() == acceptedTable.version() + 1) {
-                revision.requireReplicationKept(acceptedTable.revision());
-            }
-            next = acceptedTable.advanceTo(revision);
+            next = acceptedTable.advanceTo(withSourceCluster(resolved));
         } catch (IllegalArgumentException e) {
-            String error = String.valueOf(e.getMessage());
-            rejectionReason = error;
-            options.events().forEach(events -> events.onRefusal(revision, table().revision(), error));
+            reject(resolved.document(), e);
             return;
         }
+        if (!next.isNewerThan(acceptedTable)) {
+            return;
+        }
+        if (next.version() > acceptedTable.version()) {
+            rejectionReason = null;
+        }
         acceptedTable = next;
-        rejectionReason = null;
         if (next.isCluster()) {
             publish(next); // skip step 2, because Redis Cluster has already applied the change
             return;
@@ -269,9 +308,9 @@ public final class Fleet implements AutoCloseable {
         return error == null || error instanceof StoreException ? rejectionReason : error.getMessage();
     }
 
-    /** Returns why the topology store is unreachable, or null if it is reachable. */
+    /** Returns why the topology store, or the cluster that its document refers to, is unreachable; otherwise null. */
     public @Nullable String storeAway() {
-        return sourceError instanceof StoreException storeError ? storeError.getMessage() : null;
+        return sourceError instanceof StoreException storeError ? storeError.getMessage() : resolver.error();
     }
 
     /**
@@ -281,12 +320,23 @@ public final class Fleet implements AutoCloseable {
      */
     public static void requireServable(Revision revision) {
         revision.requireReplicationFits();
-        revision.next().ifPresent(next -> next.nodes().forEach(NodeAddress::of));
-        revision.topology().nodes().forEach(NodeAddress::of);
+        if (ClusterReference.uriIn(revision).isPresent()
+                && revision.replication().isPresent()) {
+            throw new IllegalArgumentException(
+                    "a replicated topology cannot refer to a Redis Cluster: run clockwise move --replicas 1 first");
+        }
+        if (ClusterReference.isCluster(revision.topology()) && revision.next().isPresent()) {
+            throw new IllegalArgumentException(
+                    "keys cannot be moved out of a Redis Cluster: remove the fields \"state\" and \"next\"");
+        }
+        Stream.concat(revision.next().stream(), Stream.of(revision.topology()))
+                .filter(topology -> !ClusterReference.isCluster(topology))
+                .forEach(topology -> topology.nodes().forEach(NodeAddress::of));
     }
 
     private void requireCompatiblePolicy(Revision revision) {
-        if (options.policy() == FailurePolicy.REROUTE && cluster != null) {
+        if (options.policy() == FailurePolicy.REROUTE
+                && (cluster != null || ClusterReference.uriIn(revision).isPresent())) {
             throw new IllegalArgumentException(
                     "\"policy: reroute\" cannot be used with a Redis Cluster, whose nodes serve only"
                             + " their own slots: remove the setting");
@@ -352,6 +402,7 @@ public final class Fleet implements AutoCloseable {
             return;
         }
         subscription.close();
+        resolver.close();
         checks.close();
         for (FleetLoop loop : loops.values()) {
             if (loop.eventLoop().inEventLoop()) {

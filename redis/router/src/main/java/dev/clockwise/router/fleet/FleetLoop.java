@@ -51,8 +51,8 @@ public final class FleetLoop {
     private final Dialer dialer;
     private final Sentinels sentinels;
     private final FleetState state;
-    private final ConnectionPolicy policy;
-    private final NodeObserver observer;
+    private final ConnectionPolicies policies;
+    private final NodeObserver health;
     private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
     private final ConnectionPool pool = new ConnectionPool(this);
     private final Set<NodeConnection> exclusiveConnections = new LinkedHashSet<>();
@@ -100,17 +100,16 @@ public final class FleetLoop {
             Dialer dialer,
             Sentinels sentinels,
             FleetState state,
-            ConnectionPolicy policy,
+            ConnectionPolicies policies,
             boolean isControlLoop) {
-        this.policy = policy;
+        this.policies = policies;
         this.environment = environment;
         this.loop = loop;
         this.dialer = dialer;
         this.sentinels = sentinels;
         this.state = state;
-        NodeObserver health =
-                state.observer(isControlLoop, node -> watchers.forEach(watcher -> watcher.onConnected(node)));
-        this.observer = policy.observer(this, health);
+        this.health = state.observer(isControlLoop, node -> watchers.forEach(watcher -> watcher.onConnected(node)));
+
         this.table = state.table();
     }
 
@@ -132,7 +131,7 @@ public final class FleetLoop {
 
     /** Connects to the new nodes of an upcoming table, and lets the watchers prepare. */
     CompletableFuture<Void> prepare(RoutingTable next) {
-        if (next.version() > table().version()) {
+        if (next.isNewerThan(table())) {
             pendingTables.add(next);
         }
         Set<RedisProtocol> inUse = new LinkedHashSet<>(List.of(RedisProtocol.RESP2));
@@ -153,7 +152,7 @@ public final class FleetLoop {
     void adoptLatestTable() {
         RoutingTable latest = state.table();
         if (latest != table) {
-            boolean newTopology = latest.version() != table.version();
+            boolean newTopology = latest.isNewerThan(table);
             table = latest;
             if (newTopology) {
                 updateConnections();
@@ -164,8 +163,8 @@ public final class FleetLoop {
 
     private void updateConnections() {
         List<NodeConnection> before = allShared();
-        policy.onTopologyChange(this);
-        pendingTables.removeIf(next -> next.version() <= table.version());
+        policies.onTopologyChange(this);
+        pendingTables.removeIf(next -> !next.isNewerThan(table));
         sharedByEndpoint.keySet().removeIf(endpoint -> !isKnown(endpoint));
         sharedByNode.clear();
         dialer.meters()
@@ -226,7 +225,8 @@ public final class FleetLoop {
                 return connections.get(i);
             }
         }
-        NodeConnection opened = NodeConnection.shared(node, protocol, dialer, versions, observer);
+        NodeConnection opened = NodeConnection.shared(
+                node, protocol, dialer, versions, policies.policyFor(node).observer(this, health));
         connections.add(opened);
         return opened;
     }
@@ -304,6 +304,11 @@ public final class FleetLoop {
     /** Runs a task in this loop after a delay, and logs any exception that it throws. */
     public void schedule(long delayNanos, Runnable task) {
         Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the router's record of commands that Redis Cluster would reject. */
+    public CrossSlotCommands crossSlotCommands() {
+        return state.crossSlotCommands();
     }
 
     public FleetOptions options() {

@@ -27,6 +27,7 @@ final class FleetState {
     private final Map<String, String> reportedJoinFailures = new HashMap<>();
 
     private final ReachabilityTracker reachability = new ReachabilityTracker();
+    private final CrossSlotCommands crossSlotCommands = new CrossSlotCommands();
     private final Scheduler scheduler;
     private volatile RoutingTable table;
 
@@ -60,6 +61,10 @@ final class FleetState {
         return options;
     }
 
+    CrossSlotCommands crossSlotCommands() {
+        return crossSlotCommands;
+    }
+
     RoutingTable table() {
         return table;
     }
@@ -87,7 +92,7 @@ final class FleetState {
     synchronized void publish(RoutingTable next, Runnable beforeListeners) {
         Topology before = table.topology();
         Topology after = next.topology();
-        if (next.version() <= table.version()) {
+        if (!next.isNewerThan(table)) {
             return;
         }
         reportedJoinFailures.clear();
@@ -109,7 +114,7 @@ final class FleetState {
         if (next.membership() != null) {
             startFailoverWait();
         }
-        updateTable(next);
+        updateTable(table.isOverdue() && next.version() == table.version() ? next.asOverdue() : next);
         beforeListeners.run();
         for (Node node : after.nodes()) {
             Objects.requireNonNull(healthById.get(node.id())).updateNode(node);

@@ -20,7 +20,7 @@ final class HealthChecks implements AutoCloseable {
 
     private final FleetLoop loop;
     private final FleetState state;
-    private final ConnectionPolicy policy;
+    private final ConnectionPolicies policies;
     private final long periodNanos;
     /** Nodes that have not answered the last check. */
     private final Set<String> awaitingReply = new HashSet<>();
@@ -29,8 +29,8 @@ final class HealthChecks implements AutoCloseable {
     private volatile boolean closed;
 
     /** Starts the checks, unless they are disabled. */
-    HealthChecks(FleetLoop loop, FleetState state, ConnectionPolicy policy, Checks checks) {
-        this.policy = policy;
+    HealthChecks(FleetLoop loop, FleetState state, ConnectionPolicies policies, Checks checks) {
+        this.policies = policies;
         this.loop = loop;
         this.state = state;
         Duration period = checks.period();
@@ -60,11 +60,11 @@ final class HealthChecks implements AutoCloseable {
             } else if (awaitingReply.add(node.id())) {
                 connection.send(ping(node));
                 connection.maintain();
-                policy.onHealthCheck(loop, node);
+                policies.policyFor(node).onHealthCheck(loop, node);
             }
         }
         // Move targets receive no client commands, so only a check can detect that they have failed over.
-        loop.table().joining().forEach(node -> policy.onHealthCheck(loop, node));
+        loop.table().joining().forEach(node -> policies.policyFor(node).onHealthCheck(loop, node));
     }
 
     private Call ping(Node node) {

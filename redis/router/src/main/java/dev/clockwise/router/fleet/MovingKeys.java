@@ -104,7 +104,9 @@ public final class MovingKeys {
 
     private static Map<String, String> serversByNodeId(Topology topology) {
         Map<String, String> servers = new HashMap<>();
-        topology.nodes().forEach(node -> servers.put(node.id(), server(node)));
+        topology.nodes()
+                .forEach(node ->
+                        servers.put(node.id(), ClusterReference.isCluster(topology) ? "cluster" : server(node)));
         return servers;
     }
 

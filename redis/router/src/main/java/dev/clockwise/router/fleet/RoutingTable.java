@@ -35,20 +35,19 @@ public final class RoutingTable {
     private final List<Node> activeAfterMove;
     private final boolean holds;
     private final boolean overdue;
-    private final @Nullable ClusterFeed cluster;
+    private final ResolvedRevision resolved;
 
     private RoutingTable(
-            Revision revision,
+            ResolvedRevision resolved,
             Placement placement,
             @Nullable MovingKeys movingKeys,
             @Nullable Membership membership,
             Set<String> ejected,
             Set<String> returning,
-            boolean overdue,
-            @Nullable ClusterFeed cluster) {
-        this.cluster = cluster;
+            boolean overdue) {
+        this.resolved = resolved;
         this.topology = placement.topology();
-        this.revision = revision;
+        this.revision = resolved.revision();
         this.placement = placement;
         this.active = activeIn(topology);
         this.ejected = ejected;
@@ -69,18 +68,28 @@ public final class RoutingTable {
     }
 
     /** Returns a table in which no node is ejected. */
-    static RoutingTable of(Revision revision, @Nullable ClusterFeed cluster) {
-        return withoutMove(revision.version(), Placement.of(revision.topology()), cluster)
-                .advanceTo(revision);
+    static RoutingTable of(ResolvedRevision resolved) {
+        return withoutMove(
+                        resolved.revision().version(),
+                        Placement.of(resolved.revision().topology()),
+                        null)
+                .advanceTo(resolved);
     }
 
     private static RoutingTable withoutMove(long version, Placement placement, @Nullable ClusterFeed cluster) {
         return new RoutingTable(
-                Revision.of(version, placement.topology()), placement, null, null, Set.of(), Set.of(), false, cluster);
+                ResolvedRevision.of(Revision.of(version, placement.topology()), cluster),
+                placement,
+                null,
+                null,
+                Set.of(),
+                Set.of(),
+                false);
     }
 
     /** Returns the table for a newer revision, reusing placements that are already built. */
-    RoutingTable advanceTo(Revision newer) {
+    RoutingTable advanceTo(ResolvedRevision next) {
+        Revision newer = next.revision();
         Placement newPlacement = placement;
         MovingKeys keys = movingKeys;
         if (!newer.topology().equals(topology)
@@ -95,7 +104,7 @@ public final class RoutingTable {
         Membership members = newer.replication().isEmpty()
                 ? null
                 : Membership.of(newer, newPlacement, keys == null ? null : keys.after());
-        return new RoutingTable(newer, newPlacement, keys, members, Set.of(), Set.of(), false, cluster);
+        return new RoutingTable(next, newPlacement, keys, members, Set.of(), Set.of(), false);
     }
 
     private Placement placementFor(Topology target) {
@@ -130,27 +139,19 @@ public final class RoutingTable {
     /** Returns a copy with the given ejected and recovering nodes. */
     RoutingTable withNodeHealth(Set<String> ejectedIds, Set<String> returningIds) {
         return new RoutingTable(
-                revision,
-                placement,
-                movingKeys,
-                membership,
-                Set.copyOf(ejectedIds),
-                Set.copyOf(returningIds),
-                overdue,
-                cluster);
+                resolved, placement, movingKeys, membership, Set.copyOf(ejectedIds), Set.copyOf(returningIds), overdue);
     }
 
     /** Returns a copy with the given reachability. */
     RoutingTable withReachability(ReachabilitySnapshot reachability) {
         return new RoutingTable(
-                revision,
+                resolved,
                 placement,
                 movingKeys,
                 membership == null ? null : membership.withReachability(reachability),
                 ejected,
                 returning,
-                overdue,
-                cluster);
+                overdue);
     }
 
     /**
@@ -170,22 +171,27 @@ public final class RoutingTable {
 
     /** Returns a value that differs between two tables if they may route a key to different connections. */
     public long generation() {
-        return membership == null ? version() : version() ^ (membership.reachabilityChanges() << 40);
+        return version() ^ ((membership == null ? resolved.viewNumber() : membership.reachabilityChanges()) << 40);
+    }
+
+    /** Returns whether this table has a later topology version, or a later view of the document's cluster. */
+    boolean isNewerThan(RoutingTable other) {
+        return resolved.isNewerThan(other.resolved);
     }
 
     /** Returns a copy in which the hold (the pause of commands on moving keys) has timed out. */
     RoutingTable asOverdue() {
-        return new RoutingTable(revision, placement, movingKeys, membership, ejected, returning, true, cluster);
+        return new RoutingTable(resolved, placement, movingKeys, membership, ejected, returning, true);
     }
 
     /** Returns the table as it will be after the cutover, or this table if no move is in progress. */
     public RoutingTable afterMove() {
-        return movingKeys == null ? this : withoutMove(version(), movingKeys.after(), cluster);
+        return movingKeys == null ? this : withoutMove(version(), movingKeys.after(), resolved.cluster());
     }
 
     /** Returns whether the nodes are the primaries of a Redis Cluster. */
     public boolean isCluster() {
-        return cluster != null;
+        return cluster() != null;
     }
 
     /**
@@ -195,7 +201,7 @@ public final class RoutingTable {
      */
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
     public @Nullable ClusterFeed cluster() {
-        return cluster;
+        return movingKeys == null ? resolved.cluster() : null;
     }
 
     /** Returns whether a move is in progress. */
@@ -261,6 +267,11 @@ public final class RoutingTable {
     /** Returns the revision from which this table was built. */
     public Revision revision() {
         return revision;
+    }
+
+    /** Returns the revision as it is stored. If it has a {@code cluster://} node, {@link #revision} has that cluster's primaries instead. */
+    public Revision document() {
+        return resolved.document();
     }
 
     /** Returns the topology version of this table's revision. */

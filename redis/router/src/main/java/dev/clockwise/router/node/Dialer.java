@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
@@ -31,6 +32,7 @@ public final class Dialer {
     private final ConnectionKiller killer = new ConnectionKiller(this);
     private final Map<String, InDoubtConnections> inDoubt;
     private final Handshake.Step lastStep;
+    private Function<NodeAddress, SslContext> tlsContexts;
     private final Function<SentinelAddress, PrimaryTracker> trackers;
 
     /**
@@ -55,6 +57,12 @@ public final class Dialer {
         this.inDoubt = inDoubt;
         this.lastStep = lastStep;
         this.trackers = trackers;
+        this.tlsContexts = address -> options.tlsContext();
+    }
+
+    /** Selects the TLS context by server, instead of using the one in the options. Call this before connecting. */
+    public void setTlsContexts(Function<NodeAddress, SslContext> contexts) {
+        tlsContexts = contexts;
     }
 
     /** Returns the tracker for a Sentinel address, or null for any other address. */
@@ -157,7 +165,7 @@ public final class Dialer {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                SslHandler tls = options.tlsContext().newHandler(channel.alloc(), address.host(), address.port());
+                SslHandler tls = tlsContexts.apply(address).newHandler(channel.alloc(), address.host(), address.port());
                 tls.setHandshakeTimeoutMillis(options.connectTimeout().toMillis());
                 channel.pipeline().addLast(tls, new TlsHandshake(link));
             }

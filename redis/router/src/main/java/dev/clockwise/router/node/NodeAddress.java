@@ -70,6 +70,11 @@ public record NodeAddress(
             throw new IllegalArgumentException("node " + node.quotedId() + " is a memcached server, and the router"
                     + " serves only Redis: keep your memcached proxy for this pool; nothing was changed");
         }
+        if (node.address() != null && text.startsWith("cluster://")) {
+            throw new IllegalArgumentException(
+                    "node " + node.quotedId()
+                            + " is a Redis Cluster, which must be the only node of its topology: use clockwise move TOPOLOGY cluster://HOSTS; nothing was changed");
+        }
         if (EMBEDDED.equals(node.address())) {
             throw new IllegalArgumentException(
                     "node " + node.quotedId()

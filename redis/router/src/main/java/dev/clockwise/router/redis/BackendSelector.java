@@ -18,8 +18,8 @@ import dev.clockwise.router.replication.routing.ReplicatedScriptPolicy;
 import dev.clockwise.router.replication.routing.ReplicatedScripts;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
-import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.router.standalone.StandaloneBackend;
+import dev.clockwise.router.standalone.StandalonePlanner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ final class BackendSelector {
             FleetLoop loop, MultiKeyRule rule, Replicator replicator, @Nullable NearCache cache) {
         ReplicatedScripts replicatedScripts = new ReplicatedScripts(loop, wrappedScripts);
         Function<RoutingTable, Backend> factory = table -> switch (Mode.of(table)) {
-            case STANDALONE -> new StandaloneBackend(loop, new RoutePlanner(loop, table, policy, rule), scripts);
+            case STANDALONE -> new StandaloneBackend(loop, new StandalonePlanner(loop, table, policy, rule), scripts);
             case REPLICATED ->
                 new ReplicatedBackend(
                         loop, new ReplicaPlanner(loop, table, policy, rule), scripts, replicator, replicatedScripts);

@@ -2,6 +2,7 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.catalog.CommandDiscovery;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.command.SharedCommandState;
@@ -69,7 +70,13 @@ public final class RedisRouter implements AutoCloseable {
         ReroutePolicy reroutePolicy =
                 new ReroutePolicy(fallbackTtl, environment.loops().get(0).ticker());
         policy = new HoldPolicy(new ReplicaPolicy(options.replication(), reroutePolicy));
-        fleet = Fleet.start(source, environment, options, reroutePolicy, Incarnation::check);
+        fleet = Fleet.start(
+                source,
+                environment,
+                options,
+                reroutePolicy,
+                Incarnation::check,
+                uri -> ClusterSource.open(uri, defaults -> options.nodes()));
         FleetLoop controlLoop = fleet.controlLoop();
         discovery = CommandDiscovery.start(controlLoop);
         backends = new BackendSelector(fleet, policy);

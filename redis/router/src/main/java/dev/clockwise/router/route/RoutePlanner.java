@@ -2,6 +2,7 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.hash.HashedPart;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -151,6 +152,9 @@ public class RoutePlanner {
         return routes.isEmpty() ? null : plan(spec, request, routes, MultiKeyRule.SAME_NODE);
     }
 
+    /** Called with the watched and queued keys of each transaction that is sent. */
+    public void onTransaction(List<byte[]> transactionKeys) {}
+
     /** Returns whether a transaction may be split into one transaction for each node. */
     public boolean maySplitTransactions() {
         return true;
@@ -159,11 +163,6 @@ public class RoutePlanner {
     /** Returns whether every node delivers every published message, so that subscribers must choose one source. */
     public boolean broadcastsMessages() {
         return false;
-    }
-
-    /** Returns whether a node can still be the source of broadcast messages. */
-    public boolean isMessageSource(Node node) {
-        return table.has(Endpoint.of(node));
     }
 
     /**
@@ -409,6 +408,26 @@ public class RoutePlanner {
     /** Returns the group of the current request's key at an index. A command such as MGET is split into one part for each group. */
     protected Object group(Request request, int keyIndex, Node node) {
         return node.id();
+    }
+
+    /** Returns the Redis Cluster slot of a key. */
+    public static int slot(byte[] key) {
+        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length);
+    }
+
+    /** Returns the Redis Cluster slot of the current request's key at an index. */
+    protected final int slot(Request request, int keyIndex) {
+        int argument = keys.argumentIndex(keyIndex);
+        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(readKey(request, argument), 0, request.length(argument));
+    }
+
+    protected final boolean areInOneSlot(Request request, List<Route.To> routes) {
+        for (int i = 1; i < routes.size(); i++) {
+            if (slot(request, i) != slot(request, 0)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the plural noun for the groups in error messages. */

@@ -93,7 +93,7 @@ public final class AdminServer implements AutoCloseable {
         TlsFiles tls = options.tls();
         scheme = tls == null ? "http" : "https";
         accessControl = new AdminAccessControl(options.token());
-        metrics = new RouterMetrics(context);
+        metrics = new RouterMetrics(context, collectors);
         context.clusters().forEach(cluster -> collectors.put(cluster.name(), new FleetCollector(cluster)));
         monitors = context.clusters().stream().map(ServedCluster::monitor).toList();
         tutorialIsHomePage = mayStartRedis;

@@ -1,11 +1,15 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.replication.ReplicationMeter;
 import dev.clockwise.server.health.Health;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -23,10 +27,12 @@ record ClusterScrape(
         List<EventLoopSample> loopSamples,
         List<NodeSnapshot> nodes,
         List<NodeCounts> counts,
-        HotKeyScrape hotKeys) {
+        HotKeyScrape hotKeys,
+        Optional<MoveReport> slotMove) {
 
     /** Takes snapshots of all fleets, querying their event loops concurrently. */
-    static List<ClusterScrape> of(List<ServedCluster> clusters) throws InterruptedException {
+    static List<ClusterScrape> of(List<ServedCluster> clusters, Map<String, FleetCollector> collectors)
+            throws InterruptedException {
         List<List<EventLoopSample>> loopSamples = EventLoopSample.collect(
                 clusters.stream().map(ServedCluster::fleet).toList());
         List<ClusterScrape> scrapes = new ArrayList<>();
@@ -41,7 +47,8 @@ record ClusterScrape(
                     loopSamples.get(i),
                     NodeSnapshot.of(cluster, table, loopSamples.get(i)),
                     NodeCounts.of(fleet),
-                    HotKeyScrape.of(cluster)));
+                    HotKeyScrape.of(cluster),
+                    Objects.requireNonNull(collectors.get(cluster.name())).slotMove(table)));
         }
         return scrapes;
     }

@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.Method;
 import dev.clockwise.Placement;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.cluster.ClusterView;
@@ -10,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Collects {@link FleetSnapshot} data for the web UI and {@code /status}. Thread-safe. */
 final class FleetCollector implements AutoCloseable {
 
     private static final int MAX_HOT_KEYS = 5;
+    private static final long SLOT_MOVE_TIMEOUT_MILLIS = 250;
 
     private final ServedCluster cluster;
     private final NodeHistory nodeHistory;
@@ -81,6 +84,18 @@ final class FleetCollector implements AutoCloseable {
         return probe.history();
     }
 
+    /** Returns the progress of a running slot move. Waits briefly for a cluster node, and otherwise uses its previous reply. */
+    Optional<MoveReport> slotMove(RoutingTable table) {
+        if (!table.isCluster()) {
+            return Optional.empty();
+        }
+        refresh()
+                .orTimeout(SLOT_MOVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failedOrLate -> null)
+                .join();
+        return probe.peers().move();
+    }
+
     private synchronized @Nullable KeyFlows flows(RoutingTable table, Optional<MoveReport> report) {
         if (!table.isMoving()) {
             return table.isCluster() ? report.map(KeyFlows::of).orElse(null) : null;
@@ -88,7 +103,9 @@ final class FleetCollector implements AutoCloseable {
         Placement after = table.afterMove().placement();
         if (after != targetPlacement) {
             targetPlacement = after;
-            flows = KeyFlows.between(table.placement(), after);
+            flows = table.afterMove().isCluster()
+                    ? new KeyFlows(1, Method.EXACT, List.of())
+                    : KeyFlows.between(table.placement(), after);
         }
         return flows;
     }

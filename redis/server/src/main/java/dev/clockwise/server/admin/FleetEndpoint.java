@@ -2,6 +2,7 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
 import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.server.admin.FleetSnapshot.NodeRow;
@@ -188,7 +189,7 @@ final class FleetEndpoint implements AdminEndpoint {
      * independently.
      */
     static void writeRouters(Json json, FleetSnapshot fleet) {
-        boolean versionsComparable = !fleet.table().isCluster();
+        boolean versionsComparable = !(fleet.cluster().source() instanceof ClusterSource);
         String ownName = fleet.cluster().fleet().options().nodes().name();
         json.objects(
                 "routers",

@@ -6,8 +6,10 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.inspect.client.ProbeConnections;
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
@@ -53,6 +55,7 @@ final class FleetProbe implements AutoCloseable {
     private volatile Peers peers = Peers.NONE;
     private volatile List<HistoryEntry> history = List.of();
     private @Nullable ProbeConnections probeConnections;
+    private @Nullable ClusterFeed probedCluster;
     private CompletableFuture<?> usageRequests = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> clientListRequest = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> historyRequest = CompletableFuture.completedFuture(null);
@@ -71,9 +74,15 @@ final class FleetProbe implements AutoCloseable {
             return;
         }
         long now = System.nanoTime();
+        ClusterFeed feed = table.cluster();
+        if (feed != probedCluster) {
+            release(); // the cluster's URI may have its own TLS settings
+            probedCluster = feed;
+        }
+        NodeOptions options = cluster.fleet().options().nodes();
         boolean isFirstRefresh = probeConnections == null;
         ProbeConnections connections = probeConnections == null
-                ? new ProbeConnections(cluster.fleet().options().nodes())
+                ? new ProbeConnections(feed == null ? options : feed.secured(options))
                 : probeConnections;
         probeConnections = connections;
         List<Node> upNodes = nodes.stream()
@@ -145,7 +154,7 @@ final class FleetProbe implements AutoCloseable {
                 .exceptionally(problem -> List.of())
                 .thenAccept(clients -> peers = new Peers(
                         !clients.isEmpty(),
-                        List.copyOf(new TreeMap<>(ConnectedRouters.parse(clients, node, table.revision())).values()),
+                        List.copyOf(new TreeMap<>(ConnectedRouters.parse(clients, node, table.document())).values()),
                         MoveReport.findIn(clients)));
     }
 

@@ -2,6 +2,7 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.NodeMeter.Outcome;
 import dev.clockwise.router.route.HealthCause;
@@ -165,7 +166,17 @@ final class MetricsScrape {
         gauge(
                 "clockwise_move_running",
                 "1 from the start of a move until its cutover or cancellation, otherwise 0.",
-                (scrape, out) -> out.put(flag(scrape.table().revision().next().isPresent())));
+                (scrape, out) -> out.put(flag(scrape.table().revision().next().isPresent()
+                        || scrape.slotMove().isPresent())));
+        gauge(
+                "clockwise_move_slots_planned",
+                "Slots that the running Redis Cluster move migrates in total, otherwise 0.",
+                (scrape, out) ->
+                        out.put(scrape.slotMove().map(MoveReport::total).orElse(0L)));
+        gauge(
+                "clockwise_move_slots_migrated",
+                "Slots that the running Redis Cluster move has migrated so far, otherwise 0.",
+                (scrape, out) -> out.put(scrape.slotMove().map(MoveReport::done).orElse(0L)));
         gauge(
                 "clockwise_move_holding",
                 "1 if a move is currently pausing commands, otherwise 0.",

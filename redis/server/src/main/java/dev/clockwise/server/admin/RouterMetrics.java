@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /**
  * Exposes router, JVM and process metrics to Prometheus. Holds no counters itself; each scrape reads those of the event
@@ -21,10 +22,12 @@ import java.nio.charset.StandardCharsets;
 final class RouterMetrics implements MultiCollector {
 
     private final AdminContext context;
+    private final Map<String, FleetCollector> collectors;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
-    RouterMetrics(AdminContext context) {
+    RouterMetrics(AdminContext context, Map<String, FleetCollector> collectors) {
+        this.collectors = collectors;
         this.context = context;
         registry.register(this);
         JvmMemoryMetrics.builder().register(registry);
@@ -48,7 +51,7 @@ final class RouterMetrics implements MultiCollector {
     @Override
     public MetricSnapshots collect() {
         try {
-            return new MetricsScrape(context.version(), ClusterScrape.of(context.clusters())).snapshots();
+            return new MetricsScrape(context.version(), ClusterScrape.of(context.clusters(), collectors)).snapshots();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new MetricSnapshots();

@@ -21,7 +21,7 @@ final class ServedCluster {
 
     ServedCluster(RedisListener listener) {
         this.listener = listener;
-        monitor = new HealthMonitor(listener.router(), listener.source(), this::shares);
+        monitor = new HealthMonitor(listener.router(), this::shares);
     }
 
     /**

@@ -51,7 +51,9 @@ final class TopologyEndpoint implements AdminEndpoint {
                         .object(
                                 "oldValues",
                                 () -> cluster.listener().staleValues().write(document))
-                        .raw("document", TopologyDocument.write(withoutCredentials(revision), DocumentFormat.JSON)));
+                        .raw(
+                                "document",
+                                TopologyDocument.write(withoutCredentials(table.document()), DocumentFormat.JSON)));
     }
 
     private static Json writeReplication(Json document, ServedCluster cluster, RoutingTable table) {

@@ -9,7 +9,6 @@ import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.router.sentinel.SentinelStatus;
-import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import java.time.Duration;
@@ -35,7 +34,7 @@ public final class HealthMonitor {
     private static final long MAX_CACHE_AGE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final RedisRouter router;
-    private final TopologySource source;
+
     private final Function<RoutingTable, Balance> shares;
     private final FleetLoop loop;
     private final WriteProbe probe;
@@ -47,9 +46,9 @@ public final class HealthMonitor {
     private record Cached(Inputs inputs, Health health, long nanoTime) {}
 
     /** Creates a monitor. {@code shares} computes the node shares of a routing table. */
-    public HealthMonitor(RedisRouter router, TopologySource source, Function<RoutingTable, Balance> shares) {
+    public HealthMonitor(RedisRouter router, Function<RoutingTable, Balance> shares) {
         this.router = router;
-        this.source = source;
+
         this.shares = shares;
         this.loop = router.fleet().controlLoop();
         this.probe = new WriteProbe(loop);
@@ -130,7 +129,7 @@ public final class HealthMonitor {
                             router.replicationMeter().problem(),
                             "the node is " + member.state().word())));
         }
-        if (source instanceof ClusterSource cluster) {
+        if (table.cluster() instanceof ClusterSource cluster) {
             cluster.foreignSeeds()
                     .forEach(seed -> problems.add(new HealthProblem(
                             HealthCause.FOREIGN_SEED, Node.of(seed), "the seed belongs to another cluster")));

@@ -50,7 +50,7 @@ class MetricsMarkdownTest {
             ## Notes
 
             * `clockwise_node_sync_state`, `clockwise_node_hints` and `clockwise_node_refilled_keys` exist only with replication.
-            * `clockwise_move_running` is always 0 for a Redis Cluster.
+            * For a Redis Cluster, the move metrics show only `clockwise move`. A scrape reads them from the nodes.
             * `clockwise_move_waits_total` excludes commands pipelined behind a held command.
             * A command that goes to several nodes is counted once per node.
             * Latency buckets double from 16 µs to 8.4 s, and exclude blocking commands. Replies read together share a timestamp.

@@ -1,8 +1,7 @@
 package dev.clockwise.router.cluster.routing;
 
 import dev.clockwise.Node;
-import dev.clockwise.hash.PositionHash;
-import dev.clockwise.router.fleet.ClusterFeed;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.CrossNodeErrors;
@@ -14,26 +13,13 @@ import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The routing rules of Redis Cluster, where the keys of a command or transaction must share a slot. Not thread-safe. */
 public final class ClusterPlanner extends RoutePlanner {
-    private final ClusterFeed cluster;
 
     public ClusterPlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
         super(loop, table, policy, rule);
-        this.cluster = Objects.requireNonNull(table.cluster());
-    }
-
-    /** Returns the slot of a key. */
-    public static int slot(byte[] key) {
-        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length);
-    }
-
-    private int slot(Request request, int key) {
-        int argument = keys().argumentIndex(key);
-        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(readKey(request, argument), 0, request.length(argument));
     }
 
     @Override
@@ -48,12 +34,7 @@ public final class ClusterPlanner extends RoutePlanner {
 
     @Override
     protected boolean areInOneGroup(Request request, List<Route.To> routes) {
-        for (int i = 1; i < routes.size(); i++) {
-            if (slot(request, i) != slot(request, 0)) {
-                return false;
-            }
-        }
-        return true;
+        return areInOneSlot(request, routes);
     }
 
     @Override
@@ -100,12 +81,12 @@ public final class ClusterPlanner extends RoutePlanner {
     }
 
     /**
-     * Returns true, because SCAN and KEYS need no filtering in Redis Cluster. A node keeps no keys of slots that have
+     * Returns true for all but reserved keys. A node keeps no keys of slots that have
      * moved away, and the keys of a slot that it is importing must be listed.
      */
     @Override
     public boolean isListed(Node node, byte[] key) {
-        return true;
+        return !ReservedKeys.contains(key);
     }
 
     /** Returns a constant, because a cluster's epoch differs between routers and changes many times during a move. */
@@ -117,10 +98,5 @@ public final class ClusterPlanner extends RoutePlanner {
     @Override
     public boolean broadcastsMessages() {
         return true;
-    }
-
-    @Override
-    public boolean isMessageSource(Node node) {
-        return cluster.isMember(node);
     }
 }

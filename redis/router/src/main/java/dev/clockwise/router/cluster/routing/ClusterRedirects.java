@@ -13,6 +13,7 @@ import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeConnection;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +49,16 @@ final class ClusterRedirects implements RedirectPolicy {
     }
 
     private final FleetLoop loop;
-    private final ClusterFeed cluster;
+    private final ClusterFeed initialCluster;
 
     ClusterRedirects(FleetLoop loop, ClusterFeed cluster) {
         this.loop = loop;
-        this.cluster = cluster;
+        this.initialCluster = cluster;
+    }
+
+    /** Returns the current feed, which is replaced when the cluster's URI changes in the topology document. */
+    private ClusterFeed cluster() {
+        return Objects.requireNonNullElse(loop.adoptedTable().cluster(), initialCluster);
     }
 
     /** Returns the state after one more redirect, or null if the call has timed out. */
@@ -61,7 +67,7 @@ final class ClusterRedirects implements RedirectPolicy {
         Node target = reportAndResolveTarget(redirect, from);
         long nowNanos = loop.nanoTime();
         long sinceNanos = previous == null ? nowNanos : previous.sinceNanos();
-        long failoverNanos = cluster.failoverWait().toNanos();
+        long failoverNanos = cluster().failoverWait().toNanos();
         long timeoutNanos = redirect.kind() == Redirect.Kind.DOWN
                 ? Math.max(failoverNanos, redirect.isSlotUnserved() ? TOPOLOGY_REFRESH_NANOS : 0)
                 : failoverNanos + loop.options().nodes().replyTimeout().toNanos();
@@ -75,13 +81,13 @@ final class ClusterRedirects implements RedirectPolicy {
      * target node, or null if the redirect names no known primary.
      */
     private @Nullable Node reportAndResolveTarget(Redirect redirect, Node from) {
-        Node target = redirect.hasTarget() ? cluster.primaryAt(redirect.address(), from) : null;
+        Node target = redirect.hasTarget() ? cluster().primaryAt(redirect.address(), from) : null;
         if (redirect.kind() == Redirect.Kind.DOWN) {
-            cluster.stalled(null);
+            cluster().stalled(null);
         } else if (redirect.hasTarget() && target == null) {
-            cluster.stalled(from);
+            cluster().stalled(from);
         } else if (redirect.kind() == Redirect.Kind.MOVED) {
-            cluster.redirected(from);
+            cluster().redirected(from);
         }
         return target;
     }
@@ -141,7 +147,7 @@ final class ClusterRedirects implements RedirectPolicy {
 
     @Override
     public void refreshTopology(Node from) {
-        cluster.stalled(from);
+        cluster().stalled(from);
     }
 
     @Override
@@ -151,7 +157,7 @@ final class ClusterRedirects implements RedirectPolicy {
 
     @Override
     public Duration failoverWait() {
-        return cluster.failoverWait();
+        return cluster().failoverWait();
     }
 
     private static RedirectHistory historyOf(ClientContext client) {

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles SCAN, KEYS and RANDOMKEY. They return only keys that GET would find, and hide stray keys left by an earlier
@@ -42,7 +43,7 @@ public final class KeyListing {
     private static final long RESTART_CURSOR = 1L << NODE_BITS;
 
     /** The topology version for which the node number base was computed. */
-    private long cachedVersion = -1;
+    private @Nullable Revision cachedRevision;
 
     private int nodeNumberBase;
 
@@ -112,8 +113,8 @@ public final class KeyListing {
      * identical in all routers.
      */
     private int nodeNumberBase(RoutePlanner planner) {
-        if (cachedVersion != planner.table().version()) {
-            cachedVersion = planner.table().version();
+        if (!planner.table().revision().equals(cachedRevision)) {
+            cachedRevision = planner.table().revision();
             String servers = planner.cursorEpoch() + " "
                     + planner.table().serving().stream().map(MovingKeys::server).toList();
             long digest = Revision.digest(RespConversions.toArgument(servers));

@@ -360,6 +360,7 @@ public final class Transaction {
     }
 
     private void submit(Command exec, Backend backend, List<TransactionPart> parts) {
+        backend.planner().onTransaction(keys);
         reset();
         client.session().memory().update(); // from now on, the commands are charged to the node connections
         client.session().pauseUntilReplied();

@@ -1,0 +1,365 @@
+package dev.clockwise.cli;
+
+import static dev.clockwise.mover.cluster.ClusterNodes.PASSWORD;
+import static dev.clockwise.mover.cluster.ClusterNodes.ask;
+import static dev.clockwise.mover.cluster.ClusterNodes.server;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.mover.cluster.ClusterNodes;
+import dev.clockwise.mover.move.MoveListener;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Step;
+import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.admin.AdminContext;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.AdminServer;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The checks before and during a move into a Redis Cluster, and the commands after it. The cluster has a password. */
+@Tag("long")
+@ExtendWith(StateFolder.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class IntoClusterTest {
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private LocalCluster cluster;
+    private String uri;
+    private Path file;
+    private RedisServer source;
+    private RedisListener router;
+    private TestClient client;
+
+    @BeforeAll
+    void startCluster() throws Exception {
+        cluster = LocalCluster.start(
+                2, 1, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "60000");
+        uri = cluster.name().replace("//", "//:" + PASSWORD + "@");
+    }
+
+    @AfterAll
+    void stopCluster() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void startFleet(@TempDir Path folder) throws Exception {
+        source = own(RedisServer.start());
+        file = Files.writeString(
+                folder.resolve("t.yaml"),
+                "clockwise: 1\nplacement: { type: slots, tag: '{}' }\nnodes: [{ id: a, zone: x, address: '127.0.0.1:"
+                        + source.port() + "' }, { id: b, zone: z, address: '127.0.0.1:"
+                        + own(RedisServer.start()).port() + "' }]\n");
+        router = startRouter(file);
+        client = connect(router);
+        for (int i = 0; i < 100; i++) {
+            client.call("SET k" + i + " v");
+        }
+        TestClient direct = own(source.connect());
+        await().until(() -> direct.call("CLIENT LIST").contains("can:cluster"));
+    }
+
+    @AfterEach
+    void stopFleet() throws Exception {
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+        cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
+    }
+
+    private <T extends AutoCloseable> T own(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private RedisListener startRouter(Path topology) throws IOException {
+        return own(RouterServer.start(ServerDocument.parse(
+                        "clockwise: 1\nadmin: off\nthreads: 2\nclusters: [{ name: r" + resources.size()
+                                + ", listen: '127.0.0.1:0', topology: '" + topology + "' }]\n",
+                        file.resolveSibling("server.yaml"))))
+                .clusters()
+                .get(0)
+                .listener();
+    }
+
+    private TestClient connect(RedisListener listener) throws IOException {
+        return own(new TestClient(listener.address().getPort()));
+    }
+
+    private static String run(int code, String line) {
+        CommandRun run = CommandRun.expecting(code, line);
+        String output = (run.text() + run.err()).replaceAll("\\s+", " ");
+        assertThat(output).doesNotContain(PASSWORD);
+        return output;
+    }
+
+    private String move(int code, String options) {
+        return run(code, "move " + file + " " + uri + " --patience 10" + options);
+    }
+
+    private long clusterKeys() {
+        return cluster.primaries().stream()
+                .mapToLong(primary -> Long.parseLong(ask(primary, "DBSIZE")))
+                .sum();
+    }
+
+    /** Runs the mover without the preflight, with an action before each step. */
+    private MoveOutcome moveWith(ThrowingConsumer<Step> beforeStep) {
+        MoveListener listener = new MoveListener() {
+            @Override
+            public void onStep(Step step) {
+                beforeStep.accept(step);
+            }
+        };
+        try (TopologySource store = TopologySource.open(file);
+                Mover mover = Mover.open(
+                        store,
+                        MoveOptions.of("test")
+                                .withRouterTimeout(Duration.ofSeconds(10))
+                                .withListener(listener))) {
+            return mover.move(store.current().topology(), ClusterReference.topology(uri));
+        }
+    }
+
+    private MoveOutcome moveWithOnce(Step at, ThrowingConsumer<Step> action) {
+        AtomicBoolean done = new AtomicBoolean();
+        return moveWith(step -> {
+            if (step == at && !done.getAndSet(true)) {
+                action.accept(step);
+            }
+        });
+    }
+
+    @Test
+    void badTargetsAreRefusedAndNothingChanges() throws Exception {
+        String document = Files.readString(file);
+        LocalRedis first = cluster.primaries().get(0);
+        String forced = "move --yes --force " + file + " ";
+        assertThat(run(2, forced + "cluster://127.0.0.1:" + source.port())).contains("is a standalone server");
+        assertThat(run(2, forced + "cluster://127.0.0.1:" + FreePorts.take())).contains("cannot be read");
+        assertThat(run(2, forced + cluster.name())).contains("requires a password");
+        assertThat(run(2, forced + uri + " --replicas 2")).contains("--replicas 1 first");
+        ask(
+                first,
+                "CLUSTER SETSLOT 3300 MIGRATING "
+                        + ClusterNodes.id(cluster.primaries().get(1)));
+        assertThat(run(2, forced + uri)).contains("is migrating slots");
+        ask(first, "CLUSTER SETSLOT 3300 STABLE");
+        ask(first, "SET {b} theirs");
+        assertThat(run(2, forced + uri)).contains("must be empty, but has 1 key");
+        assertThat(file).hasContent(document);
+
+        assertThat(moveWith(step -> {}).problem()).contains("must be empty");
+        assertThat(ask(first, "GET {b}")).isEqualTo("theirs");
+        assertThat(clusterKeys()).isOne();
+    }
+
+    @Test
+    void planSaysThatThereIsNoWayBack() {
+        assertThat(move(1, "")).contains("There is no way back", "To copy: 100 keys");
+        assertThat(clusterKeys()).isZero();
+    }
+
+    @Test
+    void preflightNamesOtherTagsAndTagPrefixes() throws IOException {
+        Path tagged = Files.writeString(
+                file.resolveSibling("tagged.yaml"),
+                Files.readString(file).replace("tag: '{}'", "tag: '[]', tagPrefixes: ['bull:']"));
+        assertThat(run(1, "move --yes " + tagged + " " + uri)).contains("keys that start with bull:", "the tag \"[]\"");
+    }
+
+    @Test
+    void crossSlotCommandsStopTheCutoverAndTheNextPreflight() throws IOException {
+        List<String> keys = IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(key ->
+                        router.fleet().table().placement().owner(key).id().equals("a"))
+                .toList();
+        TestClient direct = own(source.connect());
+        MoveOutcome outcome = moveWithOnce(Step.COMPARE, step -> {
+            for (String command : List.of("MULTI", "GET " + keys.get(0), "GET " + keys.get(1), "EXEC")) {
+                client.call(command);
+            }
+            await().until(() -> direct.call("CLIENT LIST").contains("cross-slot:exec"));
+        });
+        assertThat(outcome.problem()).contains("clients sent EXEC with keys in several slots");
+        assertThat(clusterKeys()).isZero();
+        assertThat(move(1, " --yes")).contains("risk (cross-slot)");
+        assertThat(move(0, " --yes --force")).contains("Moved 100 keys");
+    }
+
+    @Test
+    void connectionStateSurvivesTheCutover() throws IOException {
+        String sha = client.call("SCRIPT LOAD return(7)").lines().toList().get(1);
+        TestClient watching = connect(router);
+        TestClient queued = connect(router);
+        watching.call("WATCH k1");
+        for (TestClient each : List.of(watching, queued)) {
+            each.call("MULTI");
+            each.call("APPEND k1 x");
+        }
+        move(0, " --yes");
+        assertThat(watching.call("EXEC")).isEqualTo("*-1\r\n");
+        assertThat(queued.call("EXEC")).isEqualTo("*1\r\n:2\r\n");
+        assertThat(client.call("EVALSHA " + sha + " 1 k2")).isEqualTo(":7\r\n");
+        assertThat(client.call("DBSIZE")).isEqualTo(":100\r\n");
+    }
+
+    @Test
+    void cutoverWaitsForTheReplicas() {
+        LocalRedis replica = cluster.replicas().get(0);
+        AtomicInteger holds = new AtomicInteger();
+        MoveOutcome outcome = moveWith(step -> {
+            if (step == Step.HOLD) {
+                String signal = holds.getAndIncrement() == 0 ? "STOP" : "CONT";
+                new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "kill -" + signal + " " + replica.process().pid())
+                        .start()
+                        .waitFor();
+                client.call("INCR {b}");
+            }
+        });
+        assertThat(outcome.status()).isEqualTo(MoveOutcome.Status.MOVED);
+        assertThat(outcome.notes()).anyMatch(note -> note.contains("a replica in the cluster lacks the last changes"));
+    }
+
+    @Test
+    void failoverAndFailbackRestartTheCopy() {
+        MoveOutcome outcome = moveWithOnce(Step.HOLD, step -> {
+            promote(cluster.replicas().get(0), cluster.primaries().get(0));
+            promote(cluster.primaries().get(0), cluster.replicas().get(0));
+        });
+        assertThat(outcome.status()).as("%s", outcome).isEqualTo(MoveOutcome.Status.MOVED);
+        assertThat(outcome.attempts()).isGreaterThan(1);
+        assertThat(clusterKeys()).isEqualTo(100);
+    }
+
+    private static void promote(LocalRedis replica, LocalRedis primary) {
+        ask(replica, "CLUSTER FAILOVER TAKEOVER");
+        await().until(() -> ask(primary, "INFO replication").contains("master_link_status:up"));
+    }
+
+    @Test
+    void outdatedCopyOfTheTopologyCannotEmptyALiveCluster() throws IOException {
+        Path outdated = file.resolveSibling("outdated.yaml");
+        List<String> claims = new ArrayList<>();
+        moveWithOnce(Step.SWITCH, step -> {
+            Files.copy(file, outdated);
+            cluster.primaries().forEach(primary -> claims.add(ask(primary, "GET clockwise:fence")));
+        });
+        // Restore the claim, as if the mover had died right after the cutover.
+        for (LocalRedis primary : cluster.primaries()) {
+            try (TestClient direct = new TestClient(primary.port())) {
+                direct.call("AUTH " + PASSWORD);
+                direct.send("SET", "clockwise:fence", claims.remove(0));
+                direct.read();
+                await().until(() -> direct.call("CLIENT LIST").contains(",serves:"));
+            }
+        }
+        assertThat(run(0, "move --cancel -t " + outdated)).contains("under another topology document");
+        assertThat(clusterKeys()).isEqualTo(101);
+        move(0, " --yes");
+        assertThat(clusterKeys()).isEqualTo(100);
+    }
+
+    @Test
+    void unreachableClusterBlocksNeitherStartupNorCancellation() throws IOException {
+        TopologySource store = own(TopologySource.open(file));
+        Revision copying =
+                store.current().thenCopying(ClusterReference.topology("cluster://127.0.0.1:" + FreePorts.take()));
+        store.propose(copying.version() - 1, copying, "test")
+                .toCompletableFuture()
+                .join();
+        await().until(() -> router.fleet().table().isMoving());
+        assertThat(router.fleet().storeAway()).contains("cannot be read");
+        assertThat(connect(startRouter(file)).call("GET k1")).isEqualTo("$1\r\nv\r\n");
+        assertThat(run(0, "move --cancel -t " + file)).contains("The move was cancelled");
+        await().until(() -> !router.fleet().table().isMoving() && router.fleet().storeAway() == null);
+    }
+
+    @Test
+    void commandsAndMetricsWorkOnTheSameTopologyAfterwards() throws Exception {
+        long versionBefore = router.fleet().table().version();
+        move(0, " --yes");
+        String topology = " -t " + file;
+        String primary = server(cluster.primaries().get(0));
+        assertThat(connect(startRouter(file)).call("GET k1")).isEqualTo("$1\r\nv\r\n");
+        assertThat(run(0, "owner {b}" + topology)).contains(primary);
+        assertThat(run(1, "check" + topology)).contains("cluster-require-full-coverage");
+        assertThat(run(0, "plan --weight " + primary + "=2" + topology)).contains("slots move");
+        await().untilAsserted(() -> run(0, "topology routers" + topology));
+        assertThat(run(2, "move --reverse" + topology)).contains("cannot be reversed");
+        assertThat(run(2, "topology rollback " + versionBefore + " --yes" + topology))
+                .contains("would leave their Redis Cluster");
+
+        AdminServer admin =
+                own(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(router), "test"), false));
+        assertThat(run(0, "status --admin " + admin.url())).contains(primary);
+        assertThat(get(admin, "/topology")).contains(cluster.name()).doesNotContain(PASSWORD);
+        for (int i = 0; i < 2000; i++) {
+            client.call("SET more" + i + " v");
+        }
+        CompletableFuture<String> slots = CompletableFuture.supplyAsync(
+                () -> run(0, "move --yes --throttle 10keys/s --weight " + primary + "=1.1" + topology));
+        await().untilAsserted(() -> assertThat(get(admin, "/metrics"))
+                .containsPattern("clockwise_move_slots_migrated\\S+ [1-9]")
+                .containsPattern("clockwise_move_slots_planned\\S+ 390")
+                .containsPattern("clockwise_move_running\\S+ 1"));
+        assertThat(get(admin, "/page/fleet")).contains("of keys are moving");
+        assertThat(slots.join()).contains("To undo: clockwise move" + topology);
+        await().until(() -> router.fleet()
+                        .table()
+                        .topology()
+                        .node(primary)
+                        .orElseThrow()
+                        .points()
+                        .size()
+                == 8192 + 390);
+        run(0, "move --yes --reverse" + topology);
+        assertThat(client.call("DBSIZE")).isEqualTo(":2100\r\n");
+    }
+
+    private static String get(AdminServer admin, String path) throws IOException {
+        try (InputStream body = URI.create(admin.url() + path).toURL().openStream()) {
+            return new String(body.readAllBytes(), UTF_8);
+        }
+    }
+}
