@@ -189,6 +189,12 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
 
     @Override
     public void onReply(NodeLink from, ByteBuf reply) {
+        if (pushListener != null
+                && name.role == ConnectionRole.MOVER
+                && RedisProtocol.isMonitorLine(reply)
+                && !pushListener.onPush(reply)) {
+            return;
+        }
         boolean readOnly = RedisProtocol.isReadOnlyError(reply);
         queue.onReply(from, reply);
         closeIfDrained();

@@ -3,7 +3,8 @@ package dev.clockwise.router.node;
 import io.netty.buffer.ByteBuf;
 
 /**
- * A listener for RESP3 push messages. Called in the connection's event loop.
+ * A listener for RESP3 push messages and, on a mover's connection, MONITOR output. Called in the connection's
+ * event loop.
  *
  * @hidden internal
  */

@@ -56,6 +56,11 @@ public enum RedisProtocol {
                         .equals(READ_ONLY);
     }
 
+    /** Returns whether a frame is MONITOR output: a simple string that starts with a timestamp, even in RESP3. */
+    static boolean isMonitorLine(ByteBuf frame) {
+        return frame.getByte(frame.readerIndex()) == '+' && Character.isDigit(frame.getByte(frame.readerIndex() + 1));
+    }
+
     /** Returns whether a reply is nil, in either protocol. */
     public static boolean isNil(ByteBuf reply) {
         byte type = reply.getByte(reply.readerIndex());

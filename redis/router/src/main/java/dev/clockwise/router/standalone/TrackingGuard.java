@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes the CLIENT TRACKING connection of a mover that has stopped reading. Redis queues an invalidation for each
  * write without limit, and that memory counts toward {@code maxmemory}. The mover restarts its copy when it resumes.
+ * A mover's MONITOR connection also enables tracking, so that it is closed in the same way.
  *
  * <p>A node is polled from the start of a move until the move has ended and the mover has disconnected. Confined to one
  * event loop.
