@@ -55,14 +55,14 @@ final class Model {
             bigKeys.add(key(names.filter(moves).findFirst().orElseThrow(), kind, size));
         }
         keys.addAll(bigKeys);
-        Key hash = bigKeys.stream()
-                .filter(key -> key.kind == Kind.HASH)
+        Key list = bigKeys.stream()
+                .filter(key -> key.kind == Kind.LIST)
                 .findFirst()
                 .orElseThrow();
-        touchOfBigKey = Kind.HASH.add(hash.name, hash.items().get(0)).lines().get(0);
+        touchOfBigKey = "LTRIM " + list.name + " 0 -1";
     }
 
-    /** A write on the big hash that changes nothing. */
+    /** A write on the big list that changes nothing. */
     String touchOfBigKey() {
         return touchOfBigKey;
     }

@@ -9,23 +9,37 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
  * Copies the big keys of one source in chunks. A key is stale until it has a valid copy, and a chunked copy is valid
  * only if the key did not change while it was read.
+ *
+ * <p>A hash, set or sorted set that is seen to change is scanned once more while a {@link DirtyMemberTracker} tracks it.
+ * Later passes copy only its dirty members. Its copy is valid after a pass during which the key did not change.
  */
 final class BigKeyCopier {
     /** Number of copy attempts after which a key that keeps changing is not retried until its writes are paused. */
     private static final int MAX_UNPAUSED_ATTEMPTS = 2;
 
+    /** The fixed cost of a pass over dirty members, in members. Fewer dirty members are left for the hold. */
+    private static final int PASS_COST_MEMBERS = 200;
+
+    /** Number of final passes, including the warm-up, that a tracked key may spoil by changing. */
+    private static final int MAX_FAILED_FINISHES = 3;
+
+    private static final String REPLACED = "it was emptied or replaced";
+
     private static final class Entry {
         BigKey bigKey;
         int attempts;
+        int failedFinishes;
         long untrackedDigest;
 
         Entry(BigKey bigKey) {
@@ -34,13 +48,16 @@ final class BigKeyCopier {
     }
 
     private final CopySource source;
+    private final DirtyMemberTracker members;
     private final BatchSizer batchSizer;
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
     private final Set<Key> stale = new LinkedHashSet<>();
     private final Queue<BigKey> unreported = new ConcurrentLinkedQueue<>();
+    private CompletableFuture<Void> pendingWrite = done();
 
-    BigKeyCopier(CopySource source) {
+    BigKeyCopier(CopySource source, DirtyMemberTracker members) {
         this.source = source;
+        this.members = members;
         this.batchSizer = source.newBatchSizer();
     }
 
@@ -49,7 +66,14 @@ final class BigKeyCopier {
         if (!isBig(key)) {
             unreported.add(bigKey);
         }
-        entries.computeIfAbsent(key, unused -> new Entry(bigKey)).bigKey = bigKey;
+        Entry big = entries.computeIfAbsent(key, unused -> new Entry(bigKey));
+        if (!usesSameCopyMethod(bigKey, big.bigKey)) {
+            members.abandon(key, REPLACED);
+        }
+        if (members.canTrack(key, bigKey.type())) {
+            members.connect();
+        }
+        big.bigKey = bigKey;
         stale.add(key);
     }
 
@@ -63,6 +87,7 @@ final class BigKeyCopier {
     /** Stops tracking a key that is now small or missing, and returns whether it was tracked as big. */
     boolean remove(Key key) {
         stale.remove(key);
+        members.abandon(key, REPLACED);
         return entries.remove(key) != null;
     }
 
@@ -74,20 +99,69 @@ final class BigKeyCopier {
         return stale.contains(key);
     }
 
-    /** Returns the big keys that still need to be copied. */
+    /** Returns why a key's members are no longer tracked. Thread-safe. */
+    Optional<String> fullCopyReason(Key key) {
+        return members.abandonReason(key);
+    }
+
+    /** Returns the big keys that still need to be copied. The size of a tracked key is that of its dirty members. */
     List<BigKey> pending() {
         List<BigKey> pending = new ArrayList<>();
         entries.forEach((key, big) -> {
             if (source.needsCopy(key)) {
-                pending.add(big.bigKey);
+                pending.add(members.isTracked(key) ? dirtyPart(big.bigKey, members.dirtyCount(key)) : big.bigKey);
             }
         });
         return pending;
     }
 
+    private static BigKey dirtyPart(BigKey big, long count) {
+        long bytes = Math.min(big.bytes(), big.bytes() / Math.max(1, big.elements()) * count);
+        return new BigKey(big.key(), big.type(), PASS_COST_MEMBERS + count, bytes);
+    }
+
     /** Copies the stale keys that have not used up their attempts. */
     CompletableFuture<Void> copyWithinAttemptLimit() {
         return copyStale(MAX_UNPAUSED_ATTEMPTS);
+    }
+
+    /** Starts tracking the collections that have changed, and copies what can be copied while clients write. */
+    CompletableFuture<Void> catchUp() {
+        return trackChanged()
+                .thenCompose(ignored -> copyWithinAttemptLimit())
+                .thenCompose(ignored -> trackChanged()) // other keys may have changed during a long copy
+                .thenCompose(ignored ->
+                        forEach(entries.keySet(), (key, big) -> reduceDirtyMembers(key, big, Integer.MAX_VALUE)));
+    }
+
+    private CompletableFuture<Void> trackChanged() {
+        return forEach(
+                entries.keySet(),
+                (key, big) -> big.attempts > 0 && source.needsCopy(key) && members.canTrack(key, big.bigKey.type())
+                        ? members.track(key)
+                                .thenCompose(ignored -> members.isTracked(key) ? copy(key, big, false) : done())
+                        : done());
+    }
+
+    /** Copies a key's dirty members for as long as each pass halves their number. */
+    private CompletableFuture<Void> reduceDirtyMembers(Key key, Entry big, int previousCount) {
+        int count = members.dirtyCount(key);
+        return count < PASS_COST_MEMBERS || count > previousCount / 2
+                ? done()
+                : copy(key, big, true).thenCompose(ignored -> reduceDirtyMembers(key, big, count));
+    }
+
+    /** Copies the last dirty members of the tracked keys. */
+    CompletableFuture<Void> finishTracked() {
+        return forEach(
+                stale,
+                (key, big) -> !members.isTracked(key)
+                        ? done()
+                        : copy(key, big, true).thenRun(() -> {
+                            if (isStale(key) && ++big.failedFinishes == MAX_FAILED_FINISHES) {
+                                members.abandon(key, "it changed while the routers held its writes");
+                            }
+                        }));
     }
 
     CompletableFuture<Void> copyAll() {
@@ -96,48 +170,64 @@ final class BigKeyCopier {
 
     /** Copies the given keys if they are stale or have been modified since they were copied. */
     CompletableFuture<Void> copyChanged(Set<Key> keys) {
+        return forEach(keys, (key, big) -> source.needsCopy(key) ? copy(key, big, members.isTracked(key)) : done());
+    }
+
+    private CompletableFuture<Void> copyStale(int maxAttempts) {
+        return forEach(
+                stale, (key, big) -> big.attempts < maxAttempts ? copy(key, big, members.isTracked(key)) : done());
+    }
+
+    private CompletableFuture<Void> forEach(Set<Key> keys, BiFunction<Key, Entry, CompletableFuture<Void>> step) {
         return sequentially(
                 keys,
                 key -> source.copyDirtyIfNearLimit().thenCompose(ignored -> {
                     Entry big = entries.get(key);
-                    if (big == null || !source.needsCopy(key)) {
-                        return done();
-                    }
-                    stale.add(key);
-                    return copy(key, big);
+                    return big == null ? done() : step.apply(key, big);
                 }));
     }
 
-    private CompletableFuture<Void> copyStale(int maxAttempts) {
-        return sequentially(
-                stale,
-                key -> source.copyDirtyIfNearLimit().thenCompose(ignored -> {
-                    Entry big = entries.get(key);
-                    return big == null || big.attempts >= maxAttempts ? done() : copy(key, big);
-                }));
-    }
-
-    private CompletableFuture<Void> copy(Key key, Entry big) {
+    /** Runs one pass. The key is marked clean first, so each write is either copied or makes it dirty again. */
+    private CompletableFuture<Void> copy(Key key, Entry big, boolean dirtyMembersOnly) {
         big.attempts++;
+        stale.add(key);
         source.dirtyTracker().markClean(key);
         return KeySnapshot.readSize(source.server(), key).thenCompose(snapshot -> {
-            if (snapshot.bigKeyDetails() == null || !usesSameCopyMethod(snapshot.bigKeyDetails(), big.bigKey)) {
+            BigKey size = snapshot.bigKeyDetails();
+            if (size == null || !usesSameCopyMethod(size, big.bigKey)) {
+                members.abandon(key, REPLACED);
                 source.dirtyTracker().markDirty(key);
                 return done();
             }
             source.dirtyTracker().recordType(snapshot);
-            CopyTarget target = source.targetOf(key);
-            ChunkReader reader = ChunkReader.of(
-                    source.server(),
-                    snapshot.bigKeyDetails(),
-                    source.clockSkew(target).offsetMillis());
-            return target.server()
-                    .execute("UNLINK", key)
-                    .thenCompose(unused ->
-                            repeatWhile(() -> reader.hasMore() && !hasChanged(key), () -> copyChunk(reader, target)))
-                    .thenCompose(ignored -> complete(snapshot, reader, target))
-                    .thenRun(() -> big.untrackedDigest = reader.untrackedDigest());
+            long offset = source.clockSkew(source.targetOf(key)).offsetMillis();
+            if (dirtyMembersOnly) {
+                return members.drain(key)
+                        .thenCompose(dirty -> dirty.isEmpty()
+                                ? done()
+                                : transfer(
+                                        "PERSIST",
+                                        snapshot,
+                                        new DirtyMemberReader(source.server(), size, offset, dirty.get())));
+            }
+            ChunkReader reader = members.isTracked(key)
+                    ? ChunkReader.ofChanging(source.server(), size, offset)
+                    : ChunkReader.of(source.server(), size, offset);
+            return transfer("UNLINK", snapshot, reader).thenRun(() -> big.untrackedDigest = reader.untrackedDigest());
         });
+    }
+
+    /** Runs {@code prepareCommand} on the key at its target, and then writes the reader's chunks there. */
+    private CompletableFuture<Void> transfer(String prepareCommand, KeySnapshot snapshot, ChunkReader reader) {
+        Key key = snapshot.key();
+        CopyTarget target = source.targetOf(key);
+        return target.server()
+                .execute(prepareCommand, key)
+                .thenCompose(unused -> repeatWhile(
+                                () -> reader.hasMore() && !hasUnknownChanges(key), () -> copyChunk(reader, target))
+                        .thenCompose(ignored -> pendingWrite)
+                        .exceptionallyCompose(error -> CompletableFuture.failedFuture(reader.translateFailure(error))))
+                .thenCompose(ignored -> complete(snapshot, reader, target));
     }
 
     private static boolean usesSameCopyMethod(BigKey a, BigKey b) {
@@ -148,14 +238,22 @@ final class BigKeyCopier {
         return source.dirtyTracker().dirtyKeys().contains(key);
     }
 
+    private boolean hasUnknownChanges(Key key) {
+        return hasChanged(key) && !members.isTracked(key);
+    }
+
+    /** Reads a chunk while the target writes the previous one. */
     private CompletableFuture<Void> copyChunk(ChunkReader reader, CopyTarget target) {
         long before = source.bytes();
         return source.runBatch(batchSizer, reader::next)
-                .thenCompose(commands -> hasChanged(reader.key)
-                        ? done()
-                        : source.write(
-                                target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type())))
-                .exceptionallyCompose(error -> CompletableFuture.failedFuture(reader.translateFailure(error)))
+                .thenCompose(commands -> {
+                    CompletableFuture<Void> earlier = pendingWrite;
+                    if (!hasUnknownChanges(reader.key)) {
+                        pendingWrite = source.write(
+                                target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type()));
+                    }
+                    return earlier;
+                })
                 .thenCompose(written -> source.throttle(0, source.bytes() - before));
     }
 
@@ -169,12 +267,16 @@ final class BigKeyCopier {
                 .sync()
                 .thenCombine(KeySnapshot.readSize(target.server(), key), (pong, copy) -> copy)
                 .thenCompose(copy -> {
+                    if (reader.isInconsistent()) {
+                        members.abandon(key, REPLACED);
+                    }
                     if (reader.isInconsistent() || hasChanged(key)) {
                         source.dirtyTracker().markDirty(key);
                         return done();
                     }
                     if (copy.length() != original.length()) {
                         // Fields may have expired, or the copy was evicted. The key remains stale.
+                        members.abandon(key, "its copy has a different length, as after an expiry or an eviction");
                         source.dirtyTracker().markDirty(key);
                         return target.verifyNoDataLoss();
                     }

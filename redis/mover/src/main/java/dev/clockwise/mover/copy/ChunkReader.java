@@ -2,7 +2,6 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.wire.reply.RespConversions.command;
 import static dev.clockwise.wire.reply.RespConversions.listOf;
-import static dev.clockwise.wire.reply.RespConversions.numberOf;
 import static dev.clockwise.wire.reply.RespConversions.toArgument;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -51,10 +50,15 @@ abstract class ChunkReader {
         return switch (bigKey.type()) {
             case "string" -> new StringReader(server, bigKey);
             case "list", "zset" -> new RangeReader(server, bigKey);
-            case "set", "hash" -> new ScanReader(server, bigKey, clockOffsetMillis);
+            case "set", "hash" -> new ScanReader(server, bigKey, clockOffsetMillis, false);
             case "stream" -> StreamChunkReader.whole(server, bigKey);
             default -> throw new IllegalArgumentException(bigKey.type());
         };
+    }
+
+    /** Returns a reader for a changing hash, set or sorted set. It misses no member that stays unchanged. */
+    static ChunkReader ofChanging(CopyConnection server, BigKey bigKey, long clockOffsetMillis) {
+        return new ScanReader(server, bigKey, clockOffsetMillis, true);
     }
 
     /** Reads a chunk of approximately the given number of elements. */
@@ -198,19 +202,13 @@ abstract class ChunkReader {
         }
     }
 
-    /** Reads a set or a hash. */
-    private static final class ScanReader extends ChunkReader {
-        private final boolean set;
-        private final long clockOffsetMillis;
+    /** Reads a hash, set or sorted set with a cursor. */
+    private static final class ScanReader extends MemberReader {
         private final ScanCursor cursor;
-        private boolean fieldsCanExpire = true;
-        private long firstExpiry = Long.MAX_VALUE;
 
-        ScanReader(CopyConnection server, BigKey bigKey, long clockOffsetMillis) {
-            super(server, bigKey);
-            this.set = bigKey.type().equals("set");
-            this.clockOffsetMillis = clockOffsetMillis;
-            this.cursor = ScanCursor.ofElements(set ? "SSCAN" : "HSCAN", bigKey.key());
+        ScanReader(CopyConnection server, BigKey bigKey, long clockOffsetMillis, boolean changesTracked) {
+            super(server, bigKey, clockOffsetMillis, changesTracked);
+            this.cursor = ScanCursor.ofElements(byType("HSCAN", "SSCAN", "ZSCAN"), bigKey.key());
         }
 
         @Override
@@ -221,52 +219,8 @@ abstract class ChunkReader {
                 }
                 List<Value> found = cursor.advance(page);
                 setFinished(!cursor.hasNext());
-                if (set) {
-                    found.forEach(contentDigest::add);
-                    return completedFuture(appendCommand("SADD", found));
-                }
-                return fields(found);
+                return addCommands(found);
             });
-        }
-
-        private CompletableFuture<List<byte[][]>> fields(List<Value> flat) {
-            List<Value> names = new ArrayList<>();
-            for (int i = 0; i < flat.size(); i += 2) {
-                names.add(flat.get(i));
-                contentDigest.add(flat.get(i), flat.get(i + 1));
-            }
-            return expiries(names).thenApply(expiries -> {
-                List<byte[][]> commands = appendCommand("HSET", flat);
-                for (int i = 0; i < expiries.size(); i++) {
-                    long expiry = numberOf(expiries.get(i));
-                    if (expiry >= 0) {
-                        contentDigest.add(names.get(i));
-                        firstExpiry = Math.min(firstExpiry, expiry);
-                        commands.add(command("HPEXPIREAT", key, expiry + clockOffsetMillis, "FIELDS", 1, names.get(i)));
-                    } else if (expiry != -1) {
-                        markInconsistent();
-                    }
-                }
-                return commands;
-            });
-        }
-
-        /** Returns the fields' expiries, or an empty list if the server does not support them. */
-        private CompletableFuture<List<Value>> expiries(List<Value> names) {
-            if (!fieldsCanExpire || names.isEmpty()) {
-                return completedFuture(List.of());
-            }
-            return server.send(command("HPEXPIRETIME", key, "FIELDS", names.size(), names))
-                    .thenApply(reply -> {
-                        fieldsCanExpire = !(reply instanceof Value.Error error
-                                && error.text().startsWith("ERR unknown command"));
-                        return fieldsCanExpire ? listOf(checkReply("HPEXPIRETIME", reply)) : List.of();
-                    });
-        }
-
-        @Override
-        long firstExpiry() {
-            return firstExpiry;
         }
     }
 }

@@ -193,7 +193,7 @@ public final class Copier implements AutoCloseable {
                     if (keys > SINGLE_BATCH_KEYS) {
                         nanosPerKey = (clientFactory.nanoTime() - start) / keys;
                     }
-                    return forEachSource(source -> source.bigKeys().copyWithinAttemptLimit());
+                    return forEachSource(source -> source.bigKeys().catchUp());
                 })
                 .thenCompose(big -> forEachSource(source ->
                         CompletableFuture.allOf(source.dirtyTracker().sync(), source.markExpiredDirty(false))))
@@ -220,9 +220,17 @@ public final class Copier implements AutoCloseable {
         return dirtyBigKeys;
     }
 
+    /** Returns why the changed members of a big collection cannot be copied on their own, if that was tried. */
+    public Optional<String> fullCopyReason(BigKey big) {
+        return sources.values().stream()
+                .flatMap(source -> source.bigKeys().fullCopyReason(new Key(big.key())).stream())
+                .findFirst();
+    }
+
     /** Copies only the given big keys. Retries briefly, because routers need time to pause their writes. */
     public CompletableFuture<Void> copyBig(List<BigKey> paused) {
         return runStep(() -> forEachSource(source -> {
+            source.setMinBatchMicros(MAX_BATCH_MICROS);
             Set<Key> keys = paused.stream()
                     .map(BigKey::key)
                     .filter(source::isMovingOut)
@@ -315,7 +323,8 @@ public final class Copier implements AutoCloseable {
             sources.values().forEach(CopySource::resetSample);
             return forEachSource(
                             source -> CompletableFuture.allOf(source.syncDirtyKeys(), source.markExpiredDirty(true))
-                                    .thenCompose(complete -> source.copyDirty()))
+                                    .thenCompose(complete -> source.copyDirty())
+                                    .thenCompose(small -> source.bigKeys().finishTracked()))
                     .thenCompose(unused -> estimateCopyNanos(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
                             ? completedFuture(false)
                             : finishBigAndCompare());

@@ -44,6 +44,7 @@ final class CopySource {
     private final String address;
     private final CopyConnection server;
     private final DirtyKeyTracker dirtyTracker;
+    private final DirtyMemberTracker dirtyMembers;
     private final KeyScanner scan;
     private final BatchSizer batchSizer;
     private final KeyLedger ledger;
@@ -70,11 +71,12 @@ final class CopySource {
         this.server = new CopyConnection(shared.clientFactory().newClient(node), shared.abortSignal());
         this.dirtyTracker = new DirtyKeyTracker(
                 shared.clientFactory(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
+        this.dirtyMembers = new DirtyMemberTracker(shared.clientFactory(), node, shared.memoryPerSet() / 4);
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
         this.ledger = new KeyLedger(shared.memoryPerSet());
         this.expiries = new ExpiryTracker(server, ledger);
-        this.bigKeys = new BigKeyCopier(this);
+        this.bigKeys = new BigKeyCopier(this, dirtyMembers);
     }
 
     KeyScanner newScan() {
@@ -326,5 +328,6 @@ final class CopySource {
     void close() {
         server.client().close();
         dirtyTracker.close();
+        dirtyMembers.close();
     }
 }

@@ -67,6 +67,7 @@ final class BigKeyPauses {
             pause(keys);
             long start = waiter.nanoTime();
             waiter.await(copier.copyBig(keys));
+            reportFullCopies(keys); // a reason can also arise during the pause
             catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.elapsedSince(start))));
         }
     }
@@ -87,6 +88,7 @@ final class BigKeyPauses {
     private void pause(List<BigKey> keys) {
         Duration time = keys.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus);
         beforePause.run();
+        reportFullCopies(keys);
         job.stats()
                 .reportNotice("the writes of big keys that keep changing will wait for about "
                         + Formatting.count(time.toMillis()) + " ms: "
@@ -95,6 +97,14 @@ final class BigKeyPauses {
         keys.forEach(big -> paused.add(big.key()));
         publishPause(time);
         barrier.awaitVersion(publisher.lastPublished().version(), startVersion);
+    }
+
+    private void reportFullCopies(List<BigKey> keys) {
+        keys.stream()
+                .flatMap(big -> copier.fullCopyReason(big).stream()
+                        .map(reason -> "the big key " + big.name() + " must be copied in full: " + reason))
+                .limit(MAX_LISTED)
+                .forEach(job.stats()::reportNotice);
     }
 
     private void catchUpOrRelease(Duration time) {

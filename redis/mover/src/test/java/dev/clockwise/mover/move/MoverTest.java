@@ -161,6 +161,8 @@ class MoverTest {
 
     @Test
     void aBigKeyThatChangesAtTheLastMomentIsPausedAndTheCopyIsKept() {
+        ask(a, "ACL SETUSER default -monitor");
+        ask(c, "ACL SETUSER default -monitor");
         String big = unusedKey(a, c);
         ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
         Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
@@ -169,10 +171,27 @@ class MoverTest {
         MoveOutcome outcome = assertEnds(Status.MOVED, move(three));
         assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was released"));
         assertThat(outcome.notes()).anyMatch(note -> note.contains(big) && note.contains("will wait"));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains(big + " must be copied in full: MONITOR failed"));
         assertThat(outcome.attempts()).isOne();
         assertThat(ask(c, "HLEN " + big)).isEqualTo(":50001\r\n");
 
         underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEnds(Status.MOVED, move(two)));
+    }
+
+    /** MONITOR starts only after the first hold has raised the fence. */
+    @Test
+    void aBigHashThatKeepsChangingIsNotPaused() {
+        String big = unusedKey(a, c);
+        ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        assertThat(assertEnds(Status.MOVED, move(three)).notes()).noneMatch(note -> note.contains("will wait"));
+        assertThat(ask(c, "HGET " + big + " late")).isEqualTo("$1\r\n2\r\n");
+
+        underWrites(
+                List.of("HINCRBY " + big + " count 1"),
+                () -> assertThat(assertEnds(Status.MOVED, move(two)).notes())
+                        .noneMatch(note -> note.contains("will wait")));
     }
 
     @Test
@@ -524,6 +543,7 @@ class MoverTest {
     /** The other source stalls the mover's reads of small keys, and serves again only when the pause is over. */
     @Test
     void aBigKeyIsNotPausedForTheCatchUpOfOtherKeys() {
+        ask(a, "ACL SETUSER default -monitor");
         String big = unusedKey(a, c);
         String small = unusedKey(b, c);
         ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);

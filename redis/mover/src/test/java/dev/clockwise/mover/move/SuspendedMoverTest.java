@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,6 +59,53 @@ class SuspendedMoverTest extends OnTwoServers {
             assertThat(count(first, "evicted_keys")).isZero();
             assertThat(outcome.attempts()).isEqualTo(2);
             assertThat(outcome.keys()).isEqualTo(20_001);
+        }
+    }
+
+    @Test
+    void suspendedMoverLosesItsMonitorConnectionAndCopiesInFull() throws Exception {
+        first.call("CONFIG SET maxmemory 16mb");
+        first.call("EVAL for\ti=1,20000\tdo\tredis.call('HSET','big',i,i)end 0");
+        route(firstPort);
+        TestClient client = client();
+        try (TopologySource source = TopologySource.open(fleet.file());
+                EventLoops loops = EventLoops.start("suspended-mover", 1)) {
+            MoveListener suspending = new MoveListener() {
+                private int writes;
+
+                @Override
+                public void onStep(Step step) {
+                    if ((step == Step.COMPARE || step == Step.HOLD) && writes++ < 2) {
+                        CompletableFuture.runAsync(
+                                        () -> readWhileMonitoredThenWrite(client),
+                                        loops.loops().get(0))
+                                .join();
+                    }
+                }
+            };
+            MoveOptions options =
+                    MoveOptions.of("move").withListener(suspending).withRouterTimeout(Duration.ofSeconds(10));
+            MoveOutcome outcome = new Mover(source, options, loops, CompletableFuture::join)
+                    .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
+
+            assertThat(outcome.problem()).isNull();
+            assertThat(outcome.notes()).anyMatch(note -> note.contains("must be copied in full"));
+            assertThat(second.call("HINCRBY big count 0")).isEqualTo(":2\r\n");
+        }
+    }
+
+    private void readWhileMonitoredThenWrite(TestClient client) {
+        try {
+            for (int i = 0;
+                    i < MOST_WRITES
+                            && (i % 100 != 0 || first.call("CLIENT LIST").contains("flags=O"));
+                    i++) {
+                client.call("GET " + LONG_NAME);
+            }
+            assertThat(first.call("CLIENT LIST")).doesNotContain("flags=O");
+            assertThat(client.call("HINCRBY big count 1")).startsWith(":");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -1,0 +1,283 @@
+package dev.clockwise.mover.copy;
+
+import static dev.clockwise.wire.reply.RespConversions.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.reply.ClientEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Only the changed members of a big collection are copied again, unless a change is not fully known. */
+class IncrementalCopyTest extends TwoServers {
+    /** Too many for a full copy in the hold. */
+    private static final int MEMBERS = 10_000;
+
+    /** In these commands, @ is a random member, # an integer and % a score. */
+    private static final List<String> COMMANDS = List.of(("HSET h @ # @ #;hMsEt h @ #;HSETNX h @ #;HDEL h @ @;"
+                    + "HINCRBY h @ #;HINCRBYFLOAT h @ 0.5;HGET h @;SADD s @ @;SREM s @ @;SMOVE s other @;"
+                    + "SADD other @;SCARD s;ZADD z % @ % @;ZADD z XX % @;ZADD z GT CH % @ % @;ZINCRBY z 0.1 @;"
+                    + "ZREM z @ @;GEOADD z 1 2 @ 3 4 @;GEOADD z CH 5 6 @;ZRANGE z 0 1;EXPIRE h 9000;PERSIST h;"
+                    + "PEXPIRE z 9000000;PERSIST z;HSET small h s;SETEX text 9000 #;SPOP other;SADD h @")
+            .split(";", -1));
+
+    private static final List<String> FIELD_EXPIRY_COMMANDS = List.of(
+            "HEXPIRE h 9000 FIELDS 2 @ @",
+            "HPEXPIREAT h 1 FIELDS 1 @",
+            "HPERSIST h FIELDS 1 @",
+            "HSETEX h EX 9000 FIELDS 1 @ #",
+            "HGETEX h EX 8000 FIELDS 1 @",
+            "HGETDEL h FIELDS 1 @");
+
+    IncrementalCopyTest() throws IOException, InterruptedException {}
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void randomWritesAreCopiedWithoutAFullCopy(long seed) throws IOException {
+        Random random = new Random(seed);
+        List<String> commands = new ArrayList<>(COMMANDS);
+        if (fieldsCanExpire()) {
+            commands.addAll(FIELD_EXPIRY_COMMANDS);
+        }
+        fill();
+        writeDuring(copier.copy(), random, commands);
+        writeDuring(copier.compare(), random, commands);
+        writeDuring(copier.catchUp(), random, commands);
+        writeDuring(copier.finish(), random, commands);
+        writeDuring(copier.catchUp(), random, commands);
+
+        assertThat(copier.finish().join()).isTrue();
+        assertEqualServers();
+        assertThat(BigKey.findAmong(nodes.newClient(from), List.of(command("h", "s", "z")))
+                        .join())
+                .hasSize(3)
+                .allSatisfy(big -> assertThat(copier.fullCopyReason(big)).isEmpty());
+        copier.compare().join();
+    }
+
+    @Test
+    void unchangedKeysAreNotMonitored() throws IOException {
+        fill();
+        copier.copy().join();
+        copier.catchUp().join();
+        assertThat(copier.finish().join()).isTrue();
+        assertThat(atSource.call("INFO commandstats")).doesNotContain("cmdstat_monitor");
+    }
+
+    @Test
+    void expiriesAndMovedMembersAreCopied() throws IOException {
+        startMonitoring(copier);
+        for (String change : List.of(
+                "EXPIRE h 9000",
+                "PERSIST h",
+                "SADD other x; SMOVE other s x",
+                "SELECT 1; HSET h m1 elsewhere; SELECT 0")) {
+            run(atSource, change);
+            assertThat(copier.finish().join()).isTrue();
+            copier.compare().join();
+        }
+    }
+
+    @Test
+    void fieldExpiriesAreCopied() throws IOException {
+        assumeTrue(fieldsCanExpire(), "fields expire since Redis 7.4");
+        startMonitoring(copier);
+        for (String change : List.of("HEXPIRE h 9000 FIELDS 2 m1 m2", "HINCRBY h m1 1", "HPERSIST h FIELDS 1 m2")) {
+            run(atSource, change);
+            assertThat(copier.finish().join()).isTrue();
+            String read = "HPEXPIRETIME h FIELDS 2 m1 m2";
+            assertThat(atTarget.call(read)).isEqualTo(atSource.call(read));
+        }
+    }
+
+    /** A server may count this pop although MONITOR never shows it. */
+    @Test
+    void popThatBlockedBeforeMonitoringNeedsNoFullCopy() throws IOException {
+        try (TestClient blocked = source.connect()) {
+            blocked.send("BZPOPMIN", "queue", "0");
+            await().until(() -> atSource.call("INFO clients").contains("blocked_clients:1"));
+            startMonitoring(copier);
+            run(atSource, "ZADD queue 1 a 2 b; ZADD z 7 m1");
+            blocked.read();
+        }
+        assertThat(copier.finish().join()).isTrue();
+        assertEqualServers();
+    }
+
+    /** Redis 7.2 omits a command from MONITOR if CLIENT PAUSE has postponed it. */
+    @Test
+    void postponedWriteIsCopied() throws IOException {
+        startMonitoring(copier);
+        run(atSource, "CLIENT PAUSE 200 WRITE; HSET h m1 postponed");
+        if (!copier.finish().join()) {
+            assertFullCopy(copier, "call counters");
+        }
+        assertEqualServers();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SPOP s; SADD s new,SPOP",
+        "ZPOPMIN z,ZPOPMIN",
+        "BZPOPMAX none z 0,BZPOPMAX",
+        "ZREMRANGEBYRANK z 0 5,ZREMRANGEBYRANK",
+        "ZUNIONSTORE z 1 z WEIGHTS 2,ZUNIONSTORE",
+        "RENAME h x; HSET x m1 new; RENAME x h,RENAME",
+        "SWAPDB 1 2; HSET h m1 new,SWAPDB",
+        "HSET h m1 new; CONFIG RESETSTAT,call counters"
+    })
+    void unknownChangeNeedsAFullCopy(String change, String reason) throws IOException {
+        startMonitoring(copier);
+        run(atSource, change);
+        assertFullCopy(copier, reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HSET h new# #,length", "SADD h new#,replaced"})
+    void keyThatExpiredAndWasRecreatedNeedsAFullCopy(String write, String reason) throws IOException {
+        startMonitoring(copier);
+        run(atSource, "PEXPIREAT h 1");
+        times(MEMBERS, write);
+        assertFullCopy(copier, reason);
+    }
+
+    @Test
+    void lostCopyNeedsAFullCopy() throws IOException {
+        startMonitoring(copier);
+        run(atTarget, "PEXPIREAT h 1");
+        run(atSource, "HSET h m1 new");
+        assertFullCopy(copier, "length");
+    }
+
+    @Test
+    void refusedMonitorNeedsAFullCopy() throws IOException {
+        run(atSource, "ACL SETUSER default -monitor");
+        startMonitoring(copier);
+        run(atSource, "HSET h m1 new");
+        assertFullCopy(copier, "NOPERM");
+    }
+
+    @Test
+    void lostMonitorNeedsAFullCopy() throws IOException {
+        startMonitoring(copier);
+        run(atSource, "CLIENT KILL ID " + monitors().get(0).id() + "; HSET h m1 new");
+        assertFullCopy(copier, "lost");
+    }
+
+    @Test
+    void heavyTrafficNeedsAFullCopy() throws IOException {
+        startMonitoring(copier);
+        atSource.call(command("EXISTS", "x".repeat(17 << 20)));
+        run(atSource, "HSET h m1 new");
+        assertFullCopy(copier, "traffic");
+        await().until(() -> monitors().isEmpty());
+    }
+
+    @Test
+    void tooManyChangedMembersNeedAFullCopy() throws IOException {
+        Copier small = copier(Throttle.DEFAULT, 1 << 20);
+        startMonitoring(small);
+        times(MEMBERS, "HSET h m# new");
+        assertFullCopy(small, "memory");
+    }
+
+    @Test
+    void keyThatChangesInEveryHoldNeedsAFullCopy() throws IOException {
+        startMonitoring(copier);
+        BigKey hash = new BigKey(command("h")[0], "hash", 0, 0);
+        for (int i = 0; i < 100 && copier.fullCopyReason(hash).isEmpty(); i++) {
+            writeDuring(copier.finish(), new Random(i), List.of("HINCRBY h m1 1"));
+        }
+        assertFullCopy(copier, "held its writes");
+    }
+
+    @Test
+    void monitorRunsOnlyWhileAKeyNeedsIt() throws IOException {
+        times(MEMBERS, "SADD late m#");
+        startMonitoring(copier);
+        run(atSource, "DEL h s z");
+        await().until(() -> monitors().isEmpty());
+        run(atSource, "SREM late m1");
+        copier.catchUp().join();
+        run(atSource, "SREM late m2");
+        assertThat(copier.finish().join()).isTrue();
+        assertEqualServers();
+        copier.close();
+        await().until(() -> monitors().isEmpty());
+    }
+
+    private void fill() throws IOException {
+        times(MEMBERS, "HSET h m# #");
+        times(MEMBERS, "SADD s m#");
+        times(MEMBERS, "ZADD z #.1 m#");
+        run(atSource, "ZADD z inf top -inf bottom 1e-300 tiny");
+    }
+
+    private void startMonitoring(Copier copying) throws IOException {
+        fill();
+        copying.copy().join();
+        run(atSource, "HSET h first 1; SADD s first; ZADD z 1 first");
+        copying.catchUp().join();
+    }
+
+    private void assertFullCopy(Copier copying, String reason) throws IOException {
+        assertThat(copying.finish().join()).isFalse();
+        assertThat(copying.dirtyBigKeys()).hasSize(1);
+        assertThat(copying.fullCopyReason(copying.dirtyBigKeys().get(0)).orElseThrow())
+                .contains(reason);
+        copying.copyBig(copying.dirtyBigKeys()).join();
+        assertThat(copying.finish().join()).isTrue();
+        assertEqualServers();
+    }
+
+    private boolean fieldsCanExpire() throws IOException {
+        return !atSource.call("HEXPIRE").startsWith("-ERR unknown command");
+    }
+
+    private List<ClientEntry> monitors() {
+        return nodes.newClient(from).clients().join().stream()
+                .filter(client -> client.hasFlag('O'))
+                .toList();
+    }
+
+    /** Writes directly, in transactions and in scripts without declared keys, until some time after a step ends. */
+    private void writeDuring(CompletableFuture<?> step, Random random, List<String> commands) throws IOException {
+        for (int remaining = 700; remaining > 0; remaining -= step.isDone() ? 1 : 0) {
+            List<Object> words = new ArrayList<>();
+            for (String word : commands.get(random.nextInt(commands.size())).split(" ", -1)) {
+                words.add(
+                        switch (word) {
+                            case "@" -> randomMember(random);
+                            case "#" -> random.nextInt(1_000);
+                            case "%" -> random.nextGaussian() * MEMBERS;
+                            default -> word;
+                        });
+            }
+            switch (random.nextInt(4)) {
+                case 0 -> atSource.call(command("EVAL", "return redis.pcall(unpack(ARGV))", 0, words));
+                case 1 -> {
+                    atSource.call("MULTI");
+                    atSource.call(command(words));
+                    atSource.call("EXEC");
+                }
+                default -> atSource.call(command(words));
+            }
+        }
+        step.join();
+    }
+
+    private static Object randomMember(Random random) {
+        byte[] binary = new byte[random.nextInt(4)];
+        random.nextBytes(binary);
+        return random.nextInt(3) == 0 ? binary : "m" + random.nextInt(random.nextBoolean() ? 50 : 2 * MEMBERS);
+    }
+}
