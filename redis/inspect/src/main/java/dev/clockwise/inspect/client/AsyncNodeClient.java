@@ -5,6 +5,7 @@ import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.PipelineCall;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -80,6 +81,17 @@ public final class AsyncNodeClient implements NodeClient {
         return IntStream.range(0, commands.size())
                 .mapToObj(i -> sent.thenCompose(replies -> replies.get(i)))
                 .toList();
+    }
+
+    /** Sends commands as one call with one timeout, which is much cheaper than {@link #sendAll}. The result includes error replies. Not for scripts or tracking clients. */
+    public CompletableFuture<List<Value>> pipeline(List<byte[][]> commands) {
+        return commands.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : factory.runOnEventLoop(() -> {
+                    PipelineCall call = new PipelineCall(commands, failure -> abort(commands.get(0)[0], failure));
+                    connection().send(call);
+                    return call.replies();
+                });
     }
 
     private NodeConnection connection() {

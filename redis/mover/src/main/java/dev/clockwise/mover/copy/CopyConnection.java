@@ -26,6 +26,11 @@ record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implement
         return client.send(arguments);
     }
 
+    CompletableFuture<List<Value>> pipeline(List<byte[][]> commands) {
+        abortSignal.throwIfAborted();
+        return client.pipeline(commands);
+    }
+
     @Override
     public MoveException toException(String commandName, String errorReply) {
         return errorReply.startsWith("OOM")
@@ -42,7 +47,9 @@ record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implement
         int step = name.equals("MSET") ? 2 : 1;
         List<byte[][]> commands = new ArrayList<>();
         for (int i = 1; i < arguments.length; i += step) {
-            commands.add(command(arguments[0], Arrays.asList(arguments).subList(i, i + step)));
+            byte[][] single = Arrays.copyOfRange(arguments, i - 1, i + step);
+            single[0] = arguments[0];
+            commands.add(single);
         }
         return commands;
     }

@@ -47,6 +47,7 @@ final class CopySource {
     private final DirtyMemberTracker dirtyMembers;
     private final KeyScanner scan;
     private final BatchSizer batchSizer;
+    private final BatchReader reader;
     private final KeyLedger ledger;
     private final ExpiryTracker expiries;
     private final BigKeyCopier bigKeys;
@@ -60,7 +61,7 @@ final class CopySource {
     private boolean byElements;
 
     private int minBatchMicros;
-    private int lastBatchSize = 16;
+
     private long totalKeys;
     private long movingKeysFound;
     private long bytes;
@@ -74,6 +75,7 @@ final class CopySource {
         this.dirtyMembers = new DirtyMemberTracker(shared.clientFactory(), node, shared.memoryPerSet() / 4);
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
+        this.reader = new BatchReader(server, queue, dirtyTracker::markClean);
         this.ledger = new KeyLedger(shared.memoryPerSet());
         this.expiries = new ExpiryTracker(server, ledger);
         this.bigKeys = new BigKeyCopier(this, dirtyMembers);
@@ -133,7 +135,7 @@ final class CopySource {
                             shared.onProgress().run();
                             return dirtyTracker.isNearMemoryLimit()
                                     ? copyDirty()
-                                    : repeatWhile(() -> queue.size() >= lastBatchSize, this::copyBatch);
+                                    : repeatWhile(() -> queue.size() >= reader.batchSize(), this::copyBatch);
                         }))
                 .thenCompose(ignored -> copyQueue());
     }
@@ -164,7 +166,10 @@ final class CopySource {
 
     private CompletableFuture<Void> copyBatch() {
         boolean readByElements = byElements;
-        return runBatch(batchSizer, micros -> markCleanAndRead(micros, readByElements))
+        return runBatch(
+                        batchSizer,
+                        micros ->
+                                reader.read(micros, shared.rateLimiter().limitBatch(Integer.MAX_VALUE), readByElements))
                 .thenCompose(snapshots -> {
                     CompletableFuture<Void> earlier = pendingWrite;
                     long before = bytes;
@@ -174,22 +179,12 @@ final class CopySource {
                 });
     }
 
-    private CompletableFuture<List<KeySnapshot>> markCleanAndRead(int micros, boolean readByElements) {
-        List<Key> keys = KeySnapshot.first(
-                queue,
-                shared.rateLimiter().limitBatch(Math.min(KeySnapshot.maxKeysFor(micros), 2 * lastBatchSize + 16)));
-        keys.forEach(dirtyTracker::markClean);
-        return readByElements
-                ? KeySnapshot.readElements(server, keys, micros)
-                : KeySnapshot.readValues(server, keys, micros);
-    }
-
     private CompletableFuture<Void> store(List<KeySnapshot> snapshots, boolean readByElements) {
-        lastBatchSize = snapshots.size();
+
         Map<CopyTarget, List<KeySnapshot>> small = new LinkedHashMap<>();
         List<Key> shrunk = new ArrayList<>();
         for (KeySnapshot snapshot : snapshots) {
-            queue.remove();
+
             dirtyTracker.recordType(snapshot);
             ledger.record(snapshot);
             expiries.record(snapshot);

@@ -1,12 +1,12 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
 import static dev.clockwise.wire.reply.RespConversions.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +21,9 @@ final class CopyTarget {
      * stops.
      */
     private static final long EVICTION_CHECK_INTERVAL_BYTES = 1 << 20;
+
+    private static final byte[] SET = RespConversions.toArgument("SET");
+    private static final byte[] PXAT = RespConversions.toArgument("PXAT");
 
     private final CopyConnection server;
     private final CopyConnection tracking;
@@ -69,7 +72,9 @@ final class CopyTarget {
             } else if (!snapshot.type().equals(KeySnapshot.STRING)) {
                 commands.add(command("RESTORE", snapshot.key(), expiry, snapshot.value(), "REPLACE", "ABSTTL"));
             } else if (expiry != 0) {
-                commands.add(command("SET", snapshot.key(), snapshot.value(), "PXAT", expiry));
+                commands.add(new byte[][] {
+                    SET, snapshot.key().bytes(), snapshot.value(), PXAT, RespConversions.toArgument(expiry)
+                });
             } else {
                 strings.add(snapshot.key().bytes());
                 strings.add(snapshot.value());
@@ -90,9 +95,15 @@ final class CopyTarget {
      */
     CompletableFuture<Void> write(List<byte[][]> commands, long bytes, Consumer<Key> onDumpRejected) {
         List<byte[][]> split = new ArrayList<>();
-        commands.forEach(arguments -> split.addAll(server.splitForCluster(arguments)));
-        CompletableFuture<Void> written = concurrently(
-                split, arguments -> run(isRedis6 ? withoutStreamCounters(arguments) : arguments, onDumpRejected));
+        commands.forEach(arguments ->
+                split.addAll(server.splitForCluster(isRedis6 ? withoutStreamCounters(arguments) : arguments)));
+        CompletableFuture<Void> written = server.pipeline(split).thenAccept(replies -> {
+            for (int i = 0; i < replies.size(); i++) {
+                if (replies.get(i) instanceof Value.Error error) {
+                    onWriteError(split.get(i), error, onDumpRejected);
+                }
+            }
+        });
         bytesSinceCheck += bytes;
         if (bytesSinceCheck < EVICTION_CHECK_INTERVAL_BYTES) {
             return written;
@@ -101,24 +112,19 @@ final class CopyTarget {
         return CompletableFuture.allOf(written, checkEvictions());
     }
 
-    private CompletableFuture<Void> run(byte[][] arguments, Consumer<Key> onDumpRejected) {
-        return server.send(arguments).thenAccept(reply -> {
-            if (!(reply instanceof Value.Error error)) {
-                return;
-            }
-            String name = new String(arguments[0], UTF_8);
-            boolean unknown = error.text().startsWith("ERR unknown command");
-            if (name.equals("RESTORE") && error.text().matches("ERR (DUMP payload version|Bad data format).*")) {
-                onDumpRejected.accept(new Key(arguments[1]));
-            } else if (unknown && name.equals("HPEXPIREAT")) {
-                failUnsupported(new Key(arguments[1]), "hash with fields that expire");
-            } else if (!(unknown
-                    && name.equals(
-                            "XCFGSET"))) { // an unknown XCFGSET is ignored, because it only configures a feature that
-                // this server lacks
-                throw server.toException(name, error.text());
-            }
-        });
+    private void onWriteError(byte[][] arguments, Value.Error error, Consumer<Key> onDumpRejected) {
+        String name = new String(arguments[0], UTF_8);
+        boolean unknown = error.text().startsWith("ERR unknown command");
+        if (name.equals("RESTORE") && error.text().matches("ERR (DUMP payload version|Bad data format).*")) {
+            onDumpRejected.accept(new Key(arguments[1]));
+        } else if (unknown && name.equals("HPEXPIREAT")) {
+            failUnsupported(new Key(arguments[1]), "hash with fields that expire");
+        } else if (!(unknown
+                && name.equals(
+                        "XCFGSET"))) { // an unknown XCFGSET is ignored, because it only configures a feature that
+            // this server lacks
+            throw server.toException(name, error.text());
+        }
     }
 
     /** Removes the stream counter options that Redis added in 7.0. */

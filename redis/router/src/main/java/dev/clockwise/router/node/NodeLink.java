@@ -91,6 +91,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             outgoing.write(call.frame());
             if (call.needsEndMarker()) {
                 outgoing.add(replyGuard.createMarker(callCount));
+            } else if (call instanceof PipelineCall pipeline) {
+                replyGuard.expectPipeline(callCount, pipeline.commandCount());
             }
         }
     }

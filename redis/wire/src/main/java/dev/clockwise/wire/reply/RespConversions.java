@@ -1,9 +1,9 @@
 package dev.clockwise.wire.reply;
 
+import static dev.clockwise.wire.reply.RespConversions.listOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.wire.resp.Value;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,17 +20,22 @@ public final class RespConversions {
 
     /** Encodes each part with {@link #toArgument}. A list is expanded into one argument per element. */
     public static byte[][] command(Object... parts) {
-        List<byte[]> arguments = new ArrayList<>();
+        int count = 0;
+        for (Object part : parts) {
+            count += part instanceof List<?> list ? list.size() : 1;
+        }
+        byte[][] arguments = new byte[count][];
+        int next = 0;
         for (Object part : parts) {
             if (part instanceof List<?> list) {
                 for (Object element : list) {
-                    arguments.add(toArgument(element));
+                    arguments[next++] = toArgument(element);
                 }
             } else {
-                arguments.add(toArgument(part));
+                arguments[next++] = toArgument(part);
             }
         }
-        return arguments.toArray(new byte[0][]);
+        return arguments;
     }
 
     /** Encodes one argument. Binary values are used unchanged; anything else is converted to UTF-8 text. */

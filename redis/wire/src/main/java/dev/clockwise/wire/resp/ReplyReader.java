@@ -121,6 +121,13 @@ public final class ReplyReader {
         return type;
     }
 
+    /** Reads the next {@code count} replies as one frame. Call this between frames, on a connection without push messages. */
+    void joinNext(int count) {
+        pendingValues = count;
+        valueStarted = true;
+        type = '*';
+    }
+
     /** Returns whether the last frame was a push message rather than a reply. */
     public boolean isPush() {
         return type == '>';

@@ -5,6 +5,7 @@ import dev.clockwise.wire.ProtocolException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -246,21 +247,47 @@ public final class RequestReader {
 
     /** Encodes a request from its arguments, starting with the command name. */
     public static Request encodeRequest(ByteBufAllocator allocator, byte[]... arguments) {
+        byte[] frame = new byte
+                [maxEncodedSize(arguments)]; // One bulk write to a ByteBuf is much cheaper than many small ones.
+        int[] bounds = new int[2 * arguments.length];
+        int offset = putLength(frame, 0, '*', arguments.length);
+        for (int i = 0; i < arguments.length; i++) {
+            offset = putBulk(frame, offset, arguments[i]);
+            bounds[2 * i + 1] = offset - 2;
+            bounds[2 * i] = offset - 2 - arguments[i].length;
+        }
+        return new Request(allocator.buffer(offset).writeBytes(frame, 0, offset), bounds, arguments.length);
+    }
+
+    /** Encodes several commands into one buffer. */
+    public static ByteBuf encodePipeline(ByteBufAllocator allocator, List<byte[][]> commands) {
+        int size = 0;
+        for (byte[][] arguments : commands) {
+            size += maxEncodedSize(arguments);
+        }
+        byte[] frame = new byte[size];
+        int offset = 0;
+        for (byte[][] arguments : commands) {
+            offset = putLength(frame, offset, '*', arguments.length);
+            for (byte[] argument : arguments) {
+                offset = putBulk(frame, offset, argument);
+            }
+        }
+        return allocator.buffer(offset).writeBytes(frame, 0, offset);
+    }
+
+    private static int maxEncodedSize(byte[][] arguments) {
         int size = 16;
         for (byte[] argument : arguments) {
             size += argument.length + 16;
         }
-        byte[] frame = new byte[size]; // One bulk write to a ByteBuf is much cheaper than many small ones.
-        int[] bounds = new int[2 * arguments.length];
-        int offset = putLength(frame, 0, '*', arguments.length);
-        for (int i = 0; i < arguments.length; i++) {
-            offset = putLength(frame, offset, '$', arguments[i].length);
-            System.arraycopy(arguments[i], 0, frame, offset, arguments[i].length);
-            bounds[2 * i] = offset;
-            bounds[2 * i + 1] = offset + arguments[i].length;
-            offset = putLineEnd(frame, bounds[2 * i + 1]);
-        }
-        return new Request(allocator.buffer(offset).writeBytes(frame, 0, offset), bounds, arguments.length);
+        return size;
+    }
+
+    private static int putBulk(byte[] frame, int offset, byte[] argument) {
+        int start = putLength(frame, offset, '$', argument.length);
+        System.arraycopy(argument, 0, frame, start, argument.length);
+        return putLineEnd(frame, start + argument.length);
     }
 
     /** Writes a length header and, like the other put methods, returns the offset after it. */

@@ -29,6 +29,11 @@ public final class ScriptReplyGuard {
     /** The sequence numbers of the requests that are followed by a marker. */
     private final ArrayDeque<Long> markedRequests = new ArrayDeque<>();
 
+    private record Pipeline(long requestNumber, int commands) {}
+
+    /** The requests that consist of several commands. They count as one request with one reply. */
+    private final ArrayDeque<Pipeline> pipelines = new ArrayDeque<>();
+
     private long replyCount;
     private boolean markerIsNext;
     private boolean afterError;
@@ -45,6 +50,11 @@ public final class ScriptReplyGuard {
                 .frame();
     }
 
+    /** Makes {@link #readReply} return the replies to all commands of a request as one frame. */
+    public void expectPipeline(long requestNumber, int commands) {
+        pipelines.add(new Pipeline(requestNumber, commands));
+    }
+
     private static byte[] markerName(long requestNumber) {
         return ("clockwise-end-" + requestNumber + "-" + SECRET).getBytes(StandardCharsets.US_ASCII);
     }
@@ -55,6 +65,9 @@ public final class ScriptReplyGuard {
             return null;
         }
         markerIsNext = false;
+        if (!pipelines.isEmpty() && pipelines.getFirst().requestNumber() == replyCount + 1) {
+            reader.joinNext(pipelines.removeFirst().commands());
+        }
         ByteBuf reply = reader.read(bytes);
         if (reply != null && !reader.isPush()) {
             replyCount++;

@@ -41,6 +41,16 @@ public final class ValueParser {
         return new ValueParser(ByteBufUtil.getBytes(frame)).readValue();
     }
 
+    /** Parses the consecutive values in a frame. */
+    public static List<Value> parseAll(ByteBuf frame) {
+        ValueParser parser = new ValueParser(ByteBufUtil.getBytes(frame));
+        List<Value> values = new ArrayList<>();
+        while (parser.position < parser.in.length) {
+            values.add(parser.readValue());
+        }
+        return values;
+    }
+
     /**
      * Splits an array, set or push message into one slice per element, including each element's attributes. A null
      * array yields no slices, and any other type yields the whole frame. The slices are valid until the frame is
