@@ -25,6 +25,16 @@ final class MonitorLine {
         return text.substring(nameStart, nameEnd).toLowerCase(Locale.ROOT);
     }
 
+    /** Returns the client's address, or {@code lua} for a command in a script. */
+    String client() {
+        return text.substring(text.indexOf(' ', text.indexOf('[')) + 1, nameStart - 3);
+    }
+
+    /** Returns whether the command runs the script of {@link KeySnapshot}. */
+    boolean isSnapshotScript() {
+        return text.startsWith("EVAL\" \"-- clockwise:read", nameStart);
+    }
+
     /** Returns the unescaped arguments that follow the command name. */
     List<Key> arguments() {
         List<Key> arguments = new ArrayList<>();

@@ -27,8 +27,11 @@ import java.util.function.Consumer;
 final class WriteMonitor {
     private static final long HEARTBEAT_NANOS = 500_000_000;
 
-    /** Limits both the rate and the backlog, because the reply to a heartbeat queues behind the backlog. */
-    private static final long MAX_BYTES_PER_HEARTBEAT = 16 << 20;
+    /**
+     * Limits both the rate and the backlog of client traffic, because the reply to a heartbeat queues behind the backlog.
+     * At this rate, Redis 7.0 spends about half of its time formatting the output.
+     */
+    private static final long MAX_BYTES_PER_HEARTBEAT = 4 << 20;
 
     private final AsyncNodeClient client;
     private final BiConsumer<String, List<Key>> onWrite;
@@ -38,6 +41,8 @@ final class WriteMonitor {
     /** The value that the server's call counter of each write command has if no call was missed. */
     private final Map<String, Long> expectedCalls = new HashMap<>();
 
+    private String copierAddress = "";
+    private String callerAddress = "";
     private long bytesSinceHeartbeat;
     private boolean started;
     private boolean closed;
@@ -110,8 +115,7 @@ final class WriteMonitor {
         try {
             MonitorLine line = new MonitorLine(text.bytes());
             String name = line.command();
-            // The copy of a hash passes every field to HPEXPIRETIME, and is already throttled.
-            bytesSinceHeartbeat += name.equals("hpexpiretime") ? 0 : text.bytes().length;
+            bytesSinceHeartbeat += isFromCopier(line) ? 0 : text.bytes().length;
             if (bytesSinceHeartbeat > MAX_BYTES_PER_HEARTBEAT) {
                 fail("its server has too much traffic for MONITOR");
             } else if (!nonWriteCommands.contains(name)) {
@@ -121,6 +125,14 @@ final class WriteMonitor {
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             fail("the output of MONITOR has an unknown format");
         }
+    }
+
+    /** Recognizes the copier's reads, which are already throttled. A script's commands follow the line of its caller. */
+    private boolean isFromCopier(MonitorLine line) {
+        String address = line.client();
+        callerAddress = address.equals("lua") ? callerAddress : address;
+        copierAddress = line.isSnapshotScript() ? address : copierAddress;
+        return callerAddress.equals(copierAddress);
     }
 
     private CompletableFuture<Void> reportFailure(CompletableFuture<?> step) {

@@ -176,10 +176,20 @@ class IncrementalCopyTest extends TwoServers {
     @Test
     void heavyTrafficNeedsAFullCopy() throws IOException {
         startMonitoring(copier);
-        atSource.call(command("EXISTS", "x".repeat(17 << 20)));
+        atSource.call(command("EXISTS", "x".repeat(5 << 20)));
         run(atSource, "HSET h m1 new");
         assertFullCopy(copier, "traffic");
         await().until(() -> monitors().isEmpty());
+    }
+
+    @Test
+    void readsOfTheCopierDoNotCountAsTraffic() throws IOException {
+        startMonitoring(copier);
+        // The copier names this key several times to read it.
+        atSource.call(command("SET", "x".repeat(2 << 20), 1));
+        run(atSource, "HSET h m1 new");
+        assertThat(copier.finish().join()).isTrue();
+        assertEqualServers();
     }
 
     @Test
