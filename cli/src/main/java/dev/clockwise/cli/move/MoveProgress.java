@@ -112,7 +112,7 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
             bigKeyNoteCount++;
             longestReportedCopyTime = Collections.max(List.of(longestReportedCopyTime, time));
             onNotice("found big key " + bigKey.name() + " (" + bigKey.type() + ", " + Formatting.bytes(bigKey.bytes())
-                    + "), which the preflight check missed: if it keeps changing, writes to it will pause for about "
+                    + "), which the preflight check missed: if it keeps changing, writes to it may pause for about "
                     + MoveText.formatDuration(time));
         }
     }

@@ -152,8 +152,9 @@ final class MoveText {
                             Formatting.bytes(bigKey.bytes()),
                             formatDuration(bigKey.copyTime())));
             table.addNote(omittedRowsNote(bigKeys))
-                    .addNote("Writes to a big key are paused only if it keeps changing; reads continue."
-                            + " The pauses of several such keys add up.")
+                    .addNote(
+                            "Writes to a big key are paused only if it keeps changing, and normally not for hashes, sets and sorted sets; reads continue."
+                                    + " The pauses of several such keys add up.")
                     .print(terminal);
             terminal.println();
         }

@@ -6,6 +6,7 @@ import static dev.clockwise.wire.reply.RespConversions.listOf;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
@@ -19,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reports the write commands that a server executes, including those in scripts and transactions, using MONITOR. If it
@@ -32,6 +35,10 @@ final class WriteMonitor {
      * At this rate, Redis 7.0 spends about half of its time formatting the output.
      */
     private static final long MAX_BYTES_PER_HEARTBEAT = 4 << 20;
+
+    /** Matches the modules other than those that ship with Redis or Valkey, which change no members of core types. */
+    private static final Pattern UNKNOWN_MODULE =
+            Pattern.compile("module:name=(?!(?:search|ReJSON|json|bf|timeseries|vectorset|lua),)([^,]*)");
 
     private final AsyncNodeClient client;
     private final BiConsumer<String, List<Key>> onWrite;
@@ -73,11 +80,21 @@ final class WriteMonitor {
         started = true;
         // OPTIN tracks no keys. It makes the routers' TrackingGuard close this connection if the mover stalls.
         return reportFailure(client.execute("CLIENT", "TRACKING", "ON", "OPTIN")
+                .thenCompose(ok -> client.execute("INFO", "modules"))
+                .thenAccept(modules -> requireKnownModules(modules.toString()))
                 .thenCompose(ok -> client.execute("COMMAND"))
                 .thenAccept(commands -> listOf(commands).forEach(command -> classify(listOf(command))))
                 .thenCompose(ignored -> client.execute("MONITOR"))
                 .thenCompose(ok -> client.info("commandstats"))
                 .thenAccept(stats -> expectedCalls.replaceAll((name, unused) -> calls(stats, name))));
+    }
+
+    /** Throws if the INFO reply lists a module that could change a member without running a command. */
+    static void requireKnownModules(String info) {
+        Matcher module = UNKNOWN_MODULE.matcher(info);
+        if (module.find()) {
+            throw new MoveException("MONITOR cannot show the writes of the module " + module.group(1));
+        }
     }
 
     /** Classifies a COMMAND entry. Blocking and module commands are not counted, as a server may count them late. */

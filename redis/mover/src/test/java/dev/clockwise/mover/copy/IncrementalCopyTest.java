@@ -2,6 +2,7 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.wire.reply.RespConversions.command;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -289,5 +290,13 @@ class IncrementalCopyTest extends TwoServers {
         byte[] binary = new byte[random.nextInt(4)];
         random.nextBytes(binary);
         return random.nextInt(3) == 0 ? binary : "m" + random.nextInt(random.nextBoolean() ? 50 : 2 * MEMBERS);
+    }
+
+    @Test
+    void unknownModuleRulesOutMonitor() {
+        String bundled = "# Modules\r\nmodule:name=vectorset,ver=1,api=1\r\n";
+        WriteMonitor.requireKnownModules(bundled);
+        assertThatThrownBy(() -> WriteMonitor.requireKnownModules(bundled + "module:name=searchlight,ver=1\r\n"))
+                .hasMessageEndingWith("the module searchlight");
     }
 }

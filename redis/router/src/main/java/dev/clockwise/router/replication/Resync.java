@@ -11,14 +11,15 @@ import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,24 +33,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Resync {
 
-    /** Number of scan pages between progress reports. The reports keep other routers from taking over the resync. */
-    private static final int PAGES_PER_REPORT = 16;
+    /** Number of pages and batches between progress reports. The reports keep other routers from taking over the resync. */
+    private static final int STEPS_PER_REPORT = 16;
+
+    /** Scanning a key costs less than half as much as reading it. */
+    private static final int BATCHES_PER_PAGE = 2;
 
     private static final byte[] HINTS = RespConversions.toArgument(ReservedKeys.REPLICATION + ":hints");
 
     /** Throttles a resync. */
     public interface Pacer {
 
-        /** No pauses. Each source has one page in flight. */
+        /** No pauses. Each source has one batch in flight. */
         Pacer UNTHROTTLED = (keys, bytes) -> CompletableFuture.completedFuture(null);
 
-        /** Returns the SCAN COUNT. */
-        default int pageSize() {
+        /** Returns the number of keys that are copied together. */
+        default int batchSize() {
             return 100;
         }
 
-        /** Returns a future that completes when the next page may start. */
-        CompletableFuture<?> afterPage(int keys, long bytes);
+        /** Returns a future that completes when the next batch may start. */
+        CompletableFuture<?> afterBatch(int keys, long bytes);
     }
 
     /** How to handle a key whose last in-sync servers are down or have lost their data. */
@@ -73,7 +77,7 @@ public final class Resync {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong scanned = new AtomicLong();
     private final CompletableFuture<Void> result = new CompletableFuture<>();
-    private long pages;
+    private long steps;
     private long deleted;
     private boolean hinted;
 
@@ -188,53 +192,79 @@ public final class Resync {
     private CompletableFuture<Void> scanAll(List<Holder> holders, boolean asTarget) {
         List<CompletableFuture<Void>> scans = new ArrayList<>();
         for (Holder holder : holders) {
-            CompletableFuture<Void> scan = new CompletableFuture<>();
-            scans.add(scan);
-            scanPage(holder, asTarget, hinted ? ScanCursor.ofElements("SSCAN", HINTS) : ScanCursor.ofKeys(), scan);
+            Scan scan = new Scan(holder, asTarget);
+            scans.add(scan.done);
+            scan.step();
         }
         return Futures.allOf(scans);
     }
 
-    private void scanPage(Holder holder, boolean asTarget, ScanCursor cursor, CompletableFuture<Void> scan) {
-        if (result.isDone()) {
-            return;
-        }
-        CompletableFuture<Value> reply = clientFor(holder).execute(cursor.nextCommand(pacer.pageSize()));
-        CompletableFuture<?> unused = failFast(reply.thenCompose(page -> {
-            List<byte[]> toCopy = selectKeys(holder, asTarget, cursor.advance(page));
-            return reportProgress()
-                    .thenCompose(reported -> deleteLost(holder, toCopy))
-                    .thenCompose(dropped -> copy(toCopy, true))
-                    .thenCompose(copiedBytes -> pacer.afterPage(toCopy.size(), copiedBytes))
-                    .thenRun(() -> {
-                        if (cursor.hasNext()) {
-                            scanPage(holder, asTarget, cursor, scan);
-                        } else {
-                            scan.complete(null);
-                        }
-                    });
-        }));
-    }
+    /** Scans one server. Selected keys are collected into full batches, because each script call has a high fixed cost. */
+    private final class Scan {
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final Holder holder;
+        private final boolean asTarget;
+        private final ScanCursor cursor = hinted ? ScanCursor.ofElements("SSCAN", HINTS) : ScanCursor.ofKeys();
+        private final Set<Value> selected = new LinkedHashSet<>();
 
-    /** Returns the keys of a page that this server must receive (if {@code asTarget}) or supply. */
-    private List<byte[]> selectKeys(Holder holder, boolean asTarget, List<Value> found) {
-        scanned.addAndGet(found.size());
-        List<byte[]> toCopy = new ArrayList<>();
-        for (Value item : new LinkedHashSet<>(found)) {
-            byte[] key = ((Value.Text) item).bytes();
-            int index = replicaSet.load(membership, key).indexOf(holder);
-            Holder source = source();
-            boolean isSource = source != null && source.server().equals(holder.server());
-            boolean shouldCopy = asTarget
-                    ? index >= 0 && !isSource && replicaSet.needsResync(index)
-                    : isSource
-                            && IntStream.range(0, replicaSet.size())
-                                    .anyMatch(i -> i != index && replicaSet.needsResync(i));
-            if (shouldCopy && !ReservedKeys.contains(key)) {
-                toCopy.add(key);
+        Scan(Holder holder, boolean asTarget) {
+            this.holder = holder;
+            this.asTarget = asTarget;
+        }
+
+        void step() {
+            if (!cursor.hasNext() && selected.isEmpty()) {
+                done.complete(null);
+            } else if (!result.isDone()) {
+                CompletableFuture<?> unused = failFast(reportProgress()
+                        .thenCompose(reported ->
+                                cursor.hasNext() && selected.size() < pacer.batchSize() ? readPage() : copyBatch())
+                        .thenRun(this::step));
             }
         }
-        return toCopy;
+
+        private CompletableFuture<Void> readPage() {
+            return clientFor(holder)
+                    .execute(cursor.nextCommand(BATCHES_PER_PAGE * pacer.batchSize()))
+                    .thenAccept(page -> {
+                        List<Value> found = cursor.advance(page);
+                        scanned.addAndGet(found.size());
+                        for (Value key : found) {
+                            if (shouldCopy(holder, asTarget, RespConversions.bytesOf(key))) {
+                                selected.add(key);
+                            }
+                        }
+                    });
+        }
+
+        private CompletableFuture<Void> copyBatch() {
+            List<byte[]> batch = new ArrayList<>();
+            for (Iterator<Value> next = selected.iterator();
+                    next.hasNext() && batch.size() < pacer.batchSize();
+                    next.remove()) {
+                batch.add(RespConversions.bytesOf(next.next()));
+            }
+            return deleteLost(holder, batch)
+                    .thenCompose(dropped -> copy(batch, true))
+                    .thenCompose(copiedBytes -> pacer.afterBatch(batch.size(), copiedBytes))
+                    .thenRun(() -> {});
+        }
+    }
+
+    /** Returns whether a server must receive (if {@code asTarget}) or supply a key. */
+    private boolean shouldCopy(Holder holder, boolean asTarget, byte[] key) {
+        int index = replicaSet.load(membership, key).indexOf(holder);
+        Holder source = source();
+        boolean isSource = source != null && source.server().equals(holder.server());
+        if (isSource == asTarget || ReservedKeys.contains(key)) {
+            return false;
+        }
+        for (int i = 0; i < replicaSet.size(); i++) {
+            if ((asTarget ? i == index : i != index) && replicaSet.needsResync(i)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the source for the key loaded in the replica set, or null if it has none. */
@@ -261,7 +291,7 @@ public final class Resync {
     }
 
     private CompletableFuture<Void> reportProgress() {
-        return pages++ % PAGES_PER_REPORT != 0
+        return steps++ % STEPS_PER_REPORT != 0
                 ? CompletableFuture.completedFuture(null)
                 : Futures.allOf(membership.holders().stream()
                         .filter(holder -> holder.member().isJoining())

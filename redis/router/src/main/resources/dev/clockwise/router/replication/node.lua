@@ -176,10 +176,13 @@ if taking then
   end
   -- The reply is limited to 1 MiB, or to one key. Strings are read 16 at a time, so that few reads are wasted.
   local values, bytes, strings = {}, 0, nil
+  -- For a large batch, one INFO is cheaper than a PTTL for each string.
+  local noneExpires = #ARGV > 37 and info('keyspace'):find('db0:keys=%d+,expires=0,')
   for i = 1, #ARGV - 5 do
     local key, at = ARGV[i + 5], (i - 1) % 16 + 1
     if at == 1 then strings = call('MGET', unpack(ARGV, i + 5, math.min(i + 20, #ARGV))) end
-    local text, left = strings[at], call('PTTL', key)
+    local text = strings[at]
+    local left = text and noneExpires and -1 or call('PTTL', key)
     local elements = step == 'take-elements' and not text and readElements(key)
     local value = text or elements or left ~= -2 and call('DUMP', key) or ''
     bytes = bytes + #value

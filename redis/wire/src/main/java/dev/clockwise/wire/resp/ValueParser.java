@@ -21,6 +21,8 @@ import java.util.List;
 public final class ValueParser {
 
     /** Used to rescan frames whose size has already been checked. */
+    private static final int MAX_INITIAL_CAPACITY = 1024;
+
     private static final Limits UNLIMITED = Limits.DEFAULT.withFrameBytes(Integer.MAX_VALUE);
 
     /** An aggregate that is being filled. */
@@ -171,8 +173,14 @@ public final class ValueParser {
         if (count.equals("-1")) {
             return new Value.Nothing();
         }
-        List<Value> values = new ArrayList<>();
-        openAggregates.push(new OpenAggregate(values, valuesPerEntry * Long.parseLong(count)));
+        long size = valuesPerEntry * Long.parseLong(count);
+        List<Value> values = new ArrayList<>((int) Math.min(size, MAX_INITIAL_CAPACITY));
+        // Most aggregates contain only bulk strings, which need no stack.
+        while (values.size() < size && in[position] == '$') {
+            position++;
+            values.add(readBulk());
+        }
+        openAggregates.push(new OpenAggregate(values, size));
         return new Value.Values(type, values);
     }
 
