@@ -2,8 +2,11 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.OtherServers;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.store.Store;
@@ -40,10 +43,17 @@ class MoveMeasures {
     private static final class Stage implements AutoCloseable {
         final Site site = new Site();
         final List<Integer> ports = new ArrayList<>();
+        private final RedisBinary binary;
         private String source = "";
         private int size = 4;
 
-        Stage() throws IOException {}
+        Stage() throws IOException {
+            this(RedisServer.version());
+        }
+
+        Stage(RedisBinary binary) throws IOException {
+            this.binary = binary;
+        }
 
         void start(String store, int routers, Strings strings) throws Exception {
             source = switch (store) {
@@ -51,7 +61,7 @@ class MoveMeasures {
                 case "etcd" -> site.own(EtcdEnsemble.start(3)).storeUri("/site");
                 default -> site.file("topology.yaml").toString();
             };
-            site.publish(source, site.startServers());
+            site.publish(source, site.startServers(binary));
             for (int server = 0; server < 4; server++) {
                 strings.fill(site.servers.get(server), site.keysOf(server, 4));
             }
@@ -115,7 +125,7 @@ class MoveMeasures {
                 "Beside Redis Cluster and Valkey",
                 "A fifth node joins four, without clients. Deletes are included. Rounds, in turns and on new servers: "
                         + ROUNDS
-                        + ". Each figure is the median, and the range is behind it. Aims: twice the rate of reshard, and 0.3 of Valkey's with small keys.",
+                        + ". Each figure is the median, and the range is behind it. Aims: twice the rate of reshard, and 0.4 of Valkey's with small keys.",
                 "keys | who | moved | whole command, s | the move itself, s | its keys a second | servers' processor, s"
                         + " | clockwise is so many times as fast: whole | itself");
         for (Strings strings : List.of(MILLION, new Strings(200_000 / SCALE, 16 << 10))) {
@@ -123,6 +133,7 @@ class MoveMeasures {
             List<Timing> usual = new ArrayList<>();
             List<Timing> deep = new ArrayList<>();
             List<Timing> valkey = new ArrayList<>();
+            List<Timing> oursOnValkey = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
                 try (Stage stage = new Stage()) {
                     stage.start("file", 1, strings);
@@ -130,12 +141,17 @@ class MoveMeasures {
                 }
                 usual.add(Reshard.byRedisCli(strings, 10));
                 deep.add(Reshard.byRedisCli(strings, 1000));
+                try (Stage stage = new Stage(OtherServers.valkey())) {
+                    stage.start("file", 1, strings);
+                    oursOnValkey.add(stage.move());
+                }
                 valkey.add(Reshard.byValkey(strings));
             }
             compare(strings, "clockwise move", ours, ours);
             compare(strings, "reshard, pipeline 10 (default)", usual, ours);
             compare(strings, "reshard, pipeline 1,000", deep, ours);
-            compare(strings, "Valkey, CLUSTER MIGRATESLOTS", valkey, ours);
+            compare(strings, "clockwise move on Valkey", oursOnValkey, oursOnValkey);
+            compare(strings, "Valkey, CLUSTER MIGRATESLOTS", valkey, oursOnValkey);
         }
     }
 

@@ -109,7 +109,7 @@ public final class Repair {
     private void copy() {
         writableNodes().forEach(holder -> await(() -> Incarnation.verify(clientFor(holder), membership, holder)));
         Resync resync = new Resync(membership, this::clientFor, Resync.Pacer.UNTHROTTLED, Resync.OnLoss.KEEP);
-        int pageSize = Resync.Pacer.UNTHROTTLED.pageSize();
+        int pageSize = Resync.Pacer.UNTHROTTLED.batchSize();
         for (int from = 0; from < keys.size(); from += pageSize) {
             List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + pageSize));
             await(() -> resync.repair(batch));

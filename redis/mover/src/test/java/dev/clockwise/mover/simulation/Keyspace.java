@@ -52,7 +52,8 @@ final class Keyspace {
                 Resp.array(command.from(1).stream()
                         .map(each -> has(each) ? Resp.text(valueOf(each)) : "$-1\r\n")
                         .toList());
-            case "GETRANGE" -> Resp.text(valueOf(key));
+            case "GETRANGE" -> find(key).type().equals("list") ? Resp.error("WRONGTYPE") : Resp.text(valueOf(key));
+            case "PEXPIRETIME" -> Resp.number(find(key).expiry());
             case "LRANGE" ->
                 Resp.texts(elements(key)
                         .limit(command.number(3) + 1)
