@@ -142,7 +142,8 @@ public final class PresenceAnnouncer implements AutoCloseable {
                         .orElse(null)
                 : null;
         if (readiness != null
-                && (readiness.client().isBroken() || !readiness.client().node().equals(node))) {
+                && (readiness.client().isBroken()
+                        || !Objects.equals(readiness.client().node(), node))) {
             readiness.client().close();
             readiness = null;
         }

@@ -277,6 +277,7 @@ public final class Copier implements AutoCloseable {
     private CompletableFuture<Void> countAtTarget(
             String targetServer, CopyTarget target, AtomicLong counted, List<Key> unexpected) {
         KeyScanner scan = new KeyScanner(clientFactory, target.server(), throttle);
+        scan.enablePrefetch();
         return repeatWhile(
                 scan::hasMore,
                 () -> scan.next(name -> {

@@ -20,6 +20,7 @@ final class KeyScanner {
     private final BatchSizer batchSizer;
     private final ScanCursor cursor = ScanCursor.ofKeys();
     private long scannedKeys;
+    private boolean prefetching;
 
     /** The next page, if it was requested ahead. */
     private @Nullable CompletableFuture<Value> nextPage;
@@ -30,6 +31,11 @@ final class KeyScanner {
         this.batchSizer = new BatchSizer(clientFactory, server, throttle);
     }
 
+    /** Lets the server scan the next page while the current one is consumed. Use it only if the mover sends no other batches to that server. */
+    void enablePrefetch() {
+        prefetching = true;
+    }
+
     boolean hasMore() {
         return cursor.hasNext();
     }
@@ -38,12 +44,12 @@ final class KeyScanner {
         return scannedKeys;
     }
 
-    /** Reads one page. The server scans the following page while the consumer runs. */
+    /** Reads one page. */
     CompletableFuture<Void> next(Consumer<byte[]> keys) {
         return (nextPage == null ? requestPage() : nextPage)
                 .thenApply(reply -> {
                     List<Value> page = cursor.advance(reply);
-                    nextPage = cursor.hasNext() ? requestPage() : null;
+                    nextPage = prefetching && cursor.hasNext() ? requestPage() : null;
                     return page;
                 })
                 .thenAcceptAsync(page -> consume(page, keys), eventLoop); // runs after the request has been flushed
