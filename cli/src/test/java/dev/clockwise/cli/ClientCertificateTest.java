@@ -144,7 +144,7 @@ class ClientCertificateTest {
                 talk.call("SET k 1");
                 CommandRun.expecting(
                         0,
-                        "move --yes --force --patience 10 " + file + " cluster://127.0.0.1:" + ports.get(0) + "?ca="
+                        "move --yes --patience 10 " + file + " cluster://127.0.0.1:" + ports.get(0) + "?ca="
                                 + CERTIFICATE + "&identity=" + identity);
                 assertThat(talk.call("INCR k")).isEqualTo(":2\r\n");
                 assertThat(direct.call("GET k")).isEqualTo("$1\r\n2\r\n");

@@ -5,6 +5,7 @@ import static dev.clockwise.mover.cluster.ClusterNodes.ask;
 import static dev.clockwise.mover.cluster.ClusterNodes.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalCluster;
@@ -37,6 +38,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -108,7 +110,7 @@ class IntoClusterTest {
         return resource;
     }
 
-    private RedisListener startRouter(Path topology) throws IOException {
+    private RedisListener startRouter(Object topology) throws IOException {
         return own(RouterServer.start(ServerDocument.parse(
                         "clockwise: 1\nadmin: off\nthreads: 2\nclusters: [{ name: r" + resources.size()
                                 + ", listen: '127.0.0.1:0', topology: '" + topology + "' }]\n",
@@ -283,6 +285,11 @@ class IntoClusterTest {
         List<String> claims = new ArrayList<>();
         moveWithOnce(Step.SWITCH, step -> {
             Files.copy(file, outdated);
+            assertThat(new ProcessBuilder("cp", "-r", ".t.yaml.history", ".outdated.yaml.history")
+                            .directory(file.resolveSibling(".").toFile())
+                            .start()
+                            .waitFor())
+                    .isZero();
             cluster.primaries().forEach(primary -> claims.add(ask(primary, "GET clockwise:fence")));
         });
         // Restore the claim, as if the mover had died right after the cutover.
@@ -298,6 +305,64 @@ class IntoClusterTest {
         assertThat(clusterKeys()).isEqualTo(101);
         move(0, " --yes");
         assertThat(clusterKeys()).isEqualTo(100);
+    }
+
+    /** Leaves a complete copy and its claim in the cluster, as if the mover had died. */
+    private void abandonCopy() {
+        assertThatThrownBy(() -> moveWithOnce(Step.HOLD, step -> {
+                    throw new AssertionError("killed");
+                }))
+                .hasMessage("killed");
+        assertThat(clusterKeys()).isEqualTo(101);
+    }
+
+    @Test
+    void copiesOfAnEndedMoveAreDeletedOnlyByForce() {
+        abandonCopy();
+        TopologySource store = own(TopologySource.open(file));
+        Revision copying = store.current();
+        store.propose(copying.version(), copying.then(copying.topology()), "test")
+                .toCompletableFuture()
+                .join();
+        assertThat(run(0, "move --yes --force --patience 10 --weight a=1 -t " + file))
+                .contains("may have another use now");
+        assertThat(clusterKeys()).isEqualTo(101);
+        run(0, "move --cancel --force -t " + file);
+        assertThat(clusterKeys()).isZero();
+    }
+
+    @Test
+    void cancelKeepsTheWritesOfARouterThatWasStartedOnTheCluster() throws IOException {
+        abandonCopy();
+        assertThat(connect(startRouter(uri)).call("SET theirs v")).isEqualTo("+OK\r\n");
+        assertThat(run(0, "move --cancel -t " + file)).contains("under another topology document");
+        assertThat(clusterKeys()).isEqualTo(102);
+    }
+
+    @Test
+    void cancelReportsCopiesWhoseClaimWasEvicted() {
+        abandonCopy();
+        cluster.primaries().forEach(primary -> ask(primary, "DEL clockwise:fence"));
+        assertThat(run(0, "move --cancel -t " + file)).contains("100 keys", "FLUSHALL");
+    }
+
+    @Test
+    void uriCanBeEditedButNotReplacedWithAnotherCluster() throws IOException {
+        move(0, " --yes");
+        Path draft = file.resolveSibling("draft.yaml");
+        String document = Files.readString(file);
+        String apply = "topology apply " + draft + " -t " + file + " --over "
+                + own(TopologySource.open(file)).current().version();
+        Files.writeString(draft, document.replace(uri, "cluster://127.0.0.1:" + FreePorts.take()));
+        assertThat(run(2, apply)).contains("no seed in common");
+        Files.writeString(draft, document.replace(uri, uri + "?wait=soon"));
+        assertThat(run(2, apply)).contains("must be a duration");
+        Files.writeString(draft, document.replace(uri, uri + "?wait=5s"));
+        run(0, apply);
+        await().until(() -> ClusterReference.uriOf(
+                        router.fleet().table().document().topology())
+                .equals(Optional.of(uri + "?wait=5s")));
+        assertThat(client.call("DBSIZE")).isEqualTo(":100\r\n");
     }
 
     @Test

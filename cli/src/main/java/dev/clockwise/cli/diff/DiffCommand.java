@@ -93,7 +93,7 @@ public final class DiffCommand extends ReportCommand {
         if (ownersFile != null && keyFile != null) {
             throw new CliException("--keys cannot be combined with --owners, which supplies its own keys");
         }
-        NamedTopology left = NamedTopology.read(documents.get(0));
+        NamedTopology left = NamedTopology.read(documents.get(0)).withClusterResolved();
         DiffReport diff = ownersFile == null
                 ? compareDocuments(left)
                 : compareWithRecordedOwners(left, KeySource.of(ownersFile, raw));
@@ -102,7 +102,7 @@ public final class DiffCommand extends ReportCommand {
     }
 
     private DiffReport compareDocuments(NamedTopology left) {
-        NamedTopology right = NamedTopology.read(documents.get(1));
+        NamedTopology right = NamedTopology.read(documents.get(1)).withClusterResolved();
         Placement leftPlacement = TopologyOptions.buildPlacement(terminal, left.topology());
         Placement rightPlacement = TopologyOptions.buildPlacement(terminal, right.topology());
         Difference exact = Difference.isExact(leftPlacement, rightPlacement)

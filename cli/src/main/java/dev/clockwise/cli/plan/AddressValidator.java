@@ -4,10 +4,14 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.json.RedactedAddress;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -67,14 +71,31 @@ public final class AddressValidator {
         }
     }
 
-    /** Rejects a change into or out of a Redis Cluster, which would leave all keys behind. */
+    /** Rejects a change into, out of or between Redis Clusters, which would leave all keys behind. */
     public static void requireSameBackend(Topology before, Topology after, boolean force) {
+        if (!force
+                && ClusterReference.isCluster(before)
+                && ClusterReference.isCluster(after)
+                && Collections.disjoint(
+                        seedsOf(before),
+                        ClusterAddress.parse(ClusterReference.uriOf(after).orElseThrow())
+                                .seeds())) {
+            throw new CliException(
+                    "the old and new cluster URIs have no seed in common, so they may be different clusters: keep one seed, or add --force; nothing was written");
+        }
         if (!force && ClusterReference.isCluster(before) != ClusterReference.isCluster(after)) {
             throw new CliException((ClusterReference.isCluster(after)
                             ? "the routers would switch to a Redis Cluster without their keys: use clockwise move TOPOLOGY cluster://HOSTS, or add --force"
                             : "the routers would leave their Redis Cluster, and lose every write that it has received: add --force to accept that")
                     + "; nothing was written");
         }
+    }
+
+    /** Ignores the options of the URI, because the files that they name may no longer exist. */
+    private static List<String> seedsOf(Topology cluster) {
+        return ClusterAddress.parse(
+                        RedactedAddress.of(ClusterReference.uriOf(cluster).orElseThrow()))
+                .seeds();
     }
 
     private static boolean isEmbedded(Node node) {

@@ -131,7 +131,7 @@ class IntoClusterTrialTest {
             mover.kill();
         }
         Traffic.awaitService(traffic); // a router ends the last hold
-        site.startMove(store, "--cancel").awaitSuccess();
+        site.startMove(store, "--cancel", "--force").awaitSuccess();
         assertThat(cluster.primaries())
                 .allSatisfy(primary -> assertThat(ask(primary, "DBSIZE")).isEqualTo("0"));
 

@@ -184,7 +184,7 @@ public final class RedisListener implements AutoCloseable {
 
     /**
      * Starts advertising this router's topology version on each node. An audit checks these versions before it deletes
-     * keys from nodes that do not own them. Does nothing for Redis Cluster. Call at most once.
+     * keys from nodes that do not own them. Does nothing if the source is a cluster URI. Call at most once.
      */
     public void startAnnouncingPresence() {
         if (!(source instanceof ClusterSource)) {

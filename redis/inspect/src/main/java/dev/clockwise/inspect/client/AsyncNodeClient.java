@@ -104,7 +104,7 @@ public final class AsyncNodeClient implements NodeClient {
     @Override
     public MoveException toException(String command, String errorReply) {
         String message = failureMessage(command, errorReply);
-        return errorReply.matches("(BUSY|LOADING|MOVED |ASK |TRYAGAIN |CLUSTERDOWN |UNBLOCKED ).*")
+        return errorReply.matches("(BUSY|LOADING|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|UNBLOCKED) .*")
                         || errorReply.contains("READONLY ")
                 ? MoveException.retryable(message)
                 : new MoveException(message);

@@ -109,9 +109,9 @@ public final class Repair {
     private void copy() {
         writableNodes().forEach(holder -> await(() -> Incarnation.verify(clientFor(holder), membership, holder)));
         Resync resync = new Resync(membership, this::clientFor, Resync.Pacer.UNTHROTTLED, Resync.OnLoss.KEEP);
-        int pageSize = Resync.Pacer.UNTHROTTLED.batchSize();
-        for (int from = 0; from < keys.size(); from += pageSize) {
-            List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + pageSize));
+        int batchSize = Resync.Pacer.UNTHROTTLED.batchSize();
+        for (int from = 0; from < keys.size(); from += batchSize) {
+            List<byte[]> batch = keys.subList(from, Math.min(keys.size(), from + batchSize));
             await(() -> resync.repair(batch));
             repaired += batch.size();
         }

@@ -65,7 +65,7 @@ final class BatchReader {
                     1
                             + (long) micros
                                     * BYTES_PER_MICRO
-                                    / ((hasExpiringKeys ? 2 : 1) * BYTES_PER_MICRO + meanStringBytes));
+                                    / ((hasExpiringKeys ? 2L : 1L) * BYTES_PER_MICRO + meanStringBytes));
             return readStrings(cleanHead(batchSize));
         }
         int limit = keysForScript > 0 ? keysForScript : 2 * batchSize + 16;
@@ -139,7 +139,7 @@ final class BatchReader {
         if (reply instanceof Value.Number number) {
             return number.number();
         }
-        lacksExpireTime = true;
+        lacksExpireTime |= !reply.toString().contains("BUSY ");
         return Long.MIN_VALUE;
     }
 

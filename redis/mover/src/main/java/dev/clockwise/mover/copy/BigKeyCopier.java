@@ -203,12 +203,12 @@ final class BigKeyCopier {
             long offset = source.clockSkew(source.targetOf(key)).offsetMillis();
             if (dirtyMembersOnly) {
                 return members.drain(key)
-                        .thenCompose(dirty -> dirty.isEmpty()
+                        .thenCompose(tracked -> tracked.isEmpty()
                                 ? done()
                                 : transfer(
                                         "PERSIST",
                                         snapshot,
-                                        new DirtyMemberReader(source.server(), size, offset, dirty.get())));
+                                        new DirtyMemberReader(source.server(), size, offset, tracked.get())));
             }
             ChunkReader reader = members.isTracked(key)
                     ? ChunkReader.ofChanging(source.server(), size, offset)

@@ -8,6 +8,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;
@@ -53,9 +54,10 @@ public record ClusterClaim(String fleet, long version) {
 
     /** Returns whether this claim belongs to the given servers, and no cutover has turned the copy into live data. Reads the store's history. */
     public boolean allowsDeletion(Topology sources, TopologySource store) {
+        List<HistoryEntry> history = store.history(version, Long.MAX_VALUE);
         return equals(of(sources, version))
-                && version <= store.current().version()
-                && store.history(version, Long.MAX_VALUE).stream()
+                && history.stream().anyMatch(entry -> entry.version() == version)
+                && history.stream()
                         .noneMatch(entry ->
                                 ClusterReference.isCluster(entry.revision().topology()));
     }

@@ -22,6 +22,9 @@ import java.util.concurrent.CompletableFuture;
  * has not been modified since it was copied, is not about to expire, and was not evicted.
  */
 final class CopyVerifier {
+    /** A cluster member runs one script per key, so the time budget does not limit its batch. */
+    private static final int CLUSTER_BATCH_KEYS = 16;
+
     /** A mismatch. {@code expiry} is the earliest expiry of the key or its fields, by the source's clock. */
     private record Suspect(Key key, String difference, long expiry, boolean missing) {}
 
@@ -55,7 +58,9 @@ final class CopyVerifier {
 
     private CompletableFuture<Void> compareBatch(CopyTarget target, Deque<Key> remaining) {
         return source.runBatch(batchSizer, micros -> {
-            List<Key> keys = KeySnapshot.first(remaining, KeySnapshot.maxKeysFor(micros));
+            List<Key> keys = KeySnapshot.first(
+                    remaining,
+                    target.server().client().isClusterMember() ? CLUSTER_BATCH_KEYS : KeySnapshot.maxKeysFor(micros));
             CompletableFuture<List<KeySnapshot>> atSource = KeySnapshot.readValues(source.server(), keys, micros);
             CompletableFuture<List<KeySnapshot>> atTarget = KeySnapshot.readValues(target.server(), keys, micros);
             return atSource.thenCompose(originals -> atTarget.thenCompose(copies -> {

@@ -165,8 +165,15 @@ record KeySnapshot(
     }
 
     private static CompletableFuture<List<KeySnapshot>> read(
-            CopyConnection server, List<Key> requested, int budgetMicros, int mode, int maxBytes) {
-        List<Key> keys = server.client().isClusterMember() ? first(requested, 1) : requested;
+            CopyConnection server, List<Key> keys, int budgetMicros, int mode, int maxBytes) {
+        if (server.client().isClusterMember() && keys.size() > 1) { // a script may use only one slot
+            List<CompletableFuture<List<KeySnapshot>>> parts = keys.stream()
+                    .map(key -> read(server, List.of(key), budgetMicros, mode, maxBytes))
+                    .toList();
+            return AsyncLoops.concurrently(parts, part -> part)
+                    .thenApply(done ->
+                            parts.stream().map(part -> part.join().get(0)).toList());
+        }
         return server.execute(
                         "EVAL", SCRIPT, keys.size(), keys, budgetMicros, mode, BigKey.THRESHOLD_ELEMENTS, maxBytes)
                 .thenApply(reply -> {

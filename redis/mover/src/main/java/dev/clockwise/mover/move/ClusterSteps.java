@@ -16,6 +16,7 @@ import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
@@ -72,21 +73,34 @@ final class ClusterSteps {
     }
 
     /** Deletes the claim after a move has ended, and also the copies if the move was canceled. The originals always stay (rule I8). */
-    static void cleanUp(MoveJob job, String uri, Revision lastMoveRevision, Revision stable) {
+    static void cleanUp(
+            MoveJob job, String uri, Revision lastMoveRevision, Revision stable, LeftoverRemover.DeletionScope scope) {
         TargetCluster cluster = TargetCluster.read(uri, job.options().nodeOptions());
         Participants participants = Participants.of(MovingKeys.of(lastMoveRevision.topology(), cluster.topology()));
         try (MoveConnections servers = new MoveConnections(job, stable, participants, cluster.members())) {
             ClusterSteps steps = new ClusterSteps(job, cluster, servers, stable);
-            if (ClusterReference.isCluster(stable.topology()) || steps.removeCopies(lastMoveRevision.version())) {
+            if (ClusterReference.isCluster(stable.topology())
+                    || steps.removeCopies(lastMoveRevision.version(), scope.coversCluster(uri))) {
                 job.waiter().await(steps.claimHolder().execute("UNLINK", ClusterClaim.KEY));
             }
         }
     }
 
     /** Returns false, without deleting anything, if this fleet has no claim. */
-    private boolean removeCopies(long lastMoveVersion) {
+    private boolean removeCopies(long lastMoveVersion, boolean mayDelete) {
         if (!disconnectOldMoversAndReadClaim()) {
+            long keys = countKeys();
+            if (mayDelete && keys > 0) {
+                job.stats()
+                        .reportNotice(
+                                cluster + " keeps " + Formatting.plural(keys, "key")
+                                        + " that are not marked as this fleet's copy: if they are not needed, run FLUSHALL on each primary");
+            }
             return false;
+        }
+        if (!mayDelete) {
+            throw new MoveException(cluster + " has the copies of an earlier move, but may have another use now"
+                    + LeftoverRemover.FORCE_HINT);
         }
         if (waiter.awaitAll(servers.sources(), AsyncNodeClient::readFence).stream()
                 .anyMatch(fence -> fence > lastMoveVersion)) {
@@ -96,7 +110,7 @@ final class ClusterSteps {
         job.stats().beginStep(Step.REMOVE);
         waiter.setPeriodicTask(servers::keepAlive);
         job.stats().addRemoved(deleteAllKeys());
-        requireReplicated();
+        writeReplicationBarrier();
         return true;
     }
 
@@ -108,13 +122,17 @@ final class ClusterSteps {
         } else {
             claim();
         }
-        requireReplicated();
+        writeReplicationBarrier();
+    }
+
+    private long countKeys() {
+        return waiter.awaitAll(servers.targets(), primary -> primary.execute("DBSIZE")).stream()
+                .mapToLong(RespConversions::numberOf)
+                .sum();
     }
 
     private void claim() {
-        long keys = waiter.awaitAll(servers.targets(), primary -> primary.execute("DBSIZE")).stream()
-                .mapToLong(RespConversions::numberOf)
-                .sum();
+        long keys = countKeys();
         String claim = ClusterClaim.of(revision.topology(), revision.version()).encode();
         if (keys > 0
                 || waiter.await(claimHolder().execute("SET", ClusterClaim.KEY, claim, "NX")) instanceof Value.Nothing) {
@@ -150,8 +168,14 @@ final class ClusterSteps {
 
     private long deleteAllKeys() {
         // An outdated copy of the topology file does not show a cutover, but the routers that serve the cluster do.
-        for (Presence router : Presence.parseAll(clientsOf(servers.targets()))) {
-            if (!router.role().equals(Presence.UNREPORTED) || router.version() > revision.version()) {
+        List<Presence> atCluster = Presence.parseAll(clientsOf(servers.targets()));
+        List<String> atSources = Presence.parseAll(clientsOf(servers.sources())).stream()
+                .map(Presence::router)
+                .toList();
+        for (Presence router : atCluster) {
+            if (!atSources.contains(router.router())
+                    || !router.role().equals(Presence.UNREPORTED)
+                    || router.version() > revision.version()) {
                 job.publisher().read();
                 job.publisher().requireCurrent(revision);
                 throw new MoveException("router " + router.router() + " serves " + cluster
@@ -189,10 +213,11 @@ final class ClusterSteps {
         if (risk.isPresent() && !job.options().forced()) {
             throw new MoveException(risk.get() + ", or add --force");
         }
+        risk.ifPresent(accepted -> job.stats().reportNotice("continuing because of --force: " + accepted));
     }
 
     /** Waits until the replicas have all earlier writes, including those of other movers. To make WAIT cover them, first writes and deletes a key on each primary. The cluster must contain no copies. */
-    private void requireReplicated() {
+    private void writeReplicationBarrier() {
         Placement slots = Placement.of(cluster.topology());
         waiter.awaitAll(servers.targets(), primary -> {
             String key = Stream.iterate(0, i -> i + 1)

@@ -28,7 +28,7 @@ import java.util.function.LongPredicate;
 final class LeftoverRemover {
     private static final int MAX_ATTEMPTS = 3;
     private static final int MAX_RESTARTS = 20;
-    private static final String FORCE_HINT = ": check that before you use --force";
+    static final String FORCE_HINT = ": check that before you use --force";
 
     private final MoveJob job;
     private final MovePublisher publisher;
@@ -47,6 +47,11 @@ final class LeftoverRemover {
     record DeletionScope(List<Topology> knownTopologies, boolean forced) {
         static DeletionScope of(Topology... knownTopologies) {
             return new DeletionScope(List.of(knownTopologies), false);
+        }
+
+        boolean coversCluster(String uri) {
+            return forced
+                    || knownTopologies.stream().map(ClusterReference::uriOf).anyMatch(Optional.of(uri)::equals);
         }
 
         private boolean covers(AsyncNodeClient client) {
@@ -139,7 +144,7 @@ final class LeftoverRemover {
             }
             try {
                 if (clusterUri.isPresent()) {
-                    ClusterSteps.cleanUp(job, clusterUri.get(), lastMoveRevision, stable);
+                    ClusterSteps.cleanUp(job, clusterUri.get(), lastMoveRevision, stable, scope);
                     return;
                 }
                 Participants participants = Participants.of(leaving)

@@ -35,8 +35,10 @@ public record RunningCleanup(Node node, String address, String process) {
     /** Looks for a running cleanup on the nodes of the next topology, skipping unreachable nodes. */
     public static Optional<RunningCleanup> find(Topology next, TopologySource source) {
         Revision current = source.current();
+        // A mover that empties a cluster stays connected to the current nodes.
+        Topology searched = ClusterReference.isCluster(next) ? current.topology() : next;
         if (current.next().isPresent()
-                || ClusterReference.isCluster(next)
+                || ClusterReference.isCluster(searched)
                 || source.history(current.version() - RECENT_VERSIONS, current.version()).stream()
                         .allMatch(entry -> entry.revision().next().isEmpty())) {
             return Optional.empty();
@@ -44,7 +46,7 @@ public record RunningCleanup(Node node, String address, String process) {
         List<RunningCleanup> found = new CopyOnWriteArrayList<>();
         try (NodeClientFactory clientFactory =
                 NodeClientFactory.open(List.of(), current.version(), options -> options)) {
-            BlockingNodeClient.forEachConcurrently(next.nodes(), node -> {
+            BlockingNodeClient.forEachConcurrently(searched.nodes(), node -> {
                 try (BlockingNodeClient connection = new BlockingNodeClient(clientFactory, node, TIMEOUT.toNanos())) {
                     for (ClientEntry client : connection.clients()) {
                         Matcher process = PROCESS.matcher(client.name().owner());

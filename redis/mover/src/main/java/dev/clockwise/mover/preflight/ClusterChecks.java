@@ -95,7 +95,7 @@ public final class ClusterChecks {
         checks.checkRouters(sources, targets);
         if (sources.size() == 1) {
             checks.add(
-                    RISK,
+                    WARNING,
                     "one-node",
                     "a single server accepts any combination of keys, but the cluster needs one slot per transaction, script or command such as RENAME: check that such keys share a {tag}");
         }

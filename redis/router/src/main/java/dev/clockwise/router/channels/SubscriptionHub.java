@@ -149,8 +149,8 @@ public final class SubscriptionHub implements TableWatcher {
         SubscriberConnection source = topic.source;
         if (source != null && (cluster == null || !cluster.isMember(source.node()))) {
             if (table.isCluster()) {
-                source.abort();
-            } // disconnects the subscribers that depend on it
+                source.abort(); // disconnects the subscribers that depend on it
+            }
             topic.source = null;
         }
         if (topic.isClosed()) {

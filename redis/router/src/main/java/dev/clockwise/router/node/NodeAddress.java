@@ -6,6 +6,7 @@ import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ public record NodeAddress(
             throw new IllegalArgumentException("node " + node.quotedId() + " is a memcached server, and the router"
                     + " serves only Redis: keep your memcached proxy for this pool; nothing was changed");
         }
-        if (node.address() != null && text.startsWith("cluster://")) {
+        if (node.address() != null && text.toLowerCase(Locale.ROOT).startsWith("cluster://")) {
             throw new IllegalArgumentException(
                     "node " + node.quotedId()
                             + " is a Redis Cluster, which must be the only node of its topology: use clockwise move TOPOLOGY cluster://HOSTS; nothing was changed");

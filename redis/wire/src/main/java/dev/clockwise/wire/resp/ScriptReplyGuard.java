@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a connection in sync after a script error. Redis 7.0 copies line breaks from a script into its error reply, so
  * the rest of the error looks like additional replies. To guard against this, each script is followed by a marker
- * command containing a secret, and after an error all bytes up to that secret are discarded. Use one instance per
+ * command containing a secret, and after an error all bytes up to that secret are discarded. Because it counts replies, it also joins the replies to a pipeline. Use one instance per
  * channel.
  *
  * <p>The marker is an unknown command, whose name Redis echoes in its error. PING would not work: a node can reject it

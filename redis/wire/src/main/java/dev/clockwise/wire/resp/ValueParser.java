@@ -21,9 +21,9 @@ import java.util.List;
 public final class ValueParser {
 
     /** Used to rescan frames whose size has already been checked. */
-    private static final int MAX_INITIAL_CAPACITY = 1024;
-
     private static final Limits UNLIMITED = Limits.DEFAULT.withFrameBytes(Integer.MAX_VALUE);
+
+    private static final int MAX_INITIAL_CAPACITY = 1024;
 
     /** An aggregate that is being filled. */
     private record OpenAggregate(List<Value> values, long size) {}

@@ -42,7 +42,7 @@ public final class KeyListing {
     /** A cursor that matches no node and therefore restarts the scan. */
     private static final long RESTART_CURSOR = 1L << NODE_BITS;
 
-    /** The topology version for which the node number base was computed. */
+    /** The revision for which the node number base was computed. */
     private @Nullable Revision cachedRevision;
 
     private int nodeNumberBase;
