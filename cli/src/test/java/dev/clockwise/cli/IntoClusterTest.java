@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -190,6 +191,37 @@ class IntoClusterTest {
         assertThat(moveWith(step -> {}).problem()).contains("must be empty");
         assertThat(ask(first, "GET {b}")).isEqualTo("theirs");
         assertThat(clusterKeys()).isOne();
+    }
+
+    @Test
+    void outdatedFunctionLibraryInTheClusterIsARisk() throws IOException {
+        Assumptions.assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs functions");
+        String library = "#!lua name=l\nredis.register_function('f', function() return 1 end)";
+        client.send("FUNCTION", "LOAD", library);
+        client.read();
+        abandonCopy();
+        await().until(() -> ask(cluster.primaries().get(0), "FUNCTION LIST").contains("library_name"));
+        run(0, "move --cancel -t " + file);
+        await().until(() -> !router.fleet().table().isMoving());
+        assertThat(move(1, "")).doesNotContain("risk (functions)");
+        client.send("FUNCTION", "LOAD", "REPLACE", library.replace('1', '2'));
+        client.read();
+        assertThat(move(1, " --yes")).contains("risk (functions)");
+        cluster.primaries().forEach(primary -> ask(primary, "FUNCTION FLUSH"));
+    }
+
+    @Test
+    void routerThatCannotReachItsClusterAtStartupSaysSo() throws IOException {
+        Path down = Files.writeString(
+                file.resolveSibling("down.yaml"),
+                "clockwise: 1\nnodes: [{ id: c, address: 'cluster://127.0.0.1:" + FreePorts.take() + "' }]\n");
+        RedisListener listener = startRouter(down);
+        assertThat(connect(listener).call("GET k")).startsWith("-NODEDOWN");
+        AdminServer admin =
+                own(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
+        assertThat(get(admin, "/status"))
+                .contains("The cluster topology cannot be read")
+                .doesNotContain("FAILOVER FORCE", "store is unreachable");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.clockwise.inspect;
 
 import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,11 +21,14 @@ public record ClusterReadiness(String router, List<String> crossSlotCommands) {
                 .map(client -> client.name().owner().split(LABEL, 2))
                 .filter(parts -> parts.length == 2)
                 .map(parts -> new ClusterReadiness(
-                        parts[0], parts[1].isEmpty() ? List.of() : List.of(parts[1].split(";", -1))))
+                        ClientName.parse(parts[0]).owner(),
+                        parts[1].isEmpty() ? List.of() : List.of(parts[1].split(";", -1))))
                 .toList();
     }
 
-    String toClientName() {
-        return crossSlotCommands.stream().limit(MAX_COMMANDS).collect(Collectors.joining(";", router + LABEL, ""));
+    String toClientName(long version) {
+        return crossSlotCommands.stream()
+                .limit(MAX_COMMANDS)
+                .collect(Collectors.joining(";", new ClientName(router, version) + LABEL, ""));
     }
 }

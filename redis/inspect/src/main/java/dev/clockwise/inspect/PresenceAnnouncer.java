@@ -147,7 +147,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
             readiness.client().close();
             readiness = null;
         }
-        String name = new ClusterReadiness(router.name(), router.crossSlotCommands()).toClientName();
+        String name = new ClusterReadiness(router.name(), router.crossSlotCommands()).toClientName(document.version());
         if (node != null
                 && (readiness == null
                         ? !router.downNodeIds().contains(node.id())

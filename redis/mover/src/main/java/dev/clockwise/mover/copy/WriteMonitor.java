@@ -20,8 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Reports the write commands that a server executes, including those in scripts and transactions, using MONITOR. If it
@@ -36,9 +34,9 @@ final class WriteMonitor {
      */
     private static final long MAX_BYTES_PER_HEARTBEAT = 4 << 20;
 
-    /** Matches the modules other than those that ship with Redis or Valkey, which change no members of core types. */
-    private static final Pattern UNKNOWN_MODULE =
-            Pattern.compile("module:name=(?!(?:search|ReJSON|json|bf|timeseries|vectorset|lua),)([^,]*)");
+    /** The modules that ship with Redis or Valkey. They change no members of the core types. */
+    private static final Set<String> BUNDLED_MODULES =
+            Set.of("search", "ReJSON", "json", "bf", "timeseries", "vectorset", "lua");
 
     private final AsyncNodeClient client;
     private final BiConsumer<String, List<Key>> onWrite;
@@ -91,9 +89,10 @@ final class WriteMonitor {
 
     /** Throws if the INFO reply lists a module that could change a member without running a command. */
     static void requireKnownModules(String info) {
-        Matcher module = UNKNOWN_MODULE.matcher(info);
-        if (module.find()) {
-            throw new MoveException("MONITOR cannot show the writes of the module " + module.group(1));
+        for (String module : InfoReply.moduleNames(info)) {
+            if (!BUNDLED_MODULES.contains(module)) {
+                throw new MoveException("MONITOR cannot show the writes of the module " + module);
+            }
         }
     }
 

@@ -138,6 +138,7 @@ public record Preflight(
             });
             if (surveys.size() == participants.all().size()) {
                 findings.addAll(ServerAliasCheck.check(clientFactory, moving, new TreeMap<>(surveys).values()));
+                findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
                 claimed = cluster != null
                         && ClusterChecks.readClaim(clientFactory, cluster)
                                 .filter(claim -> claim.allowsDeletion(current.topology(), source))

@@ -551,7 +551,7 @@ class MoverTest {
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         AtomicReference<Revision> afterPause = new AtomicReference<>();
         faults.put(Step.PAUSE, mover -> {
-            ask(b, "SET " + small + " changed");
+            ask(b, "RPUSH " + small + " changed"); // a list is read by the script, which the pause stalls
             ask(b, "CLIENT PAUSE 20000 WRITE");
             long pause = source.current().version() + 1;
             TopologySource watched = source;
@@ -569,7 +569,7 @@ class MoverTest {
         });
         assertEnds(Status.MOVED, move(three));
         assertThat(afterPause.get()).extracting(Revision::state).isEqualTo(Revision.State.COPYING);
-        assertThat(ask(c, "GET " + small)).contains("changed");
+        assertThat(ask(c, "LINDEX " + small + " 0")).contains("changed");
     }
 
     @Test

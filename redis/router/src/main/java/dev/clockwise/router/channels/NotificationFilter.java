@@ -125,7 +125,7 @@ final class NotificationFilter {
     private void deliverIfOwned(byte[] key, PushMessage message, ByteBuf bytes, RoutingTable current) {
         Node owner = RoutePlanner.ownerOf(table, key);
         // A cluster primary has no keys of other nodes, and it can receive a slot before the router sees that.
-        boolean clusterPrimary = table.isCluster() && current.has(Endpoint.of(node));
+        boolean clusterPrimary = table.broadcastsMessages() && current.has(Endpoint.of(node));
         if (clusterPrimary || hub.findConnection(owner) == connection || (current.isOut(owner) && !table.moves(key))) {
             hub.deliver(message, bytes);
         }

@@ -56,7 +56,7 @@ final class SubscriberConnection implements PushListener {
         topics.add(topic);
         if (notifications == null
                 && topic.spansAllNodes()
-                && !(clusterMember && loop.adoptedTable().isCluster())) {
+                && !(clusterMember && loop.adoptedTable().broadcastsMessages())) {
             notifications = new NotificationFilter(hub, loop, this, connection.node(), loop.table());
             // If the node rejects this, the filter works without cutover announcements.
             CompletableFuture<?> unused = connection.sendControl("subscribe", Notifications.CUTOVER_CHANNEL);

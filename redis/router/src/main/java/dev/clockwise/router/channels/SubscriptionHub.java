@@ -2,7 +2,6 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
-import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -145,10 +144,10 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Subscribes to a topic on every node that can deliver its messages. */
     void subscribeOnOwners(RoutingTable table, Topic topic) {
-        ClusterFeed cluster = table.afterMove().cluster();
+
         SubscriberConnection source = topic.source;
-        if (source != null && (cluster == null || !cluster.isMember(source.node()))) {
-            if (table.isCluster()) {
+        if (source != null && !table.afterMove().receivesBroadcasts(source.node())) {
+            if (table.broadcastsMessages()) {
                 source.abort(); // disconnects the subscribers that depend on it
             }
             topic.source = null;
@@ -181,20 +180,20 @@ public final class SubscriptionHub implements TableWatcher {
 
     private SubscriberConnection connectionTo(RoutingTable table, Node node) {
         return connections.computeIfAbsent(
-                serverAddress(node), unused -> new SubscriberConnection(this, loop, node, table.isCluster()));
+                serverAddress(node), unused -> new SubscriberConnection(this, loop, node, table.broadcastsMessages()));
     }
 
     /** Returns the connections on which a topic must be subscribed. In Redis Cluster, all nodes receive every message, so one node is chosen as the topic's source. The source stays fixed, because switching would lose or duplicate messages. */
     private List<SubscriberConnection> connectionsFor(RoutingTable table, Topic topic) {
         Set<SubscriberConnection> found = new LinkedHashSet<>();
-        if (table.isCluster()) {
+        if (table.broadcastsMessages()) {
             if (topic.source == null) {
                 topic.source = connectionTo(
                         table, RoutePlanner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
             }
             found.add(topic.source);
         }
-        if (!table.isCluster() || topic.spansAllNodes()) {
+        if (!table.broadcastsMessages() || topic.spansAllNodes()) {
             ownersOf(table, topic).forEach(node -> found.add(connectionTo(table, node)));
         }
         return List.copyOf(found);

@@ -95,6 +95,11 @@ final class FleetState {
         if (!next.isNewerThan(table)) {
             return;
         }
+        boolean onlySlotsChanged = next.version() == table.version()
+                && after.nodes().stream()
+                        .map(Node::id)
+                        .toList()
+                        .equals(before.nodes().stream().map(Node::id).toList());
         reportedJoinFailures.clear();
         healthById.keySet().removeIf(id -> after.node(id).isEmpty());
         for (Node node : after.nodes()) {
@@ -119,7 +124,9 @@ final class FleetState {
         for (Node node : after.nodes()) {
             Objects.requireNonNull(healthById.get(node.id())).updateNode(node);
         }
-        options.events().forEach(events -> events.onTopology(next.revision()));
+        if (!onlySlotsChanged) {
+            options.events().forEach(events -> events.onTopology(next.revision()));
+        }
     }
 
     /**

@@ -204,6 +204,17 @@ public final class RoutingTable {
         return movingKeys == null ? resolved.cluster() : null;
     }
 
+    /** Returns whether every node delivers every published message, so that subscribers must choose one source. */
+    public boolean broadcastsMessages() {
+        return isCluster();
+    }
+
+    /** Returns whether a server receives the messages that this table's nodes broadcast. */
+    public boolean receivesBroadcasts(Node node) {
+        ClusterFeed cluster = cluster();
+        return cluster != null && cluster.isMember(node);
+    }
+
     /** Returns whether a move is in progress. */
     public boolean isMoving() {
         return movingKeys != null;

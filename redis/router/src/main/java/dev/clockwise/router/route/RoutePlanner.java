@@ -160,16 +160,11 @@ public class RoutePlanner {
         return true;
     }
 
-    /** Returns whether every node delivers every published message, so that subscribers must choose one source. */
-    public boolean broadcastsMessages() {
-        return false;
-    }
-
     /**
      * Returns whether the command is a PUBLISH that any node can execute, because messages are broadcast to all nodes.
      */
     public final boolean runsOnAnyNode(CommandSpec spec) {
-        return broadcastsMessages() && spec.name().equals("publish");
+        return table.broadcastsMessages() && spec.name().equals("publish");
     }
 
     /**

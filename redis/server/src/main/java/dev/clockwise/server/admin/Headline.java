@@ -103,9 +103,11 @@ record Headline(
         }
         KeyFlows flows = fleet.flows();
         String step = fleet.moveReport().map(MoveReport::step).orElse("");
-        String title = flows != null && flows.moved() > 0
-                ? Formatting.percent(flows.moved()) + " of keys are moving."
-                : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
+        String title = fleet.table().isMoving() && fleet.table().afterMove().isCluster()
+                ? "All keys are moving into a Redis Cluster."
+                : flows != null && flows.moved() > 0
+                        ? Formatting.percent(flows.moved()) + " of keys are moving."
+                        : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
         String text = fleet.table().isCluster()
                 ? "Slots stay available while they are migrated."
                 : fleet.table().isMoving()

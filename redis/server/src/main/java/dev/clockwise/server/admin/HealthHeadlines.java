@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.route.HealthCause;
@@ -237,7 +238,9 @@ final class HealthHeadlines {
         }
         String title = fleet.cluster().fleet().storeAway() == null
                 ? "The new topology was rejected."
-                : fleet.table().isCluster() ? "The cluster topology cannot be read." : "The store is unreachable.";
+                : ClusterReference.isClusterUri(fleet.cluster().fleet().storeAway())
+                        ? "The cluster topology cannot be read."
+                        : "The store is unreachable.";
         return headline(
                 "store",
                 title,

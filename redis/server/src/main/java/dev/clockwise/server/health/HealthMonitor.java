@@ -3,6 +3,7 @@ package dev.clockwise.server.health;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.BackgroundTasks;
@@ -85,6 +86,11 @@ public final class HealthMonitor {
                 failure = null;
             }
             NodeFault fault = failure == null ? probe.faultOf(node) : NodeFault.ofConnectFailure(node, failure);
+            if (!table.isCluster()
+                    && ClusterReference.isCluster(table.document().topology())) {
+                fault = new NodeFault(
+                        HealthCause.CLUSTER_DOWN, "this router has not reached any seed of the cluster", true);
+            }
             if (fault != null) {
                 faults.put(node.id(), fault);
             } else if (table.isOut(node)) {

@@ -72,4 +72,12 @@ public record InfoReply(Map<String, String> fields) {
         Matcher digits = NUMBER.matcher(text);
         return digits.find() ? Long.parseLong(digits.group()) : 0;
     }
+
+    /** Returns the names of the modules in the text of an INFO reply. */
+    public static List<String> moduleNames(String text) {
+        return text.lines()
+                .filter(line -> line.startsWith("module:name="))
+                .map(line -> line.split("[=,]", -1)[1])
+                .toList();
+    }
 }

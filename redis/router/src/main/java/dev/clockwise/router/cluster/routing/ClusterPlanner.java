@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.route.CrossNodeErrors;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
@@ -13,6 +14,7 @@ import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The routing rules of Redis Cluster, where the keys of a command or transaction must share a slot. Not thread-safe. */
@@ -74,10 +76,11 @@ public final class ClusterPlanner extends RoutePlanner {
         return false;
     }
 
-    /** Returns true, because cluster nodes redirect blocked commands themselves. */
+    /** Returns true for cluster nodes, which redirect blocked commands themselves, and false for a former standalone server. */
     @Override
     public boolean mayStayBlocked(Node node, List<byte[]> blockedKeys, long sentVersion) {
-        return true;
+        return table().has(Endpoint.of(node))
+                || Objects.requireNonNull(table().cluster()).isMember(node);
     }
 
     /**
@@ -93,10 +96,5 @@ public final class ClusterPlanner extends RoutePlanner {
     @Override
     public long cursorEpoch() {
         return 0;
-    }
-
-    @Override
-    public boolean broadcastsMessages() {
-        return true;
     }
 }

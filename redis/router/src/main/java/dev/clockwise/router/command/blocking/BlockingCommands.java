@@ -125,9 +125,7 @@ public final class BlockingCommands {
         Map<Endpoint, List<BlockedCall>> moved = new LinkedHashMap<>();
         for (BlockedCall call : blockedCalls.values()) {
             Node node = call.connection.node();
-            if (!call.unblockRequested
-                    && (call.sentToCluster != planner.table().isCluster()
-                            || !planner.mayStayBlocked(node, call.keys, call.version))) {
+            if (!call.unblockRequested && !planner.mayStayBlocked(node, call.keys, call.version)) {
                 call.unblockRequested = true;
                 moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>())
                         .add(call);
@@ -166,7 +164,7 @@ public final class BlockingCommands {
         private final long version;
 
         private final long generation;
-        private final boolean sentToCluster;
+
         private final long sentAtNanos = loop.nanoTime();
 
         private boolean unblockRequested;
@@ -183,7 +181,7 @@ public final class BlockingCommands {
             this.command = command;
             this.version = table.version();
             this.generation = table.generation();
-            this.sentToCluster = table.isCluster();
+
             this.keys = planner.keysOf(command.spec(), command.request());
             this.connection = connection;
             this.retainedBytes = 2L * frame.readableBytes();
