@@ -141,10 +141,7 @@ class MoveMeasures {
                 }
                 usual.add(Reshard.byRedisCli(strings, 10));
                 deep.add(Reshard.byRedisCli(strings, 1000));
-                try (Stage stage = new Stage(OtherServers.valkey())) {
-                    stage.start("file", 1, strings);
-                    oursOnValkey.add(stage.move());
-                }
+                oursOnValkey.add(moveOnValkey(strings));
                 valkey.add(Reshard.byValkey(strings));
             }
             compare(strings, "clockwise move", ours, ours);
@@ -152,6 +149,29 @@ class MoveMeasures {
             compare(strings, "reshard, pipeline 1,000", deep, ours);
             compare(strings, "clockwise move on Valkey", oursOnValkey, oursOnValkey);
             compare(strings, "Valkey, CLUSTER MIGRATESLOTS", valkey, oursOnValkey);
+        }
+    }
+
+    @Test
+    void valkey() throws Exception {
+        head(
+                "Beside Valkey only",
+                "The Valkey rows of the part reshard, for small keys.",
+                "keys | who | moved | whole command, s | the move itself, s | its keys a second | servers' processor, s | clockwise is so many times as fast: whole | itself");
+        List<Timing> ours = new ArrayList<>();
+        List<Timing> valkey = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            ours.add(moveOnValkey(MILLION));
+            valkey.add(Reshard.byValkey(MILLION));
+        }
+        compare(MILLION, "clockwise move on Valkey", ours, ours);
+        compare(MILLION, "Valkey, CLUSTER MIGRATESLOTS", valkey, ours);
+    }
+
+    private static Timing moveOnValkey(Strings strings) throws Exception {
+        try (Stage stage = new Stage(OtherServers.valkey())) {
+            stage.start("file", 1, strings);
+            return stage.move();
         }
     }
 
