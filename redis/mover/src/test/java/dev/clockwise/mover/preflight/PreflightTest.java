@@ -355,13 +355,15 @@ class PreflightTest {
             fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
         }
         return new ServerSurvey(
-                node, false,
+                node,
+                false,
                 new InfoReply(fields),
                 null,
                 format,
                 new MovePermissions(true, List.of(), List.of(), true, true, true),
                 List.of(),
-                List.of(), List.of(),
+                List.of(),
+                List.of(),
                 keys);
     }
 }
