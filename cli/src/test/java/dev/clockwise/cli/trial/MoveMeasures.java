@@ -36,6 +36,8 @@ class MoveMeasures {
     private static final int SCALE = QUICK ? 20 : 1;
     private static final int ROUNDS = QUICK ? 1 : 3;
     private static final int MOVES = QUICK ? 2 : 20;
+    private static final String COMPARISON_COLUMNS = "keys | tool | keys moved | whole command, s | move only, s"
+            + " | keys/s | server CPU, s | relative speed of Clockwise, whole command | relative speed, move only";
     private static final Strings MILLION = new Strings(1_000_000 / SCALE, 100);
     private static final Strings FEW = new Strings(50_000 / SCALE, 100);
 
@@ -126,8 +128,7 @@ class MoveMeasures {
                 "A fifth node joins four, without clients. Deletes are included. Rounds, in turns and on new servers: "
                         + ROUNDS
                         + ". Each figure is the median, and the range is behind it. Aims: twice the rate of reshard, and 0.4 of Valkey's with small keys.",
-                "keys | who | moved | whole command, s | the move itself, s | its keys a second | servers' processor, s"
-                        + " | clockwise is so many times as fast: whole | itself");
+                COMPARISON_COLUMNS);
         for (Strings strings : List.of(MILLION, new Strings(200_000 / SCALE, 16 << 10))) {
             List<Timing> ours = new ArrayList<>();
             List<Timing> usual = new ArrayList<>();
@@ -155,9 +156,9 @@ class MoveMeasures {
     @Test
     void valkey() throws Exception {
         head(
-                "Beside Valkey only",
-                "The Valkey rows of the part reshard, for small keys.",
-                "keys | who | moved | whole command, s | the move itself, s | its keys a second | servers' processor, s | clockwise is so many times as fast: whole | itself");
+                "Comparison with Valkey",
+                "A fifth node joins four, without clients. Both tools run on Valkey, in turns.",
+                COMPARISON_COLUMNS);
         List<Timing> ours = new ArrayList<>();
         List<Timing> valkey = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {

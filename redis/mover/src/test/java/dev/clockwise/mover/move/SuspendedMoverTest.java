@@ -24,7 +24,7 @@ class SuspendedMoverTest extends OnTwoServers {
     private static final String LONG_NAME = "k".repeat(1000);
 
     /** More than the socket buffers and the server's memory together. */
-    private static final int MOST_WRITES = 40_000;
+    private static final int MAX_WRITES = 40_000;
 
     @ParameterizedTest
     @ValueSource(strings = {"allkeys-lru", "noeviction"})
@@ -97,8 +97,7 @@ class SuspendedMoverTest extends OnTwoServers {
     private void readWhileMonitoredThenWrite(TestClient client) {
         try {
             for (int i = 0;
-                    i < MOST_WRITES
-                            && (i % 100 != 0 || first.call("CLIENT LIST").contains("flags=O"));
+                    i < MAX_WRITES && (i % 100 != 0 || first.call("CLIENT LIST").contains("flags=O"));
                     i++) {
                 client.call("GET " + LONG_NAME);
             }
@@ -112,7 +111,7 @@ class SuspendedMoverTest extends OnTwoServers {
     /** It runs in the mover's event loop, which does nothing else meanwhile. */
     private void writeWhileTracked(TestClient client) {
         try {
-            for (int i = 0; i < MOST_WRITES && (i % 100 != 0 || count(first, "tracking_clients") > 0); i++) {
+            for (int i = 0; i < MAX_WRITES && (i % 100 != 0 || count(first, "tracking_clients") > 0); i++) {
                 assertThat(client.call("SET " + LONG_NAME + " " + i)).isEqualTo(OK);
             }
         } catch (IOException e) {
