@@ -87,6 +87,7 @@
               <include>dev.clockwise.router.fleet.Fleet</include>
               <include>dev.clockwise.router.fleet.FleetEvents</include>
               <include>dev.clockwise.router.fleet.FleetOptions</include>
+              <include>dev.clockwise.router.fleet.ReadPolicy</include>
               <include>dev.clockwise.router.fleet.ReplicationOptions*</include>
               <include>dev.clockwise.wire.Limits</include>
               <include>dev.clockwise.router.node.NodeMeters</include>

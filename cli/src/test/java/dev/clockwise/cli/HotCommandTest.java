@@ -131,6 +131,9 @@ class HotCommandTest {
     @CsvSource({
         "hot --admin ftp://127.0.0.1, --admin must be a URL",
         "up --celebrity, --celebrity requires --traffic",
+        "up --zone a, --zone requires --read-from zone",
+        "up --read-from nearest, --read-from must be primary",
+        "up --read-from zone, --read-from zone requires the router",
         "up -c server.yaml --near-cache, cannot be combined with -c"
     })
     void badInputGetsOneLine(String command, String message) {

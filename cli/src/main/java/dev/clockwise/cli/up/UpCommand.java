@@ -19,6 +19,7 @@ import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.session.Authenticator;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
@@ -169,6 +170,9 @@ public final class UpCommand implements Callable<Integer> {
             description = "Serve reads of hot keys from the router's memory. Values may be up to 100 ms stale.")
     private boolean nearCache;
 
+    @Mixin
+    private ReadPolicyOptions reads = new ReadPolicyOptions();
+
     @Option(
             names = "--show-keys",
             description = "Show the names of the busiest keys in the admin API instead of their digests."
@@ -212,6 +216,10 @@ public final class UpCommand implements Callable<Integer> {
                     "--empty-cluster extends the standalone demo and cannot be combined with --cluster, -c, -t, --nodes or --replicas; nothing was started");
         }
         if (config != null) {
+            if (reads.isGiven()) {
+                throw new CliException(
+                        "--read-from and --zone cannot be combined with -c: set readPolicy in the server document; nothing was started");
+            }
             if (allowSlowlog) {
                 throw new CliException("--allow-slowlog cannot be combined with -c: set slowlogUsers in the server"
                         + " document; nothing was started");
@@ -238,6 +246,7 @@ public final class UpCommand implements Callable<Integer> {
         if (embedded != null && topology.hasTopology()) {
             throw new CliException("--embedded cannot be combined with -t or --nodes");
         }
+        ReadPolicy readPolicy = reads.toPolicy();
         int listenPort = port == null ? DEFAULT_PORT : NumericOptions.parseInt("--port", port, 0, 65_535, "7379");
         int defaultThreads = Math.min(8, Runtime.getRuntime().availableProcessors());
         int threadCount = threads == null ? defaultThreads : NumericOptions.parseInt("--threads", threads, 1, 256, "4");
@@ -259,7 +268,8 @@ public final class UpCommand implements Callable<Integer> {
                         ? openSource(demoTopology, replication)
                         : ClusterSource.open(demoCluster.url());
                 RedisListener listener = RedisListener.start(
-                        source, listenerOptions(listenPort, threadCount).withHotKeys(hotKeyOptions()));
+                        source,
+                        listenerOptions(listenPort, threadCount, readPolicy).withHotKeys(hotKeyOptions()));
                 AdminServer admin = startAdmin(adminOptions, listener, source);
                 Watchdog registration = RouterRegistration.register(admin, List.of(servedLocation(source)))) {
             listener.startAnnouncingPresence();
@@ -301,12 +311,13 @@ public final class UpCommand implements Callable<Integer> {
         }
     }
 
-    private RedisListenerOptions listenerOptions(int port, int threads) {
+    private RedisListenerOptions listenerOptions(int port, int threads, ReadPolicy readPolicy) {
         return new RedisListenerOptions(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                         threads,
                         FleetOptions.of(NodeOptions.of(
-                                "clockwise-" + ProcessHandle.current().pid())))
+                                        "clockwise-" + ProcessHandle.current().pid()))
+                                .withReadPolicy(readPolicy))
                 .withClients(ClientOptions.OPEN.withSlowlogUsers(
                         allowSlowlog ? List.of(Authenticator.DEFAULT_USER) : List.of()));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that write counters, hashes, lists and transactions through several routers, and keep what was acknowledged. All
@@ -31,6 +33,7 @@ final class Ledger implements AutoCloseable {
 
         final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
         final AtomicInteger unknown = new AtomicInteger();
+        final Map<Long, Long> acknowledgedAtNanos = new ConcurrentHashMap<>();
     }
 
     /** By the command that reads the number. */
@@ -47,9 +50,24 @@ final class Ledger implements AutoCloseable {
     private final AtomicLong ids = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean over;
+    private volatile boolean transactions = true;
+
+    private volatile @Nullable Duration maxStaleness;
 
     Ledger(List<Integer> ports) {
         ports.forEach(port -> goodRounds.put(port, new AtomicLong()));
+    }
+
+    /** Makes the clients read counters too. A read must include each write that was acknowledged this long before it. */
+    Ledger withCheckedReads(Duration staleness) {
+        maxStaleness = staleness;
+        return this;
+    }
+
+    /** Omits the transactions, which need hash tags. */
+    Ledger withoutTransactions() {
+        transactions = false;
+        return this;
     }
 
     /** Starts two clients at each router. They run until {@link #close}, and can then be started again. */
@@ -110,12 +128,16 @@ final class Ledger implements AutoCloseable {
             int n = random.nextInt(KEYS);
             long id = ids.incrementAndGet();
             count(talk, List.of("INCR counter" + n), "GET counter" + n);
+            checkRead(talk, "GET counter" + n);
+            checkRead(talk, "HGET hash" + random.nextInt(KEYS) + " f0");
             count(talk, List.of("HINCRBY hash" + n + " f" + id % 3 + " 1"), "HGET hash" + n + " f" + id % 3);
-            count(
-                    talk,
-                    List.of("MULTI", "INCR {t" + n + "}a", "HINCRBY {t" + n + "}b f 1", "EXEC"),
-                    "GET {t" + n + "}a",
-                    "HGET {t" + n + "}b f");
+            if (transactions) {
+                count(
+                        talk,
+                        List.of("MULTI", "INCR {t" + n + "}a", "HINCRBY {t" + n + "}b f 1", "EXEC"),
+                        "GET {t" + n + "}a",
+                        "HGET {t" + n + "}b f");
+            }
 
             Map<String, Boolean> pushed = tokens.computeIfAbsent("list" + n, none -> new ConcurrentHashMap<>());
             pushed.put("t" + id, false);
@@ -148,6 +170,30 @@ final class Ledger implements AutoCloseable {
                                 .add(Long.parseLong(Replies.flat(reply).get(i)))) {
                     wrongs.add(lines + " gave a number for the second time: " + reply);
                 }
+                if (isAcknowledged(reply)) {
+                    some.get(i)
+                            .acknowledgedAtNanos
+                            .put(Long.parseLong(Replies.flat(reply).get(i)), System.nanoTime());
+                }
+            }
+        }
+
+        private void checkRead(TestClient talk, String read) throws IOException {
+            Duration staleness = maxStaleness;
+            Counter counter = counters.get(read);
+            if (staleness == null || counter == null) {
+                return;
+            }
+            long cutoffNanos = System.nanoTime() - staleness.toNanos();
+            long minimum = counter.acknowledgedAtNanos.entrySet().stream()
+                    .filter(write -> write.getValue() - cutoffNanos <= 0)
+                    .mapToLong(Map.Entry::getKey)
+                    .max()
+                    .orElse(0);
+            String reply = ask(talk, List.of(read));
+            if (isAcknowledged(reply)
+                    && Replies.flat(reply).stream().mapToLong(Long::parseLong).sum() < minimum) {
+                wrongs.add(read + " returned " + reply + " after " + minimum + " was acknowledged");
             }
         }
 

@@ -129,7 +129,10 @@ final class EnvoyImporter {
             pool.markUnsupported(
                     extension.location(),
                     "the endpoints form a Redis Cluster, which needs no import: use -t"
-                            + " cluster://HOST:PORT with one of the endpoints");
+                            + " cluster://HOST:PORT with one of the endpoints"
+                            + redis.readPolicyAdvice(pool.name())
+                                    .map(advice -> "; " + advice)
+                                    .orElse(""));
             return pool;
         }
         EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster, redis.applyTo(pool, cluster));

@@ -21,6 +21,10 @@ final class EnvoyRedisFilters {
 
     private static final String FILTER = "envoy.filters.network.redis_proxy";
 
+    /** The values of {@code read_policy}, in the order of their protobuf numbers. */
+    private static final List<String> READ_POLICIES =
+            List.of("MASTER", "PREFER_MASTER", "REPLICA", "PREFER_REPLICA", "ANY");
+
     /**
      * A route or mirror that sends commands to a cluster.
      *
@@ -127,8 +131,26 @@ final class EnvoyRedisFilters {
                             + " redis_proxy");
         }
         clusterUses.forEach(use -> applyFilterSettings(pool, use, clusterUses.get(0)));
+        readPolicyAdvice(pool.name())
+                .ifPresent(advice ->
+                        pool.note(pool.location(), advice + ", but Envoy applies read_policy only to a Redis Cluster"));
         readConnection(pool, cluster);
         return true;
+    }
+
+    /** Describes the Clockwise setting that is closest to the {@code read_policy} of a cluster's filter, if it has one. */
+    Optional<String> readPolicyAdvice(String cluster) {
+        return uses.getOrDefault(cluster, List.of()).stream()
+                .map(use -> ConfigFields.enumValue(
+                        ConfigFields.mapping(use.filter, "settings"), "read_policy", READ_POLICIES))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(policy -> "the closest match for read_policy " + policy.text() + " is clockwise up --read-from "
+                        + switch (policy.text()) {
+                            case "REPLICA", "PREFER_REPLICA" -> "replica";
+                            case "ANY" -> "any";
+                            default -> policy.text().contains("AFFINITY") ? "zone --zone ZONE" : "primary";
+                        });
     }
 
     private static boolean looksLikeRedis(Mapping cluster) {

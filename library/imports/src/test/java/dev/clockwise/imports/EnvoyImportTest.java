@@ -172,4 +172,16 @@ class EnvoyImportTest {
         String cluster = CLUSTER.replace("MAGLEV", policy) + "  cluster_type: { name: envoy.clusters.redis }\n";
         assertThatThrownBy(() -> Samples.pool(cluster).topology()).hasMessageContaining("-t cluster://HOST:PORT");
     }
+
+    @ParameterizedTest
+    @CsvSource({"PREFER_MASTER,primary", "PREFER_REPLICA,replica", "2,replica", "any,any", "LOCAL_ZONE_AFFINITY,zone"})
+    void reportsTheMatchingReadPolicy(String envoy, String clockwise) {
+        String filter = ALL_KEYS + ", settings: { read_policy: " + envoy + " }";
+        assertThat(behind(CLUSTER, filter).remarks())
+                .anyMatch(remark -> remark.text().contains("--read-from " + clockwise));
+        assertThat(behind(CLUSTER + "  cluster_type: { name: envoy.clusters.redis }\n", filter)
+                        .refusal()
+                        .orElseThrow())
+                .contains("--read-from " + clockwise);
+    }
 }

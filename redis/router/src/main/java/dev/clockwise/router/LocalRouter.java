@@ -12,6 +12,7 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.node.NodeOptions;
@@ -123,6 +124,11 @@ public final class LocalRouter implements AutoCloseable {
      * @throws IllegalStateException if no loopback port can be opened
      */
     public static LocalRouter start(String topology, Option... options) {
+        return start(topology, ReadPolicy.PRIMARY, options);
+    }
+
+    /** Like {@link #start(String, Option...)}, but with a policy that can send reads to replicas. */
+    public static LocalRouter start(String topology, ReadPolicy readPolicy, Option... options) {
         TopologySource source =
                 ClusterAddress.isClusterUri(topology) ? ClusterSource.open(topology) : TopologySource.open(topology);
         try {
@@ -130,7 +136,8 @@ public final class LocalRouter implements AutoCloseable {
                     source,
                     true,
                     FleetOptions.of(NodeOptions.of(
-                            "clockwise-local-" + ProcessHandle.current().pid())),
+                                    "clockwise-local-" + ProcessHandle.current().pid()))
+                            .withReadPolicy(readPolicy),
                     List.of(options));
         } catch (RuntimeException e) {
             source.close();

@@ -32,6 +32,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.client",
                         "dev.clockwise.router.route",
                         "dev.clockwise.router.catalog",
+                        "dev.clockwise.router.reads",
                         "dev.clockwise.router.backend",
                         "dev.clockwise.router.standalone",
                         "dev.clockwise.router.replication",

@@ -108,7 +108,8 @@ public final class RouterServer implements AutoCloseable {
                 FleetOptions.of(nodeOptions(settings))
                         .withPolicy(settings.policy())
                         .withChecks(settings.healthChecks())
-                        .withReplication(settings.replication()),
+                        .withReplication(settings.replication())
+                        .withReadPolicy(settings.readPolicy()),
                 settings.rerouteTtl(),
                 clientOptions,
                 settings.hotKeys());

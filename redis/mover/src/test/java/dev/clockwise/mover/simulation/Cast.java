@@ -14,9 +14,11 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.reads.ReadMeter;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
@@ -46,6 +48,11 @@ final class Cast {
 
     /** The options of the routers that start from now on. */
     ReplicationOptions replication = ReplicationOptions.DEFAULT;
+
+    /** Whether the routers that start from now on read from replicas, each with a random policy. */
+    boolean replicaReads;
+
+    final List<ReadMeter> readMeters = new ArrayList<>();
 
     private int programs;
 
@@ -79,8 +86,9 @@ final class Cast {
     void startRouter(Revision known) {
         Program program = new Program(this, "router" + ++programs, 1 + world.below(2), known);
         world.report("#", program, "starts with version", known.version());
-        FleetOptions options =
-                FleetOptions.of(program.named(NodeOptions.of("router"))).withReplication(replication);
+        FleetOptions options = FleetOptions.of(program.named(NodeOptions.of("router")))
+                .withReplication(replication)
+                .withReadPolicy(replicaReads ? randomReadPolicy() : ReadPolicy.PRIMARY);
         RedisRouter router = new RedisRouter(program.source, program, options, FailurePolicy.STAND_IN_LIFE);
         RunningRouter running = new RunningRouter(
                 program,
@@ -89,7 +97,15 @@ final class Cast {
                         .map(loop -> router.newCommandHandler(loop, ClientPolicy.OPEN))
                         .toList());
         routers.add(running);
+        readMeters.add(router.readMeter());
         program.end.then(() -> routers.remove(running));
+    }
+
+    private ReadPolicy randomReadPolicy() {
+        String zone = world.oneOf(store.newest().topology().nodes()).zone();
+        return zone != null && world.chance(50)
+                ? ReadPolicy.ofZone(zone)
+                : ReadPolicy.of(world.chance(70) ? ReadPolicy.From.REPLICA : ReadPolicy.From.ANY);
     }
 
     boolean areNodesUp() {

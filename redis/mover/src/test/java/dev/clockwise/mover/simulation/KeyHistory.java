@@ -160,7 +160,10 @@ final class KeyHistory {
             if (due > best.done().nextClearBit(0)) {
                 best = state;
             }
-            following(state, all, due).stream().filter(seen::add).forEachOrdered(open::push);
+            following(state, all, due).stream()
+                    .map(next -> new State(next.done(), abridged(next.value(), all)))
+                    .filter(seen::add)
+                    .forEachOrdered(open::push);
         }
         Call wrong = all.get(best.done().nextClearBit(0));
         return Optional.of(String.format(
@@ -170,6 +173,21 @@ final class KeyHistory {
                 wrong.text(),
                 (double) wrong.end() / World.MILLIS,
                 best.value()));
+    }
+
+    /**
+     * Keeps only the first and last token of a value that no call can match in full. Otherwise the search would try every
+     * order of concurrent appends. The value must be overwritten before a read can succeed, unless there are pops.
+     */
+    private static String abridged(String value, List<Call> all) {
+        int firstEnd = value.indexOf(')') + 1;
+        int lastStart = value.lastIndexOf('(');
+        return lastStart <= firstEnd
+                        || all.stream()
+                                .anyMatch(call ->
+                                        call.kind() == Kind.POP || call.text().startsWith(value))
+                ? value
+                : value.substring(0, firstEnd) + "(...)" + value.substring(lastStart);
     }
 
     /** The states after each call that may run next. The most likely one is last. */

@@ -36,10 +36,10 @@ final class ReplicatedRun {
     private final Outages outages;
     private final List<Violation> violations = new ArrayList<>();
 
-    private ReplicatedRun(World world, ReplicationPlot plot, @Nullable ReplicationRule without) {
+    private ReplicatedRun(World world, ReplicationPlot plot, boolean replicaReads, @Nullable ReplicationRule without) {
         this.world = world;
         this.plot = plot;
-        boolean quorum = world.chance(65);
+        boolean quorum = world.chance(65) && !replicaReads;
         this.cast = new Cast(
                 world,
                 Cast.HOSTS.size(),
@@ -48,10 +48,12 @@ final class ReplicatedRun {
                         : Operator.first(3 + world.below(3)),
                 quorum ? Promise.QUORUM_READS : Promise.PRIMARY_READS,
                 all -> new ReplicationSabotage(all, without));
+        cast.replicaReads = replicaReads;
         this.traffic = cast.traffic;
         this.copies = new Copies(cast);
         this.operator = new Operator(cast);
         this.outages = new Outages(cast);
+        traffic.readsAfterWrites = replicaReads;
         traffic.unreliable = copies::hasFlushedHolder;
         cast.replication = new ReplicationOptions(
                 ReplicationOptions.Acknowledge.ALL,
@@ -62,10 +64,11 @@ final class ReplicatedRun {
         world.report("#", cast.replication);
     }
 
+    /** Runs a seed. With a negative seed, the routers read from replicas. */
     static List<Violation> of(long seed, @Nullable ReplicationRule without, @Nullable StringBuilder trace) {
         try (World world = new World(seed, trace)) {
             world.report("# seed", seed, ReplicationPlot.of(seed));
-            return new ReplicatedRun(world, ReplicationPlot.of(seed), without).play();
+            return new ReplicatedRun(world, ReplicationPlot.of(seed), seed < 0, without).play();
         } catch (RuntimeException e) {
             throw new AssertionError(
                     "the run crashed: replay it with -Dseed=" + seed + (without == null ? "" : " -Dwithout=" + without),
@@ -96,6 +99,13 @@ final class ReplicatedRun {
         }
         if (violations.isEmpty() && cast.store.newest().storedReplicas() > 1) {
             changeHoldersWithoutMove();
+        }
+        if (cast.replicaReads && plot == ReplicationPlot.CRASH) {
+            require(
+                    cast.readMeters.stream()
+                            .flatMap(meter -> meter.byZone().values().stream())
+                            .anyMatch(counts -> counts.replica().sum() > 0),
+                    "no read went to a replica");
         }
         return violations;
     }

@@ -80,4 +80,12 @@ class ReplicationSimulationTest {
             Files.writeString(file, trace);
         }
     }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    void replicaReadsSeeEveryAcknowledgedWrite(ReplicationPlot plot) {
+        seedsOf(plot).limit(HARMLESS_SEEDS / 2).forEach(seed -> assertHarmless(seed - SEEDS));
+    }
 }

@@ -49,6 +49,9 @@ final class Traffic {
     final List<String> keys = new ArrayList<>(List.of("k1", "k2", "k3", "k4", "k5", "list1", "list2"));
     final List<String> errors = new ArrayList<>();
 
+    /** Whether another client reads each key as soon as a write is acknowledged. Only such a read can use a replica. */
+    boolean readsAfterWrites;
+
     private final World world;
     private final List<Cast.RunningRouter> routers;
     private final Tampering sabotage;
@@ -330,6 +333,9 @@ final class Traffic {
             if (kind != Kind.READ || promise != Promise.PRIMARY_READS) {
                 last = new Call(kind, text, start, world.nanoTime(), last);
                 note(key, last);
+                if (readsAfterWrites && !routers.isEmpty()) {
+                    visit(world.oneOf(routers), key, Visit::read);
+                }
             } else if (version == store.newest().version() && !unreliable.test(key)) {
                 history(key).glimpse("at " + router, text, start, world.nanoTime());
             }

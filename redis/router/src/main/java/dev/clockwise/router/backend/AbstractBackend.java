@@ -37,13 +37,16 @@ public abstract class AbstractBackend implements Backend {
     protected final FleetLoop loop;
     protected final RoutingTable table;
     protected final ScriptRegistry scripts;
+    protected final ReplicaReader replicaReader;
     private final RoutePlanner planner;
 
-    protected AbstractBackend(FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts) {
+    protected AbstractBackend(
+            FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts, ReplicaReader replicaReader) {
         this.loop = loop;
         this.table = planner.table();
         this.planner = planner;
         this.scripts = scripts;
+        this.replicaReader = replicaReader;
     }
 
     @Override
@@ -150,9 +153,34 @@ public abstract class AbstractBackend implements Backend {
         }
     }
 
-    /** Returns the call for one part of a joined reply. */
-    protected Call partCall(Command command, RoutePlan.Part part, JoinedReply joined, int index) {
-        return joined.newPartCall(index, part.frame(), isRead(command.spec()));
+    /** Returns the call for one part of a command. If a part of a split read is retried, the whole command is planned again. */
+    private Call partCall(Command command, RoutePlan.Part part, JoinedReply joined, int index) {
+        if (!mayFailOver(command) && !replicaReader.isEligible(command)) {
+            return joined.newPartCall(index, part.frame(), isRead(command.spec()));
+        }
+        command.request().frame().retain();
+        return new RelayedCall(command.pending(), part.frame(), true) {
+            @Override
+            protected void onReply(ByteBuf reply) {
+                joined.put(index, reply);
+                command.request().release();
+            }
+
+            @Override
+            protected void onFailure(Failure failure) {
+                if (!joined.isCancelled() && tryRetry(command, part.node(), failure)) {
+                    joined.cancel();
+                } else {
+                    joined.put(index, command.session().encodeError(failure.error()));
+                }
+                command.request().release();
+            }
+        };
+    }
+
+    /** Returns whether a failed read may be retried on another node. */
+    protected boolean mayFailOver(Command command) {
+        return false;
     }
 
     private static JoinedReply newJoinedReply(Command command, RoutePlan plan, ReplyJoiner joiner) {
@@ -207,18 +235,31 @@ public abstract class AbstractBackend implements Backend {
                 .thenApply(cursor::advance);
     }
 
+    /** Sends a call to a node, or to one of its replicas if the read policy selects one. */
+    protected final void write(Command command, Node node, Call call) {
+        if (command.spec().kind() == CommandKind.READ) {
+            replicaReader.send(this, command, node, call);
+        } else {
+            writeToNode(command, node, call);
+        }
+    }
+
     /** Writes a call to the shared connection of a node. */
-    protected void write(Command command, Node node, Call call) {
+    protected void writeToNode(Command command, Node node, Call call) {
         ClientSession session = command.session();
         CommandSpec spec = command.spec();
         session.send(session.connection(node), call.countedAs(spec.kind()).withEndMarkerIf(spec.isScript()));
     }
 
-    /**
-     * Retries a command that was not sent, if its route may have changed. Returns false if the failure must be reported
-     * to the client.
-     */
-    protected boolean tryRetry(Command command, Node node, Failure failure) {
+    /** Queues a retry of a command. Returns false if the failure must be reported to the client. */
+    protected final boolean tryRetry(Command command, Node node, Failure failure) {
+        return failure.equals(ReplicaReader.RETRY_ON_PRIMARY)
+                ? command.retryOnPrimary()
+                : tryReroute(command, node, failure);
+    }
+
+    /** Retries a command that was not sent, if its route may have changed. Returns whether a retry was queued. */
+    protected boolean tryReroute(Command command, Node node, Failure failure) {
         return failure.kind() == Failure.Kind.DOWN && loop.isOutdated(table) && command.retryOnce(failure, Node.NONE);
     }
 

@@ -29,6 +29,7 @@ public abstract class ClientContext {
     private Attachment[] attachments = {};
     private long lastCommandSequence;
     private long lastWriteSequence;
+    private long lastReplicaReadSequence;
 
     protected ClientContext(ClientSession session) {
         this.session = session;
@@ -97,6 +98,24 @@ public abstract class ClientContext {
     /** Returns the sequence number of the last command that was not a read. */
     public final long lastWriteSequence() {
         return lastWriteSequence;
+    }
+
+    /** Returns whether a command other than a read may still be waiting for its reply. */
+    final boolean hasWriteInFlight() {
+        return mayBeInFlight(lastWriteSequence);
+    }
+
+    final void onReplicaRead() {
+        lastReplicaReadSequence = lastCommandSequence;
+    }
+
+    /** Returns whether a read that was sent to a replica may still be waiting for its reply. */
+    public final boolean hasReplicaReadInFlight() {
+        return mayBeInFlight(lastReplicaReadSequence);
+    }
+
+    private boolean mayBeInFlight(long sequence) {
+        return sequence > 0 && sequence > lastCommandSequence - session.inFlight();
     }
 
     /** Encodes values in the client's protocol. */

@@ -10,7 +10,9 @@ import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.HashSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,8 @@ public final class Command {
     private Node failedNode = Node.NONE;
     private boolean scriptsResolved;
     private boolean failedOver;
+    private boolean requiresPrimary;
+    private Set<Node> ringReplicas = Set.of();
 
     public Command(
             ClientContext client, CommandSpec spec, RoutingMode routingMode, Request request, PendingReply pending) {
@@ -99,13 +103,36 @@ public final class Command {
      * @return whether a retry was queued
      */
     public boolean retryOnce(Failure failure, Node nodeToAvoid) {
-        if (firstFailure != null || !request.hasOffsets() || session().loop().isClosed()) {
+        if (firstFailure != null || !request.hasOffsets()) {
             return false;
         }
         firstFailure = failure;
         failedNode = nodeToAvoid;
+        return retryOnPrimary();
+    }
+
+    /** Queues a retry that ignores the read policy, and returns true unless the router is closed. */
+    boolean retryOnPrimary() {
+        if (session().loop().isClosed()) {
+            return false;
+        }
+        requiresPrimary = true;
         client.retry(this);
         return true;
+    }
+
+    boolean requiresPrimary() {
+        return requiresPrimary;
+    }
+
+    /** Records that a node was selected for a key of which it is not the primary. */
+    void addRingReplica(Node node) {
+        ringReplicas = ringReplicas.isEmpty() ? new HashSet<>() : ringReplicas;
+        ringReplicas.add(node);
+    }
+
+    boolean isRingReplica(Node node) {
+        return !requiresPrimary && !ringReplicas.isEmpty() && ringReplicas.contains(node);
     }
 
     /**

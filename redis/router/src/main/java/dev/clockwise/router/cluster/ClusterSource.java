@@ -349,6 +349,18 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         return state.members().contains(node.id());
     }
 
+    @Override
+    public List<Node> replicasOf(Node primary) {
+        List<ClusterMember> members = state.view().members();
+        return members.stream()
+                .filter(member -> member.server().equals(primary.id()))
+                .flatMap(owner ->
+                        members.stream().filter(member -> member.primaryId().equals(owner.id())))
+                .map(member -> address.node(member.server()))
+                .filter(this::isMember)
+                .toList();
+    }
+
     /** @hidden internal */
     @Override
     public boolean hasNodeId(String id) {

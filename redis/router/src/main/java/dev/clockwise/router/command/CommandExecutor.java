@@ -147,6 +147,7 @@ final class CommandExecutor {
                 enqueue(client, command);
                 command.request().release();
             } else {
+                command.request().restoreOffsets();
                 execute(client, command, backend);
             }
         }

@@ -103,10 +103,11 @@ public final class RedisCommands {
                         : spec.routingMode(request);
         boolean smallRead = spec != null && isSmallRead(spec, routingMode, request);
         // A new routing table may use a different connection to the same server, on which this request could overtake
-        // earlier ones.
+        // earlier ones. A write could likewise overtake a read that was sent to a replica.
         if (session.inFlight() > 0
                 && (client.lastGeneration != table.generation()
                         || (spec != null && !inTransaction && requiresEmptyPipeline(backend, spec, routingMode))
+                        || (client.hasReplicaReadInFlight() && spec != null && spec.kind() != CommandKind.READ)
                         || (!smallRead && session.expectsLargeReplies()))) {
             return false;
         }

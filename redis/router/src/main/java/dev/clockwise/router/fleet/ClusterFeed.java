@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,9 @@ public interface ClusterFeed extends TopologySource {
 
     /** Returns whether this server is a primary or replica of the cluster and has not failed. */
     boolean isMember(Node node);
+
+    /** Returns the replicas of a primary that have not failed. */
+    List<Node> replicasOf(Node primary);
 
     /** Returns whether a reply to {@code CLUSTER MYID} names a member of this cluster. */
     boolean hasNodeId(String id);

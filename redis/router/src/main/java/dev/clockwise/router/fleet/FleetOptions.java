@@ -12,16 +12,29 @@ import java.util.List;
  * @param checks the health check settings
  * @param events the listeners for topology and health changes
  * @param replication the consistency settings for a replicated topology
+ * @param readPolicy the servers that serve reads
  */
 public record FleetOptions(
         NodeOptions nodes,
         FailurePolicy policy,
         Checks checks,
         List<FleetEvents> events,
-        ReplicationOptions replication) {
+        ReplicationOptions replication,
+        ReadPolicy readPolicy) {
 
     public FleetOptions {
         events = List.copyOf(events);
+        readPolicy.requireCompatible(policy, replication);
+    }
+
+    /** Creates options with {@link ReadPolicy#PRIMARY}. */
+    public FleetOptions(
+            NodeOptions nodes,
+            FailurePolicy policy,
+            Checks checks,
+            List<FleetEvents> events,
+            ReplicationOptions replication) {
+        this(nodes, policy, checks, events, replication, ReadPolicy.PRIMARY);
     }
 
     /** Creates options with {@link ReplicationOptions#DEFAULT}. */
@@ -31,7 +44,7 @@ public record FleetOptions(
 
     /** Returns a copy with the given replication options. */
     public FleetOptions withReplication(ReplicationOptions other) {
-        return new FleetOptions(nodes, policy, checks, events, other);
+        return new FleetOptions(nodes, policy, checks, events, other, readPolicy);
     }
 
     /** Returns the default options: fail-fast, {@link Checks#DEFAULT}, and events written to the log. */
@@ -40,23 +53,28 @@ public record FleetOptions(
     }
 
     FleetOptions withNodes(NodeOptions other) {
-        return new FleetOptions(other, policy, checks, events, replication);
+        return new FleetOptions(other, policy, checks, events, replication, readPolicy);
     }
 
     /** Returns a copy with the given failure policy. */
     public FleetOptions withPolicy(FailurePolicy other) {
-        return new FleetOptions(nodes, other, checks, events, replication);
+        return new FleetOptions(nodes, other, checks, events, replication, readPolicy);
     }
 
     /** Returns a copy with the given health check settings. */
     public FleetOptions withChecks(Checks other) {
-        return new FleetOptions(nodes, policy, other, events, replication);
+        return new FleetOptions(nodes, policy, other, events, replication, readPolicy);
     }
 
     /** Returns a copy with an additional listener. */
     public FleetOptions plus(FleetEvents listener) {
         List<FleetEvents> all = new ArrayList<>(events);
         all.add(listener);
-        return new FleetOptions(nodes, policy, checks, all, replication);
+        return new FleetOptions(nodes, policy, checks, all, replication, readPolicy);
+    }
+
+    /** Returns a copy with the given read policy. */
+    public FleetOptions withReadPolicy(ReadPolicy other) {
+        return new FleetOptions(nodes, policy, checks, events, replication, other);
     }
 }

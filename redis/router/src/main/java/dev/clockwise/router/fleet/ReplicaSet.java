@@ -3,8 +3,10 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Outage;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -214,6 +216,17 @@ public final class ReplicaSet {
             }
         }
         return null;
+    }
+
+    /** Returns a new, mutable list of the nodes that are in sync and reachable. */
+    public List<Node> readableNodes(Membership membership) {
+        List<Node> readable = new ArrayList<>(currentCount);
+        for (int i = primaryIndex; i < currentCount; i++) {
+            if (holders[i].isInSync() && membership.isReachable(holders[i])) {
+                readable.add(holders[i].node());
+            }
+        }
+        return readable;
     }
 
     /** Returns whether the key has had the same primary in every version since the given one. */

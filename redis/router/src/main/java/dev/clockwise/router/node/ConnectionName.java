@@ -36,7 +36,7 @@ final class ConnectionName {
 
     /** Returns the name for a version and records it as sent. The caller must send it. */
     String nameFor(long version) {
-        if (role == ConnectionRole.OBSERVER) {
+        if (!role.isFenced()) {
             return prefix;
         }
         sentVersion = version;

@@ -16,5 +16,12 @@ public enum ConnectionRole {
      * Ignores fences, and has no version in its client name. For connections that access no keys, such as
      * subscriptions.
      */
-    OBSERVER
+    OBSERVER,
+    /** Reads from a Redis replica. Like an observer, it is not fenced: the router checks the primary's connection instead. */
+    REPLICA_READER;
+
+    /** Returns whether the connection may write, and so carries a topology version in its client name. */
+    boolean isFenced() {
+        return this == ROUTER || this == MOVER;
+    }
 }

@@ -290,7 +290,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             state = State.READY;
             queue.setDown(false);
             failures = 0;
-            queue.startServing(name.role != ConnectionRole.OBSERVER && protocol != RedisProtocol.CONTROL);
+            queue.startServing(name.role.isFenced() && protocol != RedisProtocol.CONTROL);
             if (!isExclusive()) {
                 queue.scheduleRename();
             }

@@ -76,7 +76,11 @@ public final class Handshake {
         send(this::rejectIfBusy, "CLIENT", "SETNAME", name.nameFor(version));
         send(this::recordServerInfo, "INFO", "server");
         send(this::recordConnectionId, "CLIENT", "INFO");
-        lastStep.run(this);
+        if (name.role == ConnectionRole.REPLICA_READER) {
+            send(reply -> enableReplicaReads(), "PING");
+        } else {
+            lastStep.run(this);
+        }
         return result;
     }
 
@@ -87,6 +91,13 @@ public final class Handshake {
     private void send(Consumer<Value> callback, Object... arguments) {
         CompletableFuture<?> unused =
                 client.send(RespConversions.command(arguments)).thenAccept(callback);
+    }
+
+    private void enableReplicaReads() {
+        if (clusterNode) {
+            send(this::rejectIfError, "READONLY");
+        }
+        Step.NONE.run(this);
     }
 
     private void rejectIfError(Value reply) {

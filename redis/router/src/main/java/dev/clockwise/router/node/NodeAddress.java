@@ -7,6 +7,7 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -164,6 +165,15 @@ public record NodeAddress(
 
     private static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /** Returns the URI of another server with the same credentials and TLS setting. */
+    public String uriOf(String otherHost, int otherPort) {
+        return format(
+                withServer(otherHost, otherPort).toString(),
+                tls,
+                Objects.requireNonNullElse(user, ""),
+                Objects.requireNonNullElse(password, ""));
     }
 
     /** Returns a copy with another host and port. */

@@ -122,6 +122,12 @@ public final class NodeConnection {
         return this;
     }
 
+    /** Makes this new connection a read-only connection to a Redis replica. */
+    public NodeConnection asReplicaReader() {
+        name.role = ConnectionRole.REPLICA_READER;
+        return this;
+    }
+
     /** Counts this new connection toward the clients' {@link DescriptorBudget}. */
     public NodeConnection forClient() {
         connector.countAsClient();

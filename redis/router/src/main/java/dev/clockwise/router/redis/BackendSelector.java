@@ -1,6 +1,7 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.cluster.routing.ClusterBackend;
@@ -63,14 +64,25 @@ final class BackendSelector {
      * in that loop.
      */
     Function<RoutingTable, Backend> forLoop(
-            FleetLoop loop, MultiKeyRule rule, Replicator replicator, @Nullable NearCache cache) {
+            FleetLoop loop,
+            MultiKeyRule rule,
+            Replicator replicator,
+            ReplicaReader replicaReader,
+            @Nullable NearCache cache) {
         ReplicatedScripts replicatedScripts = new ReplicatedScripts(loop, wrappedScripts);
         Function<RoutingTable, Backend> factory = table -> switch (Mode.of(table)) {
-            case STANDALONE -> new StandaloneBackend(loop, new StandalonePlanner(loop, table, policy, rule), scripts);
+            case STANDALONE ->
+                new StandaloneBackend(loop, new StandalonePlanner(loop, table, policy, rule), scripts, replicaReader);
             case REPLICATED ->
                 new ReplicatedBackend(
-                        loop, new ReplicaPlanner(loop, table, policy, rule), scripts, replicator, replicatedScripts);
-            case CLUSTER -> new ClusterBackend(loop, new ClusterPlanner(loop, table, policy, rule), scripts);
+                        loop,
+                        new ReplicaPlanner(loop, table, policy, rule),
+                        scripts,
+                        replicaReader,
+                        replicator,
+                        replicatedScripts);
+            case CLUSTER ->
+                new ClusterBackend(loop, new ClusterPlanner(loop, table, policy, rule), scripts, replicaReader);
         };
         return new LatestBackend(cache == null ? factory : factory.andThen(new NearCacheReader(loop, cache)::wrap));
     }

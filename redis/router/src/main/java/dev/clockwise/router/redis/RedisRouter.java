@@ -1,6 +1,7 @@
 package dev.clockwise.router.redis;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.ClientPolicy;
@@ -15,6 +16,8 @@ import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.reads.ReadMeter;
+import dev.clockwise.router.reads.ReplicaMonitor;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationMeter;
 import dev.clockwise.router.replication.ReplicationSupervisor;
@@ -39,6 +42,8 @@ public final class RedisRouter implements AutoCloseable {
 
     private final ClientRegistry clients = new ClientRegistry();
     private final ReplicationMeter replicationMeter = new ReplicationMeter();
+    private final ReadMeter readMeter = new ReadMeter();
+    private final ReplicaMonitor replicaMonitor;
     private final BackendSelector backends;
     private final ReplicationSupervisor supervisor;
     private final @Nullable NearCache nearCache;
@@ -80,6 +85,7 @@ public final class RedisRouter implements AutoCloseable {
         FleetLoop controlLoop = fleet.controlLoop();
         discovery = CommandDiscovery.start(controlLoop);
         backends = new BackendSelector(fleet, policy);
+        replicaMonitor = new ReplicaMonitor(fleet);
         controlLoop.watch(reroutePolicy.moveWatcher(controlLoop, fleet.table()));
         TrackingGuard guard = new TrackingGuard(controlLoop);
         controlLoop.watch(guard);
@@ -101,7 +107,9 @@ public final class RedisRouter implements AutoCloseable {
     public RedisCommands newCommandHandler(FleetLoop loop, ClientPolicy clientPolicy) {
         Replicator replicator = new Replicator(loop, replicationMeter, supervisor::refreshTopology);
         MultiKeyRule rule = clientPolicy.compatibility().multiKeyRule();
-        return new RedisCommands(loop, backends.forLoop(loop, rule, replicator, nearCache), clientPolicy, shared);
+        ReplicaReader replicaReader = new ReplicaReader(loop, replicaMonitor, readMeter);
+        return new RedisCommands(
+                loop, backends.forLoop(loop, rule, replicator, replicaReader, nearCache), clientPolicy, shared);
     }
 
     /** Returns the near cache, or null if it is disabled. */
@@ -131,6 +139,14 @@ public final class RedisRouter implements AutoCloseable {
     /** Returns the replication metrics. */
     public ReplicationMeter replicationMeter() {
         return replicationMeter;
+    }
+
+    public ReadMeter readMeter() {
+        return readMeter;
+    }
+
+    public ReplicaMonitor replicaMonitor() {
+        return replicaMonitor;
     }
 
     public ClientRegistry clients() {

@@ -387,7 +387,8 @@ public class RoutePlanner {
                 .allMatch(i -> Arrays.equals(first, hashedPart(copyArgument(request, keys.argumentIndex(i)))));
     }
 
-    private byte[] hashedPart(byte[] key) {
+    /** Returns the hash tag of a key, or the whole key if it has none. */
+    protected final byte[] hashedPart(byte[] key) {
         if (!table.placement().hasPositions()) {
             return key;
         }

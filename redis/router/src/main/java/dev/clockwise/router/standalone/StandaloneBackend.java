@@ -3,6 +3,7 @@ package dev.clockwise.router.standalone;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.AbstractBackend;
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.InternalCall;
@@ -16,8 +17,9 @@ import io.netty.buffer.ByteBuf;
  */
 public class StandaloneBackend extends AbstractBackend {
 
-    public StandaloneBackend(FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts) {
-        super(loop, planner, scripts);
+    public StandaloneBackend(
+            FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts, ReplicaReader replicaReader) {
+        super(loop, planner, scripts, replicaReader);
     }
 
     @Override

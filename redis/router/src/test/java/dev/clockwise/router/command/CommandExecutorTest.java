@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.catalog.ScriptRegistry;
@@ -18,6 +19,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.reads.ReadMeter;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.HoldPolicy;
 import dev.clockwise.router.route.KeyPolicy;
@@ -246,7 +248,9 @@ class CommandExecutorTest {
                                     table -> new StandaloneBackend(
                                             loop,
                                             new RoutePlanner(loop, table, policy, MultiKeyRule.SAME_NODE),
-                                            new ScriptRegistry(loop, table, any -> ScriptPolicy.DEFAULT)),
+                                            new ScriptRegistry(loop, table, any -> ScriptPolicy.DEFAULT),
+                                            new ReplicaReader(
+                                                    loop, fleet.router().replicaMonitor(), new ReadMeter())),
                                     ClientPolicy.OPEN,
                                     new SharedCommandState(
                                             CommandDiscovery.start(loop),

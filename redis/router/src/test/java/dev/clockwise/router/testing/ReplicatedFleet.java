@@ -9,6 +9,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.replication.ReplicationScript;
 import dev.clockwise.testkit.RedisServer;
@@ -48,6 +49,11 @@ public final class ReplicatedFleet implements AutoCloseable {
 
     /** A node is down after {@code bad} failed checks. */
     public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int bad) throws Exception {
+        this(folder, nodes, options, bad, ReadPolicy.PRIMARY);
+    }
+
+    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int bad, ReadPolicy readPolicy)
+            throws Exception {
         for (int i = 0; i < nodes; i++) {
             start(String.valueOf((char) ('a' + i)));
         }
@@ -55,7 +61,9 @@ public final class ReplicatedFleet implements AutoCloseable {
                 folder,
                 List.copyOf(ports.values()),
                 Duration.ofSeconds(2),
-                all -> all.withReplication(options).withChecks(new Checks(Checks.SHORTEST, bad, 2)));
+                all -> all.withReplication(options)
+                        .withReadPolicy(readPolicy)
+                        .withChecks(new Checks(Checks.SHORTEST, bad, 2)));
     }
 
     /** A fleet whose replication has begun. */
@@ -72,7 +80,12 @@ public final class ReplicatedFleet implements AutoCloseable {
 
     /** A fleet whose nodes lie in three zones in turn: a and d in the first, b and e in the second, and so on. */
     public static ReplicatedFleet inZones(Path folder, int nodes, int replicas) throws Exception {
-        ReplicatedFleet fleet = new ReplicatedFleet(folder, nodes, ReplicationOptions.DEFAULT);
+        return inZones(folder, nodes, replicas, ReadPolicy.PRIMARY);
+    }
+
+    public static ReplicatedFleet inZones(Path folder, int nodes, int replicas, ReadPolicy readPolicy)
+            throws Exception {
+        ReplicatedFleet fleet = new ReplicatedFleet(folder, nodes, ReplicationOptions.DEFAULT, 3, readPolicy);
         fleet.startReplication(topology -> {
             Topology zoned = topology.withReplicas(replicas);
             for (int i = 0; i < nodes; i++) {

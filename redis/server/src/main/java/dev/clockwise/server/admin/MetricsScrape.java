@@ -38,6 +38,7 @@ final class MetricsScrape {
         addNodeMetrics();
         addReplicaMetrics();
         addReplicationMetrics();
+        addReadMetrics();
         addHotKeyMetrics();
         addNearCacheMetrics();
         addRequestMetrics();
@@ -293,6 +294,28 @@ final class MetricsScrape {
                 "clockwise_replication_refills",
                 "Resyncs completed by this router.",
                 (scrape, out) -> out.put(scrape.replicationMeter().resyncs()));
+    }
+
+    private void addReadMetrics() {
+        counter(
+                "clockwise_reads",
+                "Read requests sent, by the server's role (primary or replica) and zone. An unknown zone is empty.",
+                (scrape, out) -> scrape.cluster().router().readMeter().byZone().forEach((zone, counts) -> {
+                    out.put(counts.primary().sum(), "role", "primary", "zone", zone);
+                    out.put(counts.replica().sum(), "role", "replica", "zone", zone);
+                }));
+        counter(
+                "clockwise_read_fallbacks",
+                "Read requests that were sent to a replica and then repeated on the primary.",
+                (scrape, out) -> out.put(
+                        scrape.cluster().router().readMeter().fallbacks().sum()));
+        gauge(
+                "clockwise_node_readable_replicas",
+                "Redis replicas of the node that can serve reads. Always 0 with ring replication or the default read policy.",
+                (scrape, out) -> scrape.table()
+                        .active()
+                        .forEach(node -> out.put(
+                                scrape.cluster().router().replicaMonitor().readableReplicas(node), "node", node.id())));
     }
 
     private void addHotKeyMetrics() {

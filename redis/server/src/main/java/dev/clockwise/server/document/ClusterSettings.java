@@ -2,6 +2,7 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param policy how to handle commands for a node that is down
  * @param rerouteTtl the maximum TTL of keys written to a fallback node
  * @param replication the consistency options for a replicated topology
+ * @param readPolicy the servers that serve reads
  * @param hotKeys the options for hot key detection and caching
  * @param healthChecks the health check options
  * @param timeouts the timeouts for node connections
@@ -45,6 +47,7 @@ public record ClusterSettings(
         FailurePolicy policy,
         Duration rerouteTtl,
         ReplicationOptions replication,
+        ReadPolicy readPolicy,
         HotKeyOptions hotKeys,
         Checks healthChecks,
         Timeouts timeouts,
@@ -59,6 +62,9 @@ public record ClusterSettings(
         boolean insecure,
         @Nullable Path nodesCa,
         @Nullable PemFiles nodesCertificate) {
+
+    /** The environment variable with the router's default zone, which lets all zones share one configuration. */
+    public static final String ZONE_VARIABLE = "CLOCKWISE_ZONE";
 
     /** Returns whether the listener accepts remote clients without authentication or without encryption. */
     public boolean isExposed() {

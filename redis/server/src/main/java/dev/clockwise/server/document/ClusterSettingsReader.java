@@ -4,6 +4,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.command.session.Authenticator;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.route.MultiKeyRule;
@@ -33,6 +34,7 @@ final class ClusterSettingsReader {
             "policy",
             "reroute",
             "replication",
+            "readPolicy",
             "hotKeys",
             "nearCache",
             "checks",
@@ -61,9 +63,10 @@ final class ClusterSettingsReader {
 
     static ClusterSettings read(Section cluster) {
         requireRedis(cluster);
-        FailurePolicy policy = readPolicy(cluster);
+        FailurePolicy policy = readFailurePolicy(cluster);
         Section nodesTls = readNodesTls(cluster);
         List<User> users = readUsers(cluster);
+        ReplicationOptions replication = readReplication(cluster, policy);
         ClusterSettings settings = new ClusterSettings(
                 readName(cluster),
                 cluster.address("listen", DEFAULT_LISTEN_ADDRESS),
@@ -73,7 +76,8 @@ final class ClusterSettingsReader {
                 policy,
                 cluster.subsection("reroute", List.of("ttl"))
                         .duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(1), MAX_DURATION),
-                readReplication(cluster, policy),
+                replication,
+                readReadPolicy(cluster, policy, replication),
                 readHotKeys(cluster),
                 readHealthChecks(cluster.subsection("checks", List.of("period", "good", "bad"))),
                 readTimeouts(cluster.subsection("timeouts", List.of("connect", "reply"))),
@@ -116,7 +120,7 @@ final class ClusterSettingsReader {
         }
     }
 
-    private static FailurePolicy readPolicy(Section cluster) {
+    private static FailurePolicy readFailurePolicy(Section cluster) {
         if (cluster.hasValue("policy", "miss")) {
             throw cluster.error("policy", "\"policy: miss\" is not supported for Redis: use fail-fast or reroute");
         }
@@ -145,6 +149,25 @@ final class ClusterSettingsReader {
                 section.enumValue("reads", defaults.reads()),
                 (int) section.sizeInBytes("largestKey", defaults.largestKey(), 1 << 10, 512L << 20),
                 section.enumValue("lostKeys", defaults.lostKeys()));
+    }
+
+    private static ReadPolicy readReadPolicy(
+            Section cluster, FailurePolicy failurePolicy, ReplicationOptions replication) {
+        Section section = cluster.subsection("readPolicy", List.of("from", "zone", "serverZones", "confirmMisses"));
+        ReadPolicy.From from = section.enumValue("from", ReadPolicy.From.PRIMARY);
+        String defaultZone = from == ReadPolicy.From.ZONE ? System.getenv(ClusterSettings.ZONE_VARIABLE) : null;
+        String zone = section.has("zone") ? section.text("zone") : defaultZone;
+        Map<String, String> serverZones = section.textMap("serverZones");
+        boolean confirmMisses = !section.has("confirmMisses") || section.flag("confirmMisses");
+        return section.fields()
+                .place()
+                .check(
+                        () -> {
+                            ReadPolicy policy = new ReadPolicy(from, zone, serverZones, confirmMisses);
+                            policy.requireCompatible(failurePolicy, replication);
+                            return policy;
+                        },
+                        "");
     }
 
     private static HotKeyOptions readHotKeys(Section cluster) {

@@ -7,6 +7,7 @@ import dev.clockwise.topology.document.Value.Scalar;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,6 +66,18 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
 
     String text(String name) {
         return fields.require(sectionLabel, name).text(label(name));
+    }
+
+    /** Returns a mapping from arbitrary names to text, which is empty if the field is absent. */
+    Map<String, String> textMap(String name) {
+        Value value = fields.find(name);
+        Map<String, String> entries = new HashMap<>();
+        if (value != null) {
+            requireMapping(value, label(name))
+                    .fields()
+                    .forEach((key, field) -> entries.put(key, field.value().text("an entry of " + name)));
+        }
+        return entries;
     }
 
     int positiveInt(String name, int defaultValue, int max) {

@@ -1,9 +1,11 @@
 package dev.clockwise.server.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
@@ -11,6 +13,7 @@ import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.topology.document.DocumentException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -20,6 +23,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerDocumentTest {
 
@@ -163,5 +168,39 @@ class ServerDocumentTest {
     void toStringHidesSecrets() throws IOException {
         ServerDocument document = ServerDocument.parse(example(), FILE);
         assertThat(document.toString()).doesNotContain("a-secret", "AAECAwQF");
+    }
+
+    private static ReadPolicy parseReadPolicy(String fields) {
+        return ServerDocument.parse(
+                        "clockwise: 1\nclusters: [{ name: a, topology: t, readPolicy: " + fields + " }]", FILE)
+                .clusters()
+                .get(0)
+                .readPolicy();
+    }
+
+    @Test
+    void theMostSpecificServerZoneWins() {
+        ReadPolicy policy = parseReadPolicy(
+                "{ from: zone, zone: a, serverZones: { 10.0.0.0/8: a, 10.0.1.0/24: b, 10.0.1.1: c, '10.0.1.1:7': d, 'fd00::/8': e, 'cache-1:7': f } }");
+        assertThat(Stream.of("10.9.9.9", "10.0.1.2", "10.0.1.1", "fd00::1", "cache-1", "192.0.2.1")
+                        .map(host -> policy.zoneOf(host, 7).orElse("none")))
+                .containsExactly("a", "b", "d", "e", "f", "none");
+        assertThat(policy.zoneOf("10.0.1.1", 8)).contains("c");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{ from: zone } | set the zone",
+                "{ from: any, zone: a } | remove the zone",
+                "{ from: any }, policy: reroute | policy: reroute",
+                "{ from: replica }, replication: { reads: quorum } | reads: quorum",
+                "{ serverZones: { 10.0.0.0/33: a } } | invalid server"
+            })
+    void rejectsAnInvalidReadPolicy(String fields, String message) {
+        assertThatThrownBy(() -> parseReadPolicy(fields))
+                .isInstanceOf(DocumentException.class)
+                .hasMessageContaining(message);
     }
 }

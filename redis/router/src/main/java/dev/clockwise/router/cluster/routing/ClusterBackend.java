@@ -6,6 +6,7 @@ import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.RedirectPolicy;
+import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.catalog.ScriptRegistry;
@@ -40,8 +41,8 @@ public final class ClusterBackend extends AbstractBackend {
     private final ClusterRedirects redirects;
     private final Function<ClientContext, ClusterCallTracker> newCallTracker;
 
-    public ClusterBackend(FleetLoop loop, ClusterPlanner planner, ScriptRegistry scripts) {
-        super(loop, planner, scripts);
+    public ClusterBackend(FleetLoop loop, ClusterPlanner planner, ScriptRegistry scripts, ReplicaReader replicaReader) {
+        super(loop, planner, scripts, replicaReader);
         this.redirects = new ClusterRedirects(loop, Objects.requireNonNull(table.cluster()));
         this.newCallTracker = client -> new ClusterCallTracker(client, redirects, scripts);
     }
@@ -61,9 +62,10 @@ public final class ClusterBackend extends AbstractBackend {
     }
 
     @Override
-    protected void write(Command command, Node node, Call call) {
+    protected void writeToNode(Command command, Node node, Call call) {
         if (command.spec().aggregation() == ReplyAggregation.INFO) {
-            super.write(command, node, call); // INFO reports the nodes that answer, so it never waits for a failover
+            super.writeToNode(
+                    command, node, call); // INFO reports the nodes that answer, so it never waits for a failover
         } else {
             command.client()
                     .attachment(ClusterCallTracker.class, newCallTracker)

@@ -16,16 +16,23 @@ import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 
 /** Plans requests for a replicated topology. {@link ReplicaPolicy} routes the individual keys. Not thread-safe. */
 public final class ReplicaPlanner extends RoutePlanner {
     private final Membership membership;
     private final boolean quorumReads;
+    private final MultiKeyRule rule;
 
     public ReplicaPlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
         super(loop, table, policy, rule);
+        this.rule = rule;
         this.membership = Objects.requireNonNull(table.membership());
         this.quorumReads = loop.options().replication().reads() == ReplicationOptions.Reads.QUORUM;
     }
@@ -42,6 +49,27 @@ public final class ReplicaPlanner extends RoutePlanner {
             case READ -> quorumReads && spec.routingMode() != RoutingMode.ELEMENT_SCAN;
             case OVERWRITE, MODIFY, DELETE -> true;
         };
+    }
+
+    /** Plans a read. {@code selector} maps a primary, and keys that must stay together, to the node that serves them. */
+    RoutePlan planRead(CommandSpec spec, Request request, BiFunction<Node, List<byte[]>, Node> selector) {
+        List<byte[]> keys = keysOf(spec, request);
+        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.READ);
+        if (spec.routingMode() == RoutingMode.SPLIT) {
+            // Keys with the same hash tag are read from the same node, so that the read stays atomic for them.
+            Map<ByteBuffer, Node> nodeByTag = new HashMap<>();
+            for (int i = 0; i < routes.size(); i++) {
+                Node primary = routes.get(i).node();
+                byte[] key = keys.get(i);
+                Node node = nodeByTag.computeIfAbsent(
+                        ByteBuffer.wrap(hashedPart(key)), tag -> selector.apply(primary, List.of(key)));
+                routes.set(i, new Route.To(node, null));
+            }
+        } else if (!routes.isEmpty()) {
+            requireTogether(spec, request, routes, rule);
+            Collections.fill(routes, new Route.To(selector.apply(routes.get(0).node(), keys), null));
+        }
+        return plan(spec, request, routes, MultiKeyRule.SAME_NODE);
     }
 
     /**

@@ -4,10 +4,9 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.QueuedCommand;
+import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.catalog.ScriptRegistry;
-import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
@@ -49,9 +48,10 @@ public final class ReplicatedBackend extends StandaloneBackend {
             FleetLoop loop,
             ReplicaPlanner planner,
             ScriptRegistry scripts,
+            ReplicaReader replicaReader,
             Replicator replicator,
             ReplicatedScripts wrappedScripts) {
-        super(loop, planner, scripts);
+        super(loop, planner, scripts, replicaReader);
         this.planner = planner;
         this.membership = planner.membership();
         this.replicator = replicator;
@@ -98,21 +98,36 @@ public final class ReplicatedBackend extends StandaloneBackend {
     @Override
     protected void sendToOwner(Command command, Node owner) {
         replicateKeys(command, validateAndGetKeys(command), key -> owner);
-        super.sendToOwner(command, owner);
+        super.sendToOwner(
+                command,
+                replicaReader.isEligible(command)
+                        ? replicaReader.selectRingNode(
+                                command, membership, owner, planner.keysOf(command.spec(), command.request()))
+                        : owner);
     }
 
     @Override
     protected void sendKeyed(Command command, ReplyJoiner joiner) {
         List<byte[]> keys = validateAndGetKeys(command);
-        RoutePlan plan = command.failedNode().isNone()
-                ? plan(command)
-                : planner.planAvoiding(command.spec(), command.request(), command.failedNode());
+        RoutePlan plan = planKeyed(command);
         if (ReplicatedScripts.isWrapped(command.spec())) {
             sendScript(command, plan.parts().get(0), keys);
         } else {
             replicateKeys(command, keys, plan::nodeOfKey);
             sendPlan(command, plan, joiner);
         }
+    }
+
+    private RoutePlan planKeyed(Command command) {
+        if (replicaReader.isEligible(command)) {
+            return planner.planRead(
+                    command.spec(),
+                    command.request(),
+                    (primary, keys) -> replicaReader.selectRingNode(command, membership, primary, keys));
+        }
+        return command.failedNode().isNone()
+                ? plan(command)
+                : planner.planAvoiding(command.spec(), command.request(), command.failedNode());
     }
 
     /** Schedules replication for the command that is sent next on the shared connections. */
@@ -265,7 +280,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     }
 
     @Override
-    protected boolean tryRetry(Command command, Node node, Failure failure) {
+    protected boolean tryReroute(Command command, Node node, Failure failure) {
         if (failure.kind() != Failure.Kind.OVERLOADED && mayFailOver(command)) {
             command.request().restoreOffsets();
             return command.retryOnce(failure, node);
@@ -273,47 +288,20 @@ public final class ReplicatedBackend extends StandaloneBackend {
         if (command.spec().kind() == CommandKind.READ && !failure.isTimeout()) {
             return loop.isOutdated(table) && command.retryOnce(failure, Node.NONE);
         }
-        return super.tryRetry(command, node, failure);
+        return super.tryReroute(command, node, failure);
     }
 
     /**
      * Returns whether a failed read may be retried on another replica. This is allowed only if the size of its keys
      * bounds its cost, because a more expensive read may have stalled the first node and would stall the replica too.
      */
-    private boolean mayFailOver(Command command) {
+    @Override
+    protected boolean mayFailOver(Command command) {
         CommandSpec spec = command.spec();
         return spec.kind() == CommandKind.READ
                 && !planner.requiresReplication(spec)
                 && (command.routingMode() == RoutingMode.SPLIT
                         || (command.routingMode() == RoutingMode.KEYED && spec.singleKeyIndex() > 0))
                 && !UNBOUNDED_READS.contains(spec.name());
-    }
-
-    /**
-     * Returns the call for one part of a command. If a part of a split read fails, the whole command is planned again.
-     */
-    @Override
-    protected Call partCall(Command command, RoutePlan.Part part, JoinedReply joined, int index) {
-        if (command.routingMode() != RoutingMode.SPLIT || !mayFailOver(command)) {
-            return super.partCall(command, part, joined, index);
-        }
-        command.request().frame().retain();
-        return new RelayedCall(command.pending(), part.frame(), true) {
-            @Override
-            protected void onReply(ByteBuf reply) {
-                joined.put(index, reply);
-                command.request().release();
-            }
-
-            @Override
-            protected void onFailure(Failure failure) {
-                if (!joined.isCancelled() && tryRetry(command, part.node(), failure)) {
-                    joined.cancel();
-                } else {
-                    joined.put(index, command.session().encodeError(failure.error()));
-                }
-                command.request().release();
-            }
-        };
     }
 }

@@ -1,0 +1,74 @@
+package dev.clockwise.router.cluster;
+
+import static dev.clockwise.router.testing.ReadProbe.awaitServedBy;
+import static dev.clockwise.router.testing.ReadProbe.calls;
+import static dev.clockwise.router.testing.ReadProbe.connect;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.LocalRouter;
+import dev.clockwise.router.fleet.ReadPolicy;
+import dev.clockwise.testkit.OtherServers;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("long")
+class ClusterReplicaReadTest {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMigratingKeyIsNeverReportedAsMissing(boolean valkey) throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(
+                valkey ? OtherServers.valkey() : RedisServer.version(), 2, 1, "--cluster-node-timeout", "15000")) {
+            LocalRedis source = cluster.primaries().get(0);
+            LocalRedis replica = cluster.replicas().get(0);
+            assertThat(Slots.ask(source, "SET b v") + Slots.ask(source, "SADD {b}set m"))
+                    .isEqualTo("+OK\r\n:1\r\n");
+            ReadPolicy policy = ReadPolicy.ofZone("near")
+                    .withServerZones(Map.of(
+                            "127.0.0.1:" + replica.port(),
+                            "near",
+                            "127.0.0.1:" + cluster.replicas().get(1).port(),
+                            "near"));
+            try (LocalRouter router = LocalRouter.start(cluster.name(), policy);
+                    TestClient client = connect(router);
+                    LocalRouter trusting = LocalRouter.start(
+                            cluster.name(), new ReadPolicy(ReadPolicy.From.REPLICA, null, Map.of(), false));
+                    TestClient trustingClient = connect(trusting)) {
+                awaitServedBy(replica.port(), client, "GET b", bulk("v"));
+                Slots.until(() -> {
+                    long before = calls(source.port(), "get");
+                    client.call("GET b");
+                    (valkey ? client : trustingClient).call("GET {b}absent");
+                    return calls(source.port(), "get") == before;
+                });
+
+                Slots slot = new Slots("b", source, cluster.primaries().get(1))
+                        .open()
+                        .migrate("b")
+                        .migrate("{b}set");
+                Slots.until(() -> Slots.ask(replica, "DBSIZE").equals(":0\r\n"));
+                if (!valkey) {
+                    Slots.until(() -> trustingClient.call("GET b").equals("$-1\r\n"));
+                }
+                for (String protocol : List.of("2", "3")) {
+                    client.call("HELLO " + protocol);
+                    assertThat(client.call("GET b")).isEqualTo(bulk("v"));
+                    assertThat(client.call("MGET a b")).endsWith(bulk("v"));
+                    assertThat(client.call("EXISTS b {b}set")).isEqualTo(":2\r\n");
+                    assertThat(client.call("TYPE b")).isEqualTo("+string\r\n");
+                    assertThat(client.call("SMEMBERS {b}set")).endsWith(bulk("m"));
+                    assertThat(client.call("SMISMEMBER {b}set m")).isEqualTo("*1\r\n:1\r\n");
+                }
+                slot.close();
+                awaitServedBy(cluster.replicas().get(1).port(), client, "GET b", bulk("v"));
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package dev.clockwise.router.reads;
+
+import static dev.clockwise.router.testing.ReadProbe.awaitServedBy;
+import static dev.clockwise.router.testing.ReadProbe.calls;
+import static dev.clockwise.router.testing.ReadProbe.connect;
+import static dev.clockwise.router.testing.ReadProbe.nextReply;
+import static dev.clockwise.router.testing.ReadProbe.pipeline;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static dev.clockwise.router.testing.WatchedPrimary.ask;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.LocalRouter;
+import dev.clockwise.router.fleet.ReadPolicy;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.WatchedPrimary;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
+import dev.clockwise.testkit.OtherServers;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RedisReplicaReadTest {
+    private static final ReadPolicy REPLICA = ReadPolicy.of(ReadPolicy.From.REPLICA);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private LocalRouter startRouter(Node node, ReadPolicy policy) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("topology.yaml"), TopologyDocument.write(Topology.of(node), DocumentFormat.YAML));
+        return LocalRouter.start(file.toString(), policy);
+    }
+
+    @Test
+    @Tag("long")
+    void aLaggingDisconnectedOrHungReplicaServesNothing() throws Exception {
+        try (RedisServer primary = RedisServer.start("--repl-diskless-sync-delay", "0");
+                FaultProxy link = FaultProxy.start(primary.port());
+                RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + link.port())) {
+            ask(primary, "SET k 1");
+            try (LocalRouter router = startRouter(TestFleet.node('a', primary.port()), REPLICA);
+                    TestClient client = connect(router)) {
+                awaitServedBy(replica.port(), client, "GET k", bulk("1"));
+
+                link.setFault(NetworkFault.STALLED);
+                client.call("SET k 2");
+                Thread.sleep(2001);
+                assertThat(client.call("GET k")).isEqualTo(bulk("2"));
+                link.setFault(NetworkFault.NONE);
+                awaitServedBy(replica.port(), client, "GET k", bulk("2"));
+
+                replica.signal("STOP");
+                pipeline(client, "GET k", "SET k 3");
+                assertThat(nextReply(client) + nextReply(client)).isEqualTo(bulk("2") + "+OK\r\n");
+                replica.signal("CONT");
+                ReplicatedFleet.await(() -> ask(replica, "GET k").equals(bulk("3")));
+                awaitServedBy(replica.port(), client, "GET k", bulk("3"));
+
+                ask(replica, "REPLICAOF NO ONE");
+                awaitServedBy(primary.port(), client, "GET k", bulk("3"));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void readsStayInTheConfiguredZoneThroughASentinelFailover() throws Exception {
+        try (WatchedPrimary group = new WatchedPrimary(folder, 10_000)) {
+            RedisServer primary = group.primary();
+            RedisServer local = group.servers.get(2);
+            ask(primary, "SET k v");
+            ReadPolicy policy = ReadPolicy.ofZone("near")
+                    .withServerZones(Map.of("127.0.0.0/8", "far", "127.0.0.1:" + local.port(), "near"));
+            try (LocalRouter router = startRouter(group.node("a"), policy);
+                    TestClient client = connect(router)) {
+                awaitServedBy(local.port(), client, "GET k", bulk("v"));
+                group.failOver();
+                group.awaitSuccessor(primary);
+                awaitServedBy(local.port(), client, "GET k", bulk("v"));
+                assertThat(group.primary().equals(group.servers.get(1))
+                                || calls(group.servers.get(1).port(), "get") == 0)
+                        .as("the replica in the other zone is unused")
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
+    void followsValkeysAvailabilityZone() throws Exception {
+        try (RedisServer primary = RedisServer.start(
+                        OtherServers.valkey(), "--repl-diskless-sync-delay", "0", "--availability-zone", "far");
+                RedisServer replica = RedisServer.start(
+                        OtherServers.valkey(),
+                        "--replicaof",
+                        "127.0.0.1",
+                        "" + primary.port(),
+                        "--availability-zone",
+                        "near");
+                LocalRouter router = startRouter(TestFleet.node('a', primary.port()), ReadPolicy.ofZone("near"));
+                TestClient client = connect(router)) {
+            client.call("HELLO 3");
+            awaitServedBy(replica.port(), client, "GET k", "_\r\n");
+            String sha = client.call("SCRIPT LOAD return(7)").lines().toList().get(1);
+            awaitServedBy(replica.port(), client, "EVALSHA_RO " + sha + " 1 k", ":7\r\n");
+            assertThat(ask(replica, "SCRIPT EXISTS " + sha)).endsWith(":1\r\n");
+            ask(replica, "CONFIG SET availability-zone far");
+            awaitServedBy(primary.port(), client, "GET k", "_\r\n");
+        }
+    }
+}
