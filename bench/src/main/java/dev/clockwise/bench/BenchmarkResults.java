@@ -1,5 +1,6 @@
 package dev.clockwise.bench;
 
+import dev.clockwise.bench.contender.ContenderType;
 import java.io.PrintStream;
 import java.util.Collection;
 import java.util.HashMap;
@@ -57,8 +58,10 @@ final class BenchmarkResults {
      * @param pattern a regex for the benchmark method names
      * @param parameter the JMH parameter to vary
      * @param values the values of that parameter
+     * @param contenders the implementations to run; all if none is given
      */
-    void run(String pattern, RunSettings settings, String parameter, List<Integer> values) throws RunnerException {
+    void run(String pattern, RunSettings settings, String parameter, List<Integer> values, ContenderType... contenders)
+            throws RunnerException {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include(pattern)
                 .param(parameter, values.stream().map(String::valueOf).toArray(String[]::new))
@@ -70,6 +73,9 @@ final class BenchmarkResults {
                 .timeUnit(TimeUnit.NANOSECONDS)
                 .addProfiler(GCProfiler.class)
                 .shouldFailOnError(true);
+        for (ContenderType contender : contenders) {
+            options.param("contender", contender.name());
+        }
         Collection<RunResult> results =
                 new Runner(options.build(), OutputFormatFactory.createFormatInstance(log, VerboseMode.NORMAL)).run();
         for (RunResult result : results) {

@@ -47,7 +47,7 @@ abstract class BucketContender extends HashBasedContender {
     }
 
     /** JumpBackHash from hash4j. */
-    static final class JumpBack extends BucketContender {
+    static class JumpBack extends BucketContender {
         private final ConsistentBucketHasher hasher =
                 ConsistentHashing.jumpBackHash(PseudoRandomGeneratorProvider.splitMix64_V1());
 
@@ -93,5 +93,26 @@ abstract class BucketContender extends HashBasedContender {
     @Override
     public Object structure() {
         return new Object[0];
+    }
+
+    /** JumpBackHash that hashes a string's characters, without encoding them. A string and its bytes get different owners. */
+    static final class JumpBackOnChars extends JumpBack {
+        JumpBackOnChars(int nodes) {
+            super(nodes);
+        }
+
+        private JumpBackOnChars(List<Node> allNodes, int count) {
+            super(allNodes, count);
+        }
+
+        @Override
+        public Object owner(String key) {
+            return ownerOfHash(com.dynatrace.hash4j.hashing.Hashing.xxh3_64().hashCharsToLong(key));
+        }
+
+        @Override
+        BucketContender withCount(List<Node> allNodes, int count) {
+            return new JumpBackOnChars(allNodes, count);
+        }
     }
 }

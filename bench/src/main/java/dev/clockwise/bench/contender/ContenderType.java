@@ -15,6 +15,7 @@ public enum ContenderType {
     TREE_MAP("`TreeMap` ring", TreeMapRing::new),
     SORTED_ARRAY("sorted `long[]`, binary search", SortedArrayRing::new),
     JUMP_BACK("hash4j JumpBack", BucketContender.JumpBack::new),
+    JUMP_BACK_ON_CHARS("hash4j JumpBack, `hashCharsToLong`", BucketContender.JumpBackOnChars::new),
     JUMP_BACK_ANCHOR("hash4j JumpBackAnchor", JumpBackAnchor::new),
     GUAVA("Guava `consistentHash`", BucketContender.Guava::new),
     RENDEZVOUS("naive rendezvous", Rendezvous::new);

@@ -7,7 +7,7 @@ import dev.clockwise.hash.Utf8;
 abstract class HashBasedContender implements Contender {
 
     @Override
-    public final Object owner(String key) {
+    public Object owner(String key) {
         Utf8 bytes = Utf8.of(key);
         return ownerOfHash(PositionHash.NATIVE.positionAsLong(bytes.bytes(), 0, bytes.length()));
     }

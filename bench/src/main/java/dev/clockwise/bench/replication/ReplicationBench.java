@@ -85,6 +85,21 @@ public final class ReplicationBench {
                     unreplicated.router().port(),
                     setLoad,
                     replicated.router().port());
+            for (String write : List.of("SET expiring:# VALUE EX 3600", "HSET hash:# a 1 b 2 c VALUE")) {
+                LoadGenerator load = new LoadGenerator(
+                        () -> write.replace("#", Integer.toString(random.nextInt(KEYS)))
+                                .replace("VALUE", "x".repeat(write.startsWith("SET") ? 100 : 40)),
+                        1,
+                        pipelineDepth,
+                        false);
+                compareThroughput(
+                        "Clockwise | " + write,
+                        pipelineDepth,
+                        load,
+                        unreplicated.router().port(),
+                        load,
+                        replicated.router().port());
+            }
             compareThroughput(
                     "Clockwise | GET",
                     pipelineDepth,
@@ -100,6 +115,7 @@ public final class ReplicationBench {
                     newSetLoad(pipelineDepth, true),
                     primary.port());
         }
+        printCostBySize(unreplicated, replicated);
         System.out.println();
         System.out.println(
                 "| after `kill -9` | reads | failed reads | failed writes | longest gap between writes, ms |");
@@ -160,7 +176,7 @@ public final class ReplicationBench {
             LoadGenerator replicated,
             int replicatedPort)
             throws IOException {
-        int commands = pipelineDepth == 1 ? 50_000 : 500_000;
+        int commands = pipelineDepth == 1 ? 40_000 : 300_000;
         double[][] results = new double[3][rounds];
         for (int round = -1; round < rounds; round++) {
             int index = Math.max(0, round);
@@ -176,6 +192,41 @@ public final class ReplicationBench {
                 median(results[0]),
                 median(results[1]),
                 median(results[2]));
+    }
+
+    private static void printCostBySize(Fleet unreplicated, Fleet replicated) throws IOException {
+        System.out.printf(
+                "%n| hash fields | server CPU per HSET without a replica, µs | with a replica, µs | ratio |%n|--:|--:|--:|--:|%n");
+        for (int fields : List.of(10, 100, 1000, 10_000)) {
+            double without = serverMicrosPerWrite(unreplicated, fields);
+            double with = serverMicrosPerWrite(replicated, fields);
+            System.out.printf(Locale.ROOT, "| %,d | %.0f | %,.0f | %.0f |%n", fields, without, with, with / without);
+        }
+    }
+
+    /** Updates one field of a hash for three seconds, one write at a time, so that no two writes share a copy. */
+    private static double serverMicrosPerWrite(Fleet fleet, int fields) throws IOException {
+        try (TestClient client = fleet.router().connect()) {
+            client.call(IntStream.range(0, fields)
+                    .mapToObj(i -> " field:" + i + " value:" + i)
+                    .collect(Collectors.joining("", "HSET sized", "")));
+            long beforeNanos = serverCpuNanos(fleet);
+            int writes = 0;
+            for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3); System.nanoTime() < end; writes++) {
+                String reply = client.call("HSET sized field:0 " + writes);
+                if (!reply.equals(":0\r\n")) {
+                    throw new IOException("unexpected reply to HSET: " + reply);
+                }
+            }
+            return (serverCpuNanos(fleet) - beforeNanos) / 1e3 / writes;
+        }
+    }
+
+    private static long serverCpuNanos(Fleet fleet) {
+        return fleet.servers().stream()
+                .mapToLong(server ->
+                        server.process().info().totalCpuDuration().orElseThrow().toNanos())
+                .sum();
     }
 
     private static double median(double[] results) {

@@ -1,5 +1,8 @@
 package dev.clockwise.hash;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -13,10 +16,12 @@ import java.util.Arrays;
 public final class Utf8 {
 
     private static final int MAX_RETAINED_BYTES = 64 << 10;
+    private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final ThreadLocal<Utf8> THREAD_LOCAL = ThreadLocal.withInitial(Utf8::new);
 
     private byte[] bytes = new byte[256];
-    private char[] characters = new char[bytes.length / 3];
+
     private int length;
 
     private Utf8() {}
@@ -46,31 +51,43 @@ public final class Utf8 {
         return Arrays.copyOf(bytes, length);
     }
 
-    /**
-     * Encodes the text into the buffer. It assumes ASCII and checks that assumption afterward, which is faster than
-     * branching on each character.
-     */
+    /** Encodes the text into the buffer. It copies the low byte of each character in bulk, and then checks for ASCII. */
+    @SuppressWarnings("deprecation") // the only bulk copy of a string's bytes that does not allocate
     private void encode(String text) {
         int chars = text.length();
         if (bytes.length < 3L * chars) {
             bytes = new byte[Math.multiplyExact(3, chars)];
-            characters = new char[chars];
         }
-        byte[] out = bytes;
-        // Bulk-copy the characters first: a charAt loop made lookups up to 50% slower, depending on inlining.
-        char[] in = characters;
-        text.getChars(0, chars, in, 0);
-        int combinedBits = 0;
-        for (int i = 0; i < chars; i++) {
-            char c = in[i];
-            combinedBits |= c;
-            out[i] = (byte) c;
+        length = chars;
+        if (isLatin1(text)) {
+            text.getBytes(0, chars, bytes, 0);
+            if (isAscii(bytes, chars)) {
+                return;
+            }
         }
-        if (combinedBits < 0x80) {
-            length = chars;
-        } else {
-            encodeNonAscii(text);
+        encodeNonAscii(text);
+    }
+
+    /** The JIT compiler can remove this loop for a compact string, which stores one byte per character. */
+    private static boolean isLatin1(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                return false;
+            }
         }
+        return true;
+    }
+
+    /** Checks eight bytes at a time. The array must have at least eight bytes. */
+    private static boolean isAscii(byte[] bytes, int length) {
+        long bits = (long) LONGS.get(bytes, 0);
+        if (length < Long.BYTES) {
+            return (bits & ~(-1L << (Byte.SIZE * length)) & HIGH_BITS) == 0;
+        }
+        for (int i = length - Long.BYTES; i > 0; i -= Long.BYTES) {
+            bits |= (long) LONGS.get(bytes, i);
+        }
+        return (bits & HIGH_BITS) == 0;
     }
 
     private void encodeNonAscii(String text) {

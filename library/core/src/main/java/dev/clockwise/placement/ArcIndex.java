@@ -117,7 +117,8 @@ final class ArcIndex {
     private int lookUpBucket(long upper) {
         int bucket = buckets[bucket(upper)];
         int distanceFromCut = offsetInBucket(upper) - (bucket & cutMask);
-        int owner = (bucket >>> (32 - (distanceFromCut < 0 ? 2 * codeBits : codeBits))) & codeMask;
+        // Select the owner without a branch. A misprediction would keep the CPU from working ahead during a cache miss.
+        int owner = (bucket >>> (32 - codeBits - (codeBits & (distanceFromCut >> 31)))) & codeMask;
         return distanceFromCut == 0 ? codeMask : owner;
     }
 

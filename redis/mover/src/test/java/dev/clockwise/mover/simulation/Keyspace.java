@@ -144,13 +144,13 @@ final class Keyspace {
     }
 
     /** What the step take answers for one key. */
-    String take(String key) {
+    List<String> take(String key) {
         Stored found = find(key);
         boolean string = found.type().equals("string");
         long left = found.expiry() < 0 ? found.expiry() : found.expiry() - world.millis();
         return string && left == NEVER
-                ? Resp.text(found.value())
-                : Resp.array(Resp.text(string ? "string" : "dump"), Resp.number(left), Resp.text(found.value()));
+                ? List.of(Resp.text(found.value()))
+                : List.of(Resp.number(left), Resp.text(string ? "string" : "dump"), Resp.text(found.value()));
     }
 
     /** Stores what was taken with so many milliseconds left. */

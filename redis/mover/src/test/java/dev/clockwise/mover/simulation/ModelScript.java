@@ -222,7 +222,7 @@ final class ModelScript {
         }
         List<String> values = new ArrayList<>();
         for (String name : names) {
-            values.add(keys.take(name));
+            values.addAll(keys.take(name));
             if (name.equals(Keyspace.BIG)) {
                 break; // the reply is full
             }

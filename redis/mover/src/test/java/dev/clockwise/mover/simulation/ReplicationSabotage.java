@@ -52,7 +52,7 @@ final class ReplicationSabotage implements Tampering {
             case HINT_COUNT -> isEntry(command) ? recountHints(server) : null;
             case SCAN_BOTH ->
                 command.is("SCAN") && is(server, State.JOINING) ? Resp.array(Resp.text("0"), Resp.array()) : null;
-            case EXPIRY -> take ? session.run(command).replaceAll("string\r\n:\\d+", "string\r\n:99999999") : null;
+            case EXPIRY -> take ? session.run(command).replaceAll(":\\d+(?=\r\n.6\r\nstring)", ":99999999") : null;
             default -> null;
         };
     }

@@ -146,6 +146,10 @@ public abstract class AbstractBackend implements Backend {
         JoinedReply joined = newJoinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
             RoutePlan.Part part = plan.parts().get(i);
+            if (part.followUps().isEmpty()) {
+                write(command, part.node(), partCall(command, part, joined, i));
+                continue;
+            }
             CompletableFuture<NodeConnection> sent = new CompletableFuture<>();
             part.followUps().forEach(followUp -> joined.waitFor(sent.thenCompose(followUp::afterSend)));
             write(command, part.node(), partCall(command, part, joined, i));
@@ -293,11 +297,11 @@ public abstract class AbstractBackend implements Backend {
     }
 
     /** Forwards an unsplit command to one node. */
-    private final class Relay extends RelayedCall {
+    protected class Relay extends RelayedCall {
         private final Command command;
         private final Node node;
 
-        Relay(Command command, Node node, ByteBuf frame) {
+        protected Relay(Command command, Node node, ByteBuf frame) {
             super(command.pending(), frame, isRead(command.spec()));
             this.command = command;
             this.node = node;

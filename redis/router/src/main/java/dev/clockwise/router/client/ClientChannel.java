@@ -119,16 +119,20 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public void writeReply(ByteBuf reply) {
-        if (outputClosed) {
-            reply.release();
+        if (!outputClosed && session.inFlight() == 0) {
+            output.addLast(reply);
         } else {
-            output.add(reply);
+            writeMessage(reply);
         }
     }
 
     @Override
     public void writeMessage(ByteBuf message) {
-        writeReply(message);
+        if (outputClosed) {
+            message.release();
+        } else {
+            output.add(message);
+        }
     }
 
     @Override

@@ -25,6 +25,7 @@ public final class ReplicationScript {
     private static final byte[] EVAL = RespConversions.toArgument("EVAL");
     private static final byte[] EVALSHA = RespConversions.toArgument("EVALSHA");
     private static final byte[] NO_KEYS = {'0'};
+    private static final byte[][] READ_SEQUENCE = RespConversions.command("HGET", ReservedKeys.REPLICATION, "number");
 
     /**
      * A server's replication status.
@@ -84,6 +85,11 @@ public final class ReplicationScript {
      */
     public static CompletableFuture<Value> findScript(NodeClient client, String sha) {
         return client.execute("HGET", ReservedKeys.REPLICATION, "script " + sha);
+    }
+
+    /** Fetches the sequence number of the server's last take. Any failure results in a value that is not text. */
+    static CompletableFuture<Value> readSequence(NodeClient client) {
+        return client.send(READ_SEQUENCE).exceptionally(error -> new Value.Nothing());
     }
 
     /** Records that a resync of this server is making progress, for other routers to see. */

@@ -66,7 +66,8 @@ public final class Replicator implements TableWatcher {
             Membership membership, Holder primary, RedisProtocol protocol, CompletableFuture<?> versionRecorded) {}
 
     /** The keys to read over one connection at the end of the current event loop iteration. */
-    private record Batch(WriteContext context, NodeConnection connection, Map<Value.Text, BatchEntry> entries) {}
+    private record Batch(
+            WriteContext context, NodeConnection connection, Transfer transfer, Map<Value.Text, BatchEntry> entries) {}
 
     private final FleetLoop loop;
     private final ReplicationMeter meter;
@@ -184,6 +185,19 @@ public final class Replicator implements TableWatcher {
         add(batch, newCopy(batch.context(), key, callback));
     }
 
+    /** Like {@link #copyPipelined}, for a command that sets the key to a known value. */
+    public void copyKnownValue(
+            NodeConnection connection, Membership membership, byte[] key, KnownValue value, Callback callback) {
+        Batch batch = batchFor(connection, membership);
+        BatchEntry entry = add(batch, newCopy(batch.context(), key, callback));
+        // Only the first take of a batch can vouch for known values, and a take records hints only for the keys that it
+        // reads.
+        if (batch.entries().size() <= ReplicationScript.MAX_BATCH_KEYS && membership.hintsSinceVersion() == 0) {
+            batch.transfer().readSequenceOnce(connection);
+            entry.knownValue = value;
+        }
+    }
+
     private PendingCopy newCopy(WriteContext context, byte[] key, Callback callback) {
         PendingCopy copy =
                 new PendingCopy(key, context, callback, loop.writeBatcher().nanoTime() + timeoutNanos);
@@ -195,7 +209,7 @@ public final class Replicator implements TableWatcher {
         Batch batch = batches.get(connection);
         if (batch == null || batch.context().membership().version() != membership.version()) {
             Batch older = batch;
-            batch = new Batch(recordVersion(connection, membership), connection, new LinkedHashMap<>());
+            batch = newBatch(connection, membership);
             if (batches.isEmpty()) {
                 loop.writeBatcher().beforeFlush(flushTask);
             }
@@ -207,11 +221,13 @@ public final class Replicator implements TableWatcher {
         return batch;
     }
 
-    private void add(Batch batch, PendingCopy copy) {
+    private BatchEntry add(Batch batch, PendingCopy copy) {
         BatchEntry batchEntry =
                 batch.entries().computeIfAbsent(new Value.Text(copy.key), key -> new BatchEntry(key.bytes()));
         copy.next = batchEntry.first;
         batchEntry.first = copy;
+        batchEntry.knownValue = null;
+        return batchEntry;
     }
 
     private void flush() {
@@ -226,15 +242,20 @@ public final class Replicator implements TableWatcher {
         reportedBytes = backlogBytes;
     }
 
+    private Batch newBatch(NodeConnection connection, Membership membership) {
+        WriteContext context = recordVersion(connection, membership);
+        Transfer transfer = new Transfer(
+                membership,
+                context.primary(),
+                target -> clientFor(membership, target),
+                replicaSet,
+                false,
+                meter.conditions);
+        return new Batch(context, connection, transfer, new LinkedHashMap<>());
+    }
+
     private void transfer(Batch batch) {
-        Membership membership = batch.context().membership();
-        new Transfer(
-                        membership,
-                        batch.context().primary(),
-                        target -> clientFor(membership, target),
-                        replicaSet,
-                        false,
-                        meter.conditions)
+        batch.transfer()
                 .run(
                         NodeClient.over(batch.connection()),
                         new ArrayList<>(batch.entries().values()));
@@ -408,8 +429,7 @@ public final class Replicator implements TableWatcher {
             if (copy.rejections == 0) {
                 add(batchFor(connection, membership), copy);
             } else {
-                Batch singleKeyBatch =
-                        new Batch(recordVersion(connection, membership), connection, new LinkedHashMap<>());
+                Batch singleKeyBatch = newBatch(connection, membership);
                 add(singleKeyBatch, copy);
                 transfer(singleKeyBatch);
             }

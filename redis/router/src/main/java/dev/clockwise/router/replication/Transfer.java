@@ -1,14 +1,19 @@
 package dev.clockwise.router.replication;
 
+import static dev.clockwise.wire.reply.RespConversions.bytesOf;
+
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +33,10 @@ final class Transfer {
     abstract static class Item {
 
         final byte[] key;
+
+        /** The result of the last write to the key; null if the key must be read from the source. */
+        @Nullable
+        KnownValue knownValue;
 
         private int pendingWrites;
 
@@ -69,6 +78,20 @@ final class Transfer {
         }
     }
 
+    /** The state of a key, with its time to live as PTTL reports it. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Snapshot(long ttlMillis, byte[] kind, byte[] bytes) {
+        static final byte[] STRING = RespConversions.toArgument("string");
+
+        /** Consumes one key's values from the reply to a take. */
+        static Snapshot read(Iterator<Value> values) {
+            Value first = values.next();
+            return first instanceof Value.Number ttl
+                    ? new Snapshot(ttl.number(), bytesOf(values.next()), bytesOf(values.next()))
+                    : new Snapshot(-1, STRING, bytesOf(first));
+        }
+    }
+
     /** The arguments for one target. */
     private static final class TargetBatch {
 
@@ -84,6 +107,9 @@ final class Transfer {
     private final boolean resyncOnly;
     private final ServerConditions conditions;
     private final boolean byElements;
+
+    /** The source's sequence number before the first write of a known value; null if there is no such write. */
+    private @Nullable CompletableFuture<Value> sequenceBefore;
 
     /**
      * Creates a transfer to all replicas, or only to those being resynced. {@code replicaSet} is used as scratch space.
@@ -102,6 +128,20 @@ final class Transfer {
         this.resyncOnly = resyncOnly;
         this.conditions = conditions;
         this.byElements = conditions.needsElementCopy(source);
+    }
+
+    /** Must be called before a known value is written on the source's connection. */
+    void readSequenceOnce(NodeConnection connection) {
+        if (sequenceBefore == null) {
+            sequenceBefore = ReplicationScript.readSequence(NodeClient.over(connection));
+        }
+    }
+
+    /** Returns whether no other take has run between the writes of the known values and the take with this number. */
+    private boolean isUncontended(long sequence) {
+        return sequenceBefore != null
+                && sequenceBefore.getNow(null) instanceof Value.Text before
+                && RespConversions.numberOf(before) == sequence - 1;
     }
 
     /** Reads distinct keys from the source and writes them to their targets. */
@@ -124,7 +164,11 @@ final class Transfer {
         }
         List<byte[]> arguments = new ArrayList<>(1 + items.size());
         arguments.add(RespConversions.toArgument(hintCount));
-        items.forEach(item -> arguments.add(item.key));
+        for (Item item : items) {
+            if (item.knownValue == null) {
+                arguments.add(item.key);
+            }
+        }
         CompletableFuture<?> unused = ReplicationScript.call(
                         sourceClient, byElements ? "take-elements" : "take", membership, source, arguments)
                 .thenAccept(reply -> {
@@ -134,7 +178,8 @@ final class Transfer {
                 })
                 .whenComplete((done, error) -> {
                     if (error != null) {
-                        RuntimeException described = describeReadFailure(error, items.get(0).key);
+                        RuntimeException described =
+                                describeReadFailure(error, arguments.size() > 1 ? arguments.get(1) : items.get(0).key);
                         items.forEach(item -> item.complete(described));
                     }
                 });
@@ -153,45 +198,49 @@ final class Transfer {
 
     private void writeToTargets(List<Item> items, long sequence, List<Value> values) {
         Map<String, TargetBatch> batches = new LinkedHashMap<>();
-        for (int i = 0; i < values.size(); i++) {
-            Item item = items.get(i);
+        Iterator<Value> taken = values.iterator();
+        boolean uncontended = isUncontended(sequence);
+        for (Item item : items) {
+            KnownValue known = item.knownValue;
             item.pendingWrites = 1;
-            replicaSet.load(membership, item.key);
-            for (int h = 0; h < replicaSet.size(); h++) {
-                Holder target = replicaSet.holder(h);
-                if ((resyncOnly ? replicaSet.needsResync(h) : target.receivesWrites())
-                        && !target.server().equals(source.server())) {
-                    add(batches.computeIfAbsent(target.server(), unused -> new TargetBatch()), item, values.get(i));
-                    item.replicas += replicaSet.needsResync(h) ? 0 : 1;
-                }
+            if (known == null && taken.hasNext()) {
+                addToTargets(batches, item, Snapshot.read(taken));
+            } else if (known != null && known.isConfirmed() && uncontended) {
+                addToTargets(batches, item, new Snapshot(known.ttlMillis, Snapshot.STRING, known.bytes));
+            } else {
+                item.firstFailure =
+                        new ReplicationException(ReplicationException.Kind.RETRY, "the key must be read again");
             }
         }
         batches.forEach((server, batch) -> send(Objects.requireNonNull(membership.holderAt(server)), sequence, batch));
-        for (int i = 0; i < items.size(); i++) {
-            if (i < values.size()) {
-                items.get(i).onWriteDone(null);
-            } else {
-                items.get(i).complete(new ReplicationException(ReplicationException.Kind.RETRY, "the batch was full"));
+        items.forEach(item -> item.onWriteDone(null));
+    }
+
+    private void addToTargets(Map<String, TargetBatch> batches, Item item, Snapshot snapshot) {
+        replicaSet.load(membership, item.key);
+        for (int h = 0; h < replicaSet.size(); h++) {
+            Holder target = replicaSet.holder(h);
+            if ((resyncOnly ? replicaSet.needsResync(h) : target.receivesWrites())
+                    && !target.server().equals(source.server())) {
+                add(batches.computeIfAbsent(target.server(), unused -> new TargetBatch()), item, snapshot);
+                item.replicas += replicaSet.needsResync(h) ? 0 : 1;
             }
         }
     }
 
-    private static void add(TargetBatch batch, Item item, Value value) {
-        byte[] bytes;
-        if (value instanceof Value.Values parts) {
-            bytes = ((Value.Text) parts.values().get(2)).bytes();
-            batch.otherArguments.add(item.key);
-            batch.otherArguments.add(((Value.Text) parts.values().get(0)).bytes());
-            batch.otherArguments.add(
-                    RespConversions.toArgument(((Value.Number) parts.values().get(1)).number()));
-            batch.otherArguments.add(bytes);
+    private static void add(TargetBatch batch, Item item, Snapshot snapshot) {
+        if (snapshot.ttlMillis() == -1 && Arrays.equals(snapshot.kind(), Snapshot.STRING)) {
+            Collections.addAll(batch.stringArguments, item.key, snapshot.bytes());
         } else {
-            bytes = ((Value.Text) value).bytes();
-            batch.stringArguments.add(item.key);
-            batch.stringArguments.add(bytes);
+            Collections.addAll(
+                    batch.otherArguments,
+                    item.key,
+                    snapshot.kind(),
+                    RespConversions.toArgument(snapshot.ttlMillis()),
+                    snapshot.bytes());
         }
         batch.items.add(item);
-        item.bytes = bytes.length;
+        item.bytes = snapshot.bytes().length;
         item.pendingWrites++;
     }
 

@@ -16,14 +16,11 @@ import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
-import dev.clockwise.wire.resp.RespWriter;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -438,44 +435,49 @@ public class RoutePlanner {
 
     /** Builds the same command for each group, with only that group's keys. */
     private RoutePlan split(CommandSpec spec, Request request, List<Route.To> routes) {
-        Map<Object, List<Integer>> keysByGroup = new LinkedHashMap<>();
-        for (int key = 0; key < routes.size(); key++) {
-            keysByGroup
-                    .computeIfAbsent(group(request, key, routes.get(key).node()), id -> new ArrayList<>())
-                    .add(key);
-        }
-        List<RoutePlan.Part> parts = new ArrayList<>();
+        Map<Object, Integer> partByGroup = new HashMap<>();
         int[] partOfKey = new int[routes.size()];
-        for (List<Integer> groupKeys : keysByGroup.values()) {
-            List<Route.To> groupRoutes = new ArrayList<>(groupKeys.size());
-            ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer(32 + 64 * groupKeys.size());
-            RespWriter out = new RespWriter(frame, RespWriter.RESP2)
-                    .array(1 + spec.keyStep() * groupKeys.size())
-                    .bulkString(request.argument(0));
-            for (int key : groupKeys) {
-                partOfKey[key] = parts.size();
-                groupRoutes.add(routes.get(key));
-                for (int i = 0; i < spec.keyStep(); i++) {
-                    out.bulkString(request.argument(keys.argumentIndex(key) + i));
-                }
+        int[] keyCounts = new int[routes.size()];
+        List<Node> nodes = new ArrayList<>();
+        Map<Integer, List<Route.FollowUp>> followUps = new HashMap<>();
+        for (int key = 0; key < routes.size(); key++) {
+            Route.To route = routes.get(key);
+            Integer known = partByGroup.putIfAbsent(group(request, key, route.node()), nodes.size());
+            partOfKey[key] = known == null ? nodes.size() : known;
+            keyCounts[partOfKey[key]]++;
+            if (known == null) {
+                nodes.add(route.node());
             }
-            parts.add(part(groupRoutes.get(0).node(), frame, groupRoutes));
+            if (route.followUp() != null) {
+                followUps
+                        .computeIfAbsent(partOfKey[key], unused -> new ArrayList<>())
+                        .add(route.followUp());
+            }
+        }
+        int[][] arguments = new int[nodes.size()][];
+        Arrays.setAll(arguments, part -> new int[keyCounts[part]]);
+        for (int key = routes.size() - 1; key >= 0; key--) {
+            arguments[partOfKey[key]][--keyCounts[partOfKey[key]]] = keys.argumentIndex(key);
+        }
+        List<RoutePlan.Part> parts = new ArrayList<>(nodes.size());
+        for (int part = 0; part < nodes.size(); part++) {
+            parts.add(new RoutePlan.Part(
+                    nodes.get(part),
+                    request.encodeSubset(arguments[part], spec.keyStep()),
+                    followUps.getOrDefault(part, List.of())));
         }
         return new RoutePlan(parts, spec.aggregation(), partOfKey, groupName());
     }
 
     private static RoutePlan.Part unsplitPart(Node node, Request request, List<Route.To> routes) {
-        return part(node, request.frame().retainedDuplicate(), routes);
-    }
 
-    private static RoutePlan.Part part(Node node, ByteBuf frame, List<Route.To> routes) {
         List<Route.FollowUp> followUps = new ArrayList<>();
         for (Route.To route : routes) {
             if (route.followUp() != null) {
                 followUps.add(route.followUp());
             }
         }
-        return new RoutePlan.Part(node, frame, followUps);
+        return new RoutePlan.Part(node, request.frame().retainedDuplicate(), followUps);
     }
 
     private static byte[] copyArgument(Request request, int argument) {

@@ -6,7 +6,7 @@
 -- hints: the keys that an out-of-sync node has missed.
 -- guards: the keys of recent puts by sequence number, which keep a delayed put from overwriting a newer one.
 -- floors: per primary, the highest sequence number seen, and the number up to which puts are rejected.
-local call = redis.call
+local call, ARGV = redis.call, ARGV
 local state = 'clockwise:replication'
 local hints, guards, floors, scratch = state .. ':hints', state .. ':guards', state .. ':floors', state .. ':scratch'
 local step, version = ARGV[1], ARGV[3]
@@ -166,7 +166,8 @@ local function correctFieldExpiry(key, sourceMillis)
   end
 end
 
--- The first ARGV[5] keys are recorded as hints. A string without expiry is returned as a bare value.
+-- The first ARGV[5] keys are recorded as hints. Returns the TTL, kind and value of each key, or only the value of a
+-- string without expiry. The list is flat, because the server converts nested tables slowly.
 if taking then
   local hinted = tonumber(ARGV[5])
   if hinted > 0 then
@@ -175,19 +176,25 @@ if taking then
     call('HINCRBY', state, 'hints', tooMany and 1 or call('SADD', hints, unpack(ARGV, 6, 5 + hinted)))
   end
   -- The reply is limited to 1 MiB, or to one key. Strings are read 16 at a time, so that few reads are wasted.
-  local values, bytes, strings = {}, 0, nil
-  -- For a large batch, one INFO is cheaper than a PTTL for each string.
+  local values, count, bytes, strings = {}, 0, 0, nil
+  -- For a large batch, one INFO is cheaper than a PTTL for each key.
   local noneExpires = #ARGV > 37 and info('keyspace'):find('db0:keys=%d+,expires=0,')
   for i = 1, #ARGV - 5 do
     local key, at = ARGV[i + 5], (i - 1) % 16 + 1
     if at == 1 then strings = call('MGET', unpack(ARGV, i + 5, math.min(i + 20, #ARGV))) end
     local text = strings[at]
-    local left = text and noneExpires and -1 or call('PTTL', key)
+    local left = noneExpires and -1 or call('PTTL', key)
     local elements = step == 'take-elements' and not text and readElements(key)
     local value = text or elements or left ~= -2 and call('DUMP', key) or ''
     bytes = bytes + #value
     if bytes > 1048576 and i > 1 then break end
-    values[i] = text and left == -1 and text or {text and 'string' or elements and 'elements' or dumpKind(value), left, value}
+    if not text or left ~= -1 then
+      values[count + 1] = not text and value == '' and -2 or left
+      values[count + 2] = text and 'string' or elements and 'elements' or dumpKind(value)
+      count = count + 2
+    end
+    count = count + 1
+    values[count] = value
   end
   local number = call('HINCRBY', state, 'number', 1)
   if number % 1024 == 0 then backUpState() end
@@ -244,7 +251,7 @@ if step == 'put' then
     end
   end
   for i = last + 1, #ARGV, 4 do
-    local key, kind, left, value = unpack(ARGV, i, i + 3)
+    local key, kind, left, value = ARGV[i], ARGV[i + 1], ARGV[i + 2], ARGV[i + 3]
     if not newer[key] then
       -- RESTORE reads 0 as no expiry.
       if left == '0' or left == '-2' then call('UNLINK', key)

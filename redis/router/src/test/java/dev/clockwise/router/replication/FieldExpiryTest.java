@@ -32,7 +32,7 @@ class FieldExpiryTest {
             await().until(() -> fieldTime(node, "HPTTL h") < left - 1100);
 
             String payload = new String(((Value.Text) at(taken, 2)).bytes(), ISO_8859_1);
-            assertThat(step(node, "put", "a", "1", "0", "copy", at(taken, 0).toString(), "-1", payload))
+            assertThat(step(node, "put", "a", "1", "0", "copy", at(taken, 1).toString(), "-1", payload))
                     .hasToString("0");
 
             assertThat(fieldTime(node, "HPEXPIRETIME copy")).isGreaterThan(fieldTime(node, "HPEXPIRETIME h") + 1000);
@@ -67,9 +67,9 @@ class FieldExpiryTest {
         node.call("HEXPIRE h 600 FIELDS 1 expiring");
     }
 
-    /** Returns the hash's kind of payload, its time left, and the payload. */
+    /** Returns the hash's TTL, its kind of payload, and the payload. */
     private static Value take(TestClient node) throws IOException {
-        return at(at(step(node, "take", "0", "h"), 1), 0);
+        return at(step(node, "take", "0", "h"), 1);
     }
 
     private static Value step(TestClient node, String name, String... arguments) throws IOException {

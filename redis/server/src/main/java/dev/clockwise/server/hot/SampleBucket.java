@@ -1,6 +1,7 @@
 package dev.clockwise.server.hot;
 
 import dev.clockwise.router.hot.KeySampleSink;
+import dev.clockwise.router.hot.Sampler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,6 +18,9 @@ final class SampleBucket {
 
     /** An item is frequent if its count exceeds the total divided by this value, which bounds the number of results. */
     private static final int FREQUENCY_DIVISOR = 1000;
+
+    /** In a bucket with this many samples, a key that was sampled once is noise, and is costly to review. */
+    private static final int BUSY_SAMPLE_COUNT = 200;
 
     /** A sketch item: a key, the type of access, and the node that served it. */
     record KeyAccess(SampledKey key, KeySampleSink.Access access, String node) {}
@@ -51,8 +55,8 @@ final class SampleBucket {
     Map<KeyAccess, Long> frequentItems() {
         if (changed && sketch != null) {
             changed = false;
-            frequentItems = Stream.of(sketch.getFrequentItems(
-                            sketch.getStreamLength() / FREQUENCY_DIVISOR, ErrorType.NO_FALSE_POSITIVES))
+            frequentItems = Stream.of(
+                            sketch.getFrequentItems(threshold(sketch.getStreamLength()), ErrorType.NO_FALSE_POSITIVES))
                     .collect(Collectors.toMap(ItemsSketch.Row::getItem, ItemsSketch.Row::getLowerBound));
         }
         return frequentItems;
@@ -62,5 +66,10 @@ final class SampleBucket {
     void seal() {
         frequentItems = frequentItems();
         sketch = null;
+    }
+
+    private static long threshold(long commands) {
+        boolean busy = commands >= BUSY_SAMPLE_COUNT * Sampler.MEAN_INTERVAL;
+        return Math.max(commands / FREQUENCY_DIVISOR, busy ? Sampler.MEAN_INTERVAL + 1 : 0);
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.wire.resp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledHeapByteBuf;
 
 /**
  * Accumulates incrementally received bytes while limiting the buffer memory that they retain. Stateless.
@@ -18,6 +19,13 @@ public final class ReadBuffers {
     private static final int SMALL_BUFFER_BYTES = 2 << 10;
 
     private ReadBuffers() {}
+
+    /** Allocates a buffer for a frame. A small one is on the heap, which is cheaper than the pool and is written without a copy if it is full. */
+    public static ByteBuf allocate(int capacity) {
+        return capacity <= SMALL_BUFFER_BYTES
+                ? new UnpooledHeapByteBuf(ByteBufAllocator.DEFAULT, capacity, Integer.MAX_VALUE)
+                : ByteBufAllocator.DEFAULT.ioBuffer(capacity);
+    }
 
     /**
      * Returns the capacity to grow a buffer to, for a frame of at least {@code expectedBytes} and at most {@code maxBytes}

@@ -32,6 +32,7 @@ public final class ReplyReader {
 
     private static final int NONE = -1;
     private static final int BULK_SKIP_THRESHOLD = 4;
+    private static final int NULL_CR = '$' | '-' << 8 | '1' << 16 | '\r' << 24;
     private static final int OK_CR = '+' | 'O' << 8 | 'K' << 16 | '\r' << 24;
     /** The number of bytes of a line that {@link #discardPartialFrame} keeps, which is more than any length header needs. */
     private static final int KEPT_LINE_BYTES = 32;
@@ -65,6 +66,12 @@ public final class ReplyReader {
      * @throws ProtocolException if the input is malformed or exceeds the limit
      */
     public @Nullable ByteBuf read(ByteBuf in) {
+        int length = nextFrameLength(in);
+        return length < 0 ? null : Frames.take(in, length);
+    }
+
+    /** Returns the length of the next frame, which the caller must consume, or a negative value if it is incomplete. */
+    int nextFrameLength(ByteBuf in) {
         int length = parsedBytes == 0
                         && scannedBytes == 0
                         && bulkLength == NONE
@@ -73,29 +80,42 @@ public final class ReplyReader {
                         && failure == null
                 ? fastPathLength(in)
                 : NONE;
-        length = length < 0 ? frameLength(in) : length;
-        return length < 0 ? null : Frames.take(in, length);
+        return length < 0 ? frameLength(in) : length;
     }
 
-    /** Returns the length of {@code +OK} or a complete short bulk string, or a negative value for anything else. */
+    /** Returns the length of {@code +OK}, a short bulk string or an array of those strings; a negative value for anything else, or if it is incomplete. */
     private int fastPathLength(ByteBuf in) {
         int start = in.readerIndex();
-        int available = Math.min(in.writerIndex() - start, maxFrameBytes);
-        if (available >= 5 && in.getIntLE(start) == OK_CR && in.getByte(start + 4) == '\n') {
+        int limit = start + Math.min(in.writerIndex() - start, maxFrameBytes);
+        if (limit - start >= 5 && in.getIntLE(start) == OK_CR && in.getByte(start + 4) == '\n') {
             type = '+';
             return 5;
         }
-        int header = available < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start), '$');
-        int end = (header & 7) + (header >> 3) + 2;
-        if (header < 0 || end > available || in.getShortLE(start + end - 2) != LineScanner.CR_LF) {
-            return NONE;
+        int array = limit - start < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start), '*');
+        int end = array < 0 ? start : start + (array & 7);
+        for (int remaining = array < 0 ? 1 : array >> 3; remaining > 0; remaining--) {
+            int length = shortBulkLength(in, end, limit - end);
+            if (length < 0) {
+                return NONE;
+            }
+            end += length;
         }
-        type = '$';
-        return end;
+        type = (byte) (array < 0 ? '$' : '*');
+        return end - start;
     }
 
-    /** Returns the length of the next frame, which the caller must consume, or a negative value if it is incomplete. */
-    int frameLength(ByteBuf in) {
+    private static int shortBulkLength(ByteBuf in, int start, int available) {
+        if (available >= 5 && in.getIntLE(start) == NULL_CR && in.getByte(start + 4) == '\n') {
+            return 5;
+        }
+        int header = available < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start), '$');
+        int length = (header & 7) + (header >> 3) + 2;
+        return header < 0 || length > available || in.getShortLE(start + length - 2) != LineScanner.CR_LF
+                ? NONE
+                : length;
+    }
+
+    private int frameLength(ByteBuf in) {
         if (failure != null) {
             throw failure;
         }

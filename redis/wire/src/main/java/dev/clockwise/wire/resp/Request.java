@@ -53,6 +53,31 @@ public final class Request {
         return bounds[2 * index + 1] - bounds[2 * index];
     }
 
+    /** Encodes this command with only some of its arguments: {@code step} of them from each of the given indexes. */
+    public ByteBuf encodeSubset(int[] indexes, int step) {
+        int count = 1 + step * indexes.length;
+        int size = RespWriter.headerLength(count) + encodedEnd(0) - encodedStart(0);
+        for (int index : indexes) {
+            size += encodedEnd(index + step - 1) - encodedStart(index);
+        }
+        ByteBuf out = new RespWriter(ReadBuffers.allocate(size), RespWriter.RESP2)
+                .array(count)
+                .out();
+        out.writeBytes(frame, encodedStart(0), encodedEnd(0) - encodedStart(0));
+        for (int index : indexes) {
+            out.writeBytes(frame, encodedStart(index), encodedEnd(index + step - 1) - encodedStart(index));
+        }
+        return out;
+    }
+
+    private int encodedStart(int index) {
+        return start(index) - RespWriter.headerLength(length(index));
+    }
+
+    private int encodedEnd(int index) {
+        return start(index) + length(index) + 2;
+    }
+
     /** Returns an argument as a slice that is valid until the frame is released. */
     public ByteBuf argument(int index) {
         return frame.slice(start(index), length(index));

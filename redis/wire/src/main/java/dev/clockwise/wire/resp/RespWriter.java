@@ -19,8 +19,6 @@ public final class RespWriter {
     /** The protocol version that a client can request with HELLO. */
     public static final int RESP3 = 3;
 
-    private static final int MAX_LONG_CHARS = 20;
-
     private final ByteBuf out;
     private final boolean resp3;
 
@@ -122,8 +120,17 @@ public final class RespWriter {
         return this;
     }
 
+    /** Returns the length of the header line of an array or bulk string of the given size. */
+    public static int headerLength(int size) {
+        int length = "*0\r\n".length();
+        for (int rest = size; rest >= 10; rest /= 10) {
+            length++;
+        }
+        return length;
+    }
+
     private RespWriter writeNumberLine(char type, long number) {
-        out.ensureWritable(MAX_LONG_CHARS + 3);
+
         out.writeByte(type);
         if (number >= 0 && number < 10) {
             out.writeByte('0' + (int) number);

@@ -71,8 +71,21 @@ public final class ValueParser {
         return elements;
     }
 
+    /** Returns the index at which each element of an array starts, followed by the index of the array's end. */
+    public static int[] elementBounds(ByteBuf array) {
+        int start = array.readerIndex();
+        int[] bounds = new int[(int) Math.max(0, readCount(array)) + 1];
+        ReplyReader reader = new ReplyReader(UNLIMITED);
+        bounds[0] = array.readerIndex();
+        for (int i = 1; i < bounds.length - 1; i++) {
+            bounds[i] = array.skipBytes(reader.nextFrameLength(array)).readerIndex();
+        }
+        bounds[bounds.length - 1] = array.readerIndex(start).writerIndex();
+        return bounds;
+    }
+
     private static ByteBuf readFrame(ByteBuf in) {
-        return in.readSlice(new ReplyReader(UNLIMITED).frameLength(in));
+        return in.readSlice(new ReplyReader(UNLIMITED).nextFrameLength(in));
     }
 
     private static long readCount(ByteBuf in) {

@@ -8,11 +8,11 @@ import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.ReplyAggregation;
+import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -185,27 +185,29 @@ public final class ReplyMerger {
         for (int part : partOfKey) {
             expected[part]++;
         }
-        long bytes = 16;
-        List<List<ByteBuf>> elements = new ArrayList<>();
+        long bytes = RespWriter.headerLength(partOfKey.length);
+        int[][] bounds = new int[replies.length][];
         for (int part = 0; part < replies.length; part++) {
-            List<ByteBuf> partValues = isError(replies[part]) ? List.of() : valuesOf(replies[part], expected[part]);
-            elements.add(partValues);
+            ByteBuf reply = replies[part];
+            bounds[part] = reply.getByte(reply.readerIndex()) == '*'
+                    ? ValueParser.elementBounds(reply)
+                    : new int[] {reply.readerIndex()};
             if (isError(replies[part])
                     && replies[part].toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE ")) {
                 return replies[part].retainedDuplicate();
             }
-            bytes += (long) replies[part].readableBytes() * (isError(replies[part]) ? expected[part] : 1);
+            bytes += (long) (reply.writerIndex() - bounds[part][0]) * (isError(reply) ? expected[part] : 1);
         }
         if (bytes > client.session().loop().memory().maxReplyBytes()) {
             return client.session().encodeError(client.session().loop().memory().replyTooLargeError());
         }
         int[] next = new int[replies.length];
-        ByteBuf joined = ByteBufAllocator.DEFAULT.ioBuffer((int) bytes);
+        ByteBuf joined = ReadBuffers.allocate((int) bytes);
         RespWriter out = new RespWriter(joined, client.respVersion()).array(partOfKey.length);
         for (int part : partOfKey) {
-            List<ByteBuf> partValues = elements.get(part);
-            if (!partValues.isEmpty()) {
-                out.raw(partValues.get(next[part]++));
+            if (bounds[part].length == expected[part] + 1) {
+                int start = bounds[part][next[part]++];
+                joined.writeBytes(replies[part], start, bounds[part][next[part]] - start);
             } else if (isError(replies[part])) {
                 out.raw(replies[part]);
             } else {
@@ -213,13 +215,6 @@ public final class ReplyMerger {
             }
         }
         return joined;
-    }
-
-    /** Returns the elements of a reply, or an empty list if their number is not as expected. */
-    private static List<ByteBuf> valuesOf(ByteBuf reply, int expected) {
-        byte type = reply.getByte(reply.readerIndex());
-        List<ByteBuf> elements = type == '*' ? ValueParser.elements(reply) : List.of();
-        return elements.size() == expected ? elements : List.of();
     }
 
     private static ByteBuf elementwiseMin(ByteBuf[] replies, ClientContext client) {

@@ -14,6 +14,7 @@ import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.replication.KnownValue;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.standalone.StandaloneBackend;
@@ -97,13 +98,31 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     protected void sendToOwner(Command command, Node owner) {
-        replicateKeys(command, validateAndGetKeys(command), key -> owner);
-        super.sendToOwner(
-                command,
-                replicaReader.isEligible(command)
-                        ? replicaReader.selectRingNode(
-                                command, membership, owner, planner.keysOf(command.spec(), command.request()))
-                        : owner);
+        List<byte[]> keys = validateAndGetKeys(command);
+        KnownValue value = keys.isEmpty() ? null : KnownValue.of(command.spec(), command.request());
+        if (value != null) {
+            sendKnownValue(command, owner, keys.get(0), value);
+        } else if (replicaReader.isEligible(command)) {
+            super.sendToOwner(
+                    command,
+                    replicaReader.selectRingNode(
+                            command, membership, owner, planner.keysOf(command.spec(), command.request())));
+        } else {
+            replicateKeys(command, keys, key -> owner);
+            super.sendToOwner(command, owner);
+        }
+    }
+
+    private void sendKnownValue(Command command, Node owner, byte[] key, KnownValue value) {
+        replicator.copyKnownValue(
+                command.session().connection(owner), membership, key, value, newPendingCopies(command, 1));
+        write(command, owner, new Relay(command, owner, command.request().frame()) {
+            @Override
+            protected void onReply(ByteBuf reply) {
+                value.onReply(reply);
+                super.onReply(reply);
+            }
+        });
     }
 
     @Override

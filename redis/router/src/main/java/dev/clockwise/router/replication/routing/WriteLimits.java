@@ -44,7 +44,8 @@ final class WriteLimits {
 
     /** Returns the keys that a command may grow. The command only reads, shrinks or replaces its other keys. */
     private static List<byte[]> growingKeys(CommandSpec spec, List<byte[]> keys) {
-        boolean targetIsSource = keys.stream().skip(1).anyMatch(key -> Arrays.equals(key, keys.get(0)));
+        boolean targetIsSource =
+                keys.size() > 1 && keys.stream().skip(1).anyMatch(key -> Arrays.equals(key, keys.get(0)));
         return switch (spec.name()) {
             case "lmove", "blmove", "rpoplpush", "brpoplpush" -> targetIsSource ? List.of() : keys.subList(1, 2);
             case "sunionstore", "zunionstore" -> targetIsSource ? keys.subList(0, 1) : List.of();

@@ -1,0 +1,75 @@
+package dev.clockwise.router.replication;
+
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A SET is copied without being read back only if that gives the replica the primary's value. */
+class KnownValueTest {
+    @TempDir
+    private Path folder = Path.of("");
+
+    @Test
+    void unconditionalSetsAreNotReadBack() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
+                TestClient client = fleet.router.talk()) {
+            String replica = fleet.holders("k").get(1);
+            client.call("SET k first");
+            fleet.atAll("CONFIG RESETSTAT");
+            for (String set : List.of("SET k v ex 900", "SET k v PX 900000", "SETEX k 900 v", "PSETEX k 900000 v")) {
+                assertThat(client.call(set)).isEqualTo("+OK\r\n");
+                assertThat(fleet.at(replica, "GET k") + fleet.at(replica, "TTL k"))
+                        .matches("(?s).*v\r\n:(8..|900)\r\n");
+                client.call("SET k plain");
+                assertThat(fleet.at(replica, "GET k") + fleet.at(replica, "TTL k"))
+                        .isEqualTo(bulk("plain") + ":-1\r\n");
+            }
+            assertThat(ReadProbe.calls(fleet.server(fleet.holders("k").get(0)).port(), "mget"))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void aRejectedOrSupersededValueIsNotCopied() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
+                TestClient client = fleet.router.talk()) {
+            for (String second :
+                    List.of("SET k b EX 0", "SET k b PX x", "SET k b NX", "SET k b NX GET", "APPEND k b", "DEL k")) {
+                ReadProbe.pipeline(client, "SET k a", second);
+                client.read();
+                client.read();
+                assertThat(fleet.at("a", "GET k"))
+                        .as(second)
+                        .isEqualTo(fleet.at("b", "GET k"))
+                        .isNotEqualTo(bulk("b"));
+            }
+        }
+    }
+
+    @Test
+    void aValueIsReadBackIfAnotherTakeRanAfterItsSet() throws Exception {
+        Assumptions.assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
+                TestClient client = fleet.router.talk()) {
+            // The function stands for another router: its write is not declared, and it advances the sequence number.
+            ReplicatedFleet.ask(
+                    client,
+                    "FUNCTION",
+                    "LOAD",
+                    "#!lua name=other\nredis.register_function('overtake', function() redis.call('SET', 'k', 'newer') return redis.call('HINCRBY', 'clockwise:replication', 'number', 1) end)");
+            client.call("SET k first");
+            ReadProbe.pipeline(client, "SET k older", "FCALL overtake 1 {k}other");
+            client.read();
+            client.read();
+            assertThat(List.of(fleet.at("a", "GET k"), fleet.at("b", "GET k"))).containsOnly(bulk("newer"));
+        }
+    }
+}
