@@ -7,6 +7,8 @@ import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,5 +140,24 @@ class HotCommandTest {
     })
     void badInputGetsOneLine(String command, String message) {
         assertThat(CommandRun.expecting(2, command).err()).contains(message).hasLineCount(1);
+    }
+
+    @Test
+    @Tag("long")
+    void offersTheReadPolicyWhoseReadsAreCountedByRole() throws Exception {
+        String admin = "127.0.0.1:"
+                + port(
+                        start(
+                                "up --replicas 2 --read-from any --traffic --celebrity --port=0 --admin-port=0 --threads=1"),
+                        "admin on");
+        ClusterNodes.until(
+                "the remedy is offered",
+                () -> CommandRun.of("hot", "--admin", admin).lines().toString().contains("--read-from any"));
+        try (InputStream metrics =
+                URI.create("http://" + admin + "/metrics").toURL().openStream()) {
+            assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+                    .containsPattern("clockwise_reads_total.*role=\"primary\".*} [1-9]")
+                    .containsPattern("clockwise_reads_total.*role=\"replica\".*} [1-9]");
+        }
     }
 }

@@ -36,7 +36,7 @@ final class HotText {
         hot.forEach(key -> terminal.println(Styled.bold(key.displayName()), ": " + remedy(key)));
         if (hot.stream().anyMatch(key -> !key.cached() && key.reads() > key.writes())) {
             terminal.println(
-                    "with replicas, a read policy can spread a key's reads over its copies (use clockwise up --read-from any, or add \"readPolicy: { from: any }\" to the server document)");
+                    "if the fleet has replicas and no read policy yet, a policy can spread a key's reads over its copies (use clockwise up --read-from any, or add \"readPolicy: { from: any }\" to the server document)");
         }
     }
 

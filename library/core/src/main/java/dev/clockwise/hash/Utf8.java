@@ -1,7 +1,6 @@
 package dev.clockwise.hash;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -17,11 +16,12 @@ public final class Utf8 {
 
     private static final int MAX_RETAINED_BYTES = 64 << 10;
     private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private static final ThreadLocal<Utf8> THREAD_LOCAL = ThreadLocal.withInitial(Utf8::new);
 
     private byte[] bytes = new byte[256];
 
+    private ByteBuffer view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     private int length;
 
     private Utf8() {}
@@ -57,11 +57,12 @@ public final class Utf8 {
         int chars = text.length();
         if (bytes.length < 3L * chars) {
             bytes = new byte[Math.multiplyExact(3, chars)];
+            view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         }
         length = chars;
         if (isLatin1(text)) {
             text.getBytes(0, chars, bytes, 0);
-            if (isAscii(bytes, chars)) {
+            if (isAscii()) {
                 return;
             }
         }
@@ -78,14 +79,14 @@ public final class Utf8 {
         return true;
     }
 
-    /** Checks eight bytes at a time. The array must have at least eight bytes. */
-    private static boolean isAscii(byte[] bytes, int length) {
-        long bits = (long) LONGS.get(bytes, 0);
+    /** Checks the buffer eight bytes at a time. */
+    private boolean isAscii() {
+        long bits = view.getLong(0);
         if (length < Long.BYTES) {
             return (bits & ~(-1L << (Byte.SIZE * length)) & HIGH_BITS) == 0;
         }
         for (int i = length - Long.BYTES; i > 0; i -= Long.BYTES) {
-            bits |= (long) LONGS.get(bytes, i);
+            bits |= view.getLong(i);
         }
         return (bits & HIGH_BITS) == 0;
     }

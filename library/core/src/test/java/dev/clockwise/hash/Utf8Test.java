@@ -1,10 +1,12 @@
 package dev.clockwise.hash;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.Property;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -79,5 +81,17 @@ class Utf8Test {
         assertThat(large).isNotSameAs(kept);
         assertThat(Utf8.of("short")).isSameAs(kept);
         assertThat(kept.bytes().length).isLessThanOrEqualTo(64 << 10);
+    }
+
+    @Test
+    void findsANonAsciiCharacterAtEveryIndex() {
+        for (int length = 1; length < 100; length++) {
+            for (int index = 0; index < length; index++) {
+                for (String character : List.of("a", "é", "Ł")) {
+                    String text = "k".repeat(index) + character + "k".repeat(length - index - 1);
+                    assertThat(Utf8.of(text).toArray()).isEqualTo(text.getBytes(UTF_8));
+                }
+            }
+        }
     }
 }

@@ -258,7 +258,7 @@ public abstract class AbstractBackend implements Backend {
     /** Queues a retry of a command. Returns false if the failure must be reported to the client. */
     protected final boolean tryRetry(Command command, Node node, Failure failure) {
         return failure.equals(ReplicaReader.RETRY_ON_PRIMARY)
-                ? command.retryOnPrimary()
+                ? command.retryIgnoringReadPolicy()
                 : tryReroute(command, node, failure);
     }
 

@@ -30,6 +30,7 @@ public abstract class ClientContext {
     private long lastCommandSequence;
     private long lastWriteSequence;
     private long lastReplicaReadSequence;
+    private boolean pipelinedBehindWrite;
 
     protected ClientContext(ClientSession session) {
         this.session = session;
@@ -86,6 +87,7 @@ public abstract class ClientContext {
         lastCommandSequence++;
         if (kind != CommandKind.READ) {
             lastWriteSequence = lastCommandSequence;
+            pipelinedBehindWrite = true;
         }
         return lastCommandSequence;
     }
@@ -100,9 +102,14 @@ public abstract class ClientContext {
         return lastWriteSequence;
     }
 
-    /** Returns whether a command other than a read may still be waiting for its reply. */
-    final boolean hasWriteInFlight() {
-        return mayBeInFlight(lastWriteSequence);
+    /** See {@link ClientSession.Handler#onBatchStart}. */
+    public final void onBatchStart() {
+        pipelinedBehindWrite = mayBeInFlight(lastWriteSequence);
+    }
+
+    /** Returns whether the current request arrived before the reply to a command other than a read. */
+    final boolean isPipelinedBehindWrite() {
+        return pipelinedBehindWrite;
     }
 
     final void onReplicaRead() {
@@ -114,6 +121,7 @@ public abstract class ClientContext {
         return mayBeInFlight(lastReplicaReadSequence);
     }
 
+    /** Postponed reads leave gaps in the sequence, but the client is then paused until nothing is in flight. */
     private boolean mayBeInFlight(long sequence) {
         return sequence > 0 && sequence > lastCommandSequence - session.inFlight();
     }

@@ -33,7 +33,7 @@ public final class Command {
     private Node failedNode = Node.NONE;
     private boolean scriptsResolved;
     private boolean failedOver;
-    private boolean requiresPrimary;
+    private boolean ignoresReadPolicy;
     private Set<Node> ringReplicas = Set.of();
 
     public Command(
@@ -108,21 +108,26 @@ public final class Command {
         }
         firstFailure = failure;
         failedNode = nodeToAvoid;
-        return retryOnPrimary();
+        return retryIgnoringReadPolicy();
     }
 
     /** Queues a retry that ignores the read policy, and returns true unless the router is closed. */
-    boolean retryOnPrimary() {
+    boolean retryIgnoringReadPolicy() {
         if (session().loop().isClosed()) {
             return false;
         }
-        requiresPrimary = true;
+        ignoresReadPolicy = true;
         client.retry(this);
         return true;
     }
 
-    boolean requiresPrimary() {
-        return requiresPrimary;
+    /** Makes this command use the node that it would use under the default read policy. */
+    public void ignoreReadPolicy() {
+        ignoresReadPolicy = true;
+    }
+
+    boolean ignoresReadPolicy() {
+        return ignoresReadPolicy;
     }
 
     /** Records that a node was selected for a key of which it is not the primary. */
@@ -132,7 +137,7 @@ public final class Command {
     }
 
     boolean isRingReplica(Node node) {
-        return !requiresPrimary && !ringReplicas.isEmpty() && ringReplicas.contains(node);
+        return !ignoresReadPolicy && !ringReplicas.isEmpty() && ringReplicas.contains(node);
     }
 
     /**

@@ -55,8 +55,8 @@ public final class ReplicaReader {
         return policy.from() != ReadPolicy.From.PRIMARY
                 && command.spec().kind() == CommandKind.READ
                 && (command.routingMode() == RoutingMode.KEYED || command.routingMode() == RoutingMode.SPLIT)
-                && !command.requiresPrimary()
-                && !command.client().hasWriteInFlight()
+                && !command.ignoresReadPolicy()
+                && !command.client().isPipelinedBehindWrite()
                 && !command.client().isWatching()
                 && !PRIMARY_ONLY.contains(command.spec().name());
     }
@@ -85,7 +85,8 @@ public final class ReplicaReader {
     /** Selects a Redis replica of a node, or returns null to use the primary. */
     private @Nullable RedisReplica selectRedisReplica(RoutingTable table, Command command, Node node) {
         Shard shard = monitor.shardOf(node);
-        if (shard == null) {
+        // SCRIPT KILL reaches only primaries, so a looping script could block a failover candidate forever.
+        if (shard == null || command.spec().isScript()) {
             return null;
         }
         RedisReplica selected = null;
@@ -164,10 +165,7 @@ public final class ReplicaReader {
             if (!RedisProtocol.isError(reply) && (replica == null || isValid(replica, reply))) {
                 finish(reply);
             } else {
-                if (replica != null && RedisProtocol.isError(reply)) {
-                    // Redis does not replicate its script cache.
-                    backend.scripts.loadScriptOf(connection, command.spec(), requestFrame());
-                }
+
                 reply.release();
                 fallBack();
             }

@@ -144,14 +144,9 @@ public final class ScriptRegistry implements TableWatcher {
      * Sends SCRIPT LOAD before an EVALSHA if the node may lack the script, for example because it was just promoted.
      */
     public void preload(NodeConnection connection, CommandSpec spec, ByteBuf frame) {
-        if (spec.isScript() && !upToDateNodeIds.contains(connection.node().id())) {
-            loadScriptOf(connection, spec, frame);
-        }
-    }
-
-    /** Sends SCRIPT LOAD for an EVALSHA request whose script is known. Ignores other requests. */
-    public void loadScriptOf(NodeConnection connection, CommandSpec spec, ByteBuf frame) {
-        if (spec.name().startsWith("evalsha")) {
+        if (spec.isScript()
+                && spec.name().startsWith("evalsha")
+                && !upToDateNodeIds.contains(connection.node().id())) {
             Value.Text script = scriptOf(spec, frame);
             if (script != null) {
                 CompletableFuture<?> unused = NodeClient.over(connection).execute("SCRIPT", "LOAD", script.bytes());

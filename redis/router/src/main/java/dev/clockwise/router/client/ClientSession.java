@@ -46,6 +46,9 @@ public final class ClientSession {
          */
         void onRepliesCompleted();
 
+        /** Called when data arrives after all earlier data has been served. */
+        void onBatchStart();
+
         /** Called when the client is paused by its rate limit. */
         void onThrottled();
 
@@ -98,6 +101,9 @@ public final class ClientSession {
         if (closed) {
             bytes.release();
             return;
+        }
+        if (deferredRequest == null && requests.isEmpty()) {
+            handler.onBatchStart();
         }
         requests.add(bytes);
         serveRequests();

@@ -110,6 +110,10 @@ public final class RequestBuffer {
         unread = ReadBuffers.keepUnread(unread);
     }
 
+    boolean isEmpty() {
+        return !unread.isReadable() && queued.isEmpty();
+    }
+
     /** Returns the memory in use. */
     long bytes() {
         return ReadBuffers.exclusiveBytes(unread) + queuedBytes + reader.offsetArrayBytes();

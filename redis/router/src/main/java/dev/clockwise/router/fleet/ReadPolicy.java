@@ -44,13 +44,18 @@ public record ReadPolicy(From from, @Nullable String zone, Map<String, String> s
     /** Validates the policy. */
     public ReadPolicy {
         if (from == From.ZONE && (zone == null || zone.isBlank())) {
-            throw new IllegalArgumentException("the read policy \"zone\" requires the router's zone: set the zone");
+            throw new IllegalArgumentException(
+                    "the read policy \"zone\" requires the router's zone: set readPolicy.zone or CLOCKWISE_ZONE, or use ReadPolicy.ofZone in Java");
         }
         if (from != From.ZONE && zone != null) {
             throw new IllegalArgumentException("the router's zone applies only to the read policy \"zone\" (was \""
                     + from.name().toLowerCase(Locale.ROOT) + "\"): change the policy, or remove the zone");
         }
         serverZones = Map.copyOf(serverZones);
+        if (serverZones.values().stream().anyMatch(value -> prefixLength(value) >= 0)) {
+            throw new IllegalArgumentException(
+                    "serverZones maps servers to zones, not the reverse: write 10.0.1.0/24: ZONE");
+        }
         for (String server : serverZones.keySet()) {
             if (!server.matches("[\\w.:\\[\\]-]+") && prefixLength(server) < 0) {
                 throw new IllegalArgumentException("invalid server " + Formatting.quoted(server)

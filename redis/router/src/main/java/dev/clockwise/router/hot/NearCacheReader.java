@@ -118,6 +118,7 @@ public final class NearCacheReader {
                 command.pending().complete(reply.toBuffer(command.session().protocol()));
                 return true;
             }
+            command.ignoreReadPolicy(); // a replica could return an older value than the cache has
         } else if (spec.kind() != CommandKind.READ) {
             recordWrite(command, planner, keys);
         }

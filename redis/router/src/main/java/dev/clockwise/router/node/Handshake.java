@@ -77,6 +77,7 @@ public final class Handshake {
         send(this::recordServerInfo, "INFO", "server");
         send(this::recordConnectionId, "CLIENT", "INFO");
         if (name.role == ConnectionRole.REPLICA_READER) {
+            // Wait for the reply to INFO, which tells whether the server needs READONLY.
             send(reply -> enableReplicaReads(), "PING");
         } else {
             lastStep.run(this);

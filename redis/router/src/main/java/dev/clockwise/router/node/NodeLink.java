@@ -263,6 +263,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         return reason.startsWith("No subject alternative")
                 ? "; if the cluster's certificate has only the host name in cluster://, add verify=seed"
+                        + "; for a replica, set replica-announce-ip"
                 : "";
     }
 

@@ -12,6 +12,7 @@ public final class MissDetector {
 
     /** Returns whether a missing key always shows in the reply. It does not in that of a script or of SUNION. */
     public static boolean supports(CommandSpec spec, Request request) {
+        // A multi-key command with a single argument, such as EXISTS, has only one key.
         return spec.singleKeyIndex() > 0 || spec.name().equals("mget") || request.argumentCount() == 2;
     }
 

@@ -5,6 +5,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
@@ -83,7 +84,7 @@ public final class RedisReplica {
         return configuredZone.orElse(reportedZone);
     }
 
-    /** Returns whether this replica knows of its primary's slot migrations, as it does since Valkey 8. */
+    /** Returns whether this replica knows of its primary's slot migrations, which requires Valkey 8 on both. */
     public boolean redirectsMigratedKeys() {
         return redirectsMigratedKeys;
     }
@@ -112,6 +113,9 @@ public final class RedisReplica {
     public NodeConnection connection(FleetLoop loop, RedisProtocol protocol) {
         Map<RedisProtocol, NodeConnection> open = Objects.requireNonNull(connections.get(loop));
         NodeConnection connection = open.get(protocol);
+        if (connection != null && connection.isReady() && lease != null && !holdsLease(connection)) {
+            connection.close(); // its handshake saw another process, or could not identify the server
+        }
         if (connection == null || connection.isClosed()) {
             connection = loop.openExclusive(node, protocol).asReplicaReader().forClient();
             open.put(protocol, connection);
@@ -120,7 +124,7 @@ public final class RedisReplica {
     }
 
     /** Renews or revokes the lease. After a renewal, {@code onInSync} receives the reply to INFO replication. */
-    void check(Checkpoint latest, Consumer<InfoReply> onInSync) {
+    void check(Checkpoint latest, boolean primaryReplicatesMigrations, Consumer<InfoReply> onInSync) {
         checkpoints.removeIf(
                 old -> old.isExpired(latest.atNanos()) || !old.replicationId().equals(latest.replicationId()));
         checkpoints.addFirst(latest);
@@ -128,21 +132,26 @@ public final class RedisReplica {
             return;
         }
         checking = true;
-        NodeClient client = NodeClient.over(connection(controlLoop, RedisProtocol.RESP2));
+        NodeConnection connection = connection(controlLoop, RedisProtocol.RESP2);
+        NodeClient client = NodeClient.over(connection);
         CompletableFuture<?> unused = client.info("server")
                 .thenAcceptBoth(client.info("replication"), (server, replication) -> {
                     reportedZone = server.text("availability_zone");
-                    redirectsMigratedKeys = server.number("valkey_version") >= 8;
-                    if (!closed && updateLease(server.runId().orElse(""), replication)) {
+                    redirectsMigratedKeys = primaryReplicatesMigrations && server.number("valkey_version") >= 8;
+                    if (!closed && updateLease(server.runId().orElse(Handshake.UNKNOWN_RUN_ID), replication)) {
                         onInSync.accept(replication);
                     }
                 })
                 .whenComplete((done, error) -> {
                     checking = false;
                     if (error != null && !closed && !controlLoop.isClosed()) {
-                        revokeLease("its check failed ("
-                                + Failure.sanitize(
-                                        NodeClient.CommandFailure.of(error).error()) + ")");
+                        NodeClient.CommandFailure failure = NodeClient.CommandFailure.of(error);
+                        revokeLease(
+                                failure.isErrorReply()
+                                        ? Failure.sanitize(failure.error())
+                                        : connection.isClosed()
+                                                ? connection.status().cause()
+                                                : "it does not reply");
                     }
                 });
     }

@@ -6,6 +6,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
@@ -18,6 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's primary and its Redis replicas. Each poll records the primary's replication offset, which the replicas must
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Shard {
     private static final Pattern REPLICA_ENTRY = Pattern.compile("ip=([\\w.:-]+),port=([1-9][0-9]{0,4}),.*");
 
+    private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
+
     private final Fleet fleet;
     private final Node node;
     private final NodeAddress address;
@@ -34,6 +39,8 @@ public final class Shard {
     private volatile List<RedisReplica> replicas = List.of();
     private volatile @Nullable String configuredZone;
     private volatile String reportedZone = "";
+    private boolean replicatesMigrations;
+    private String loggedError = "";
     private boolean polling;
     private boolean closed;
 
@@ -73,15 +80,29 @@ public final class Shard {
         polling = true;
         // This connection is fenced, so a router with an outdated topology cannot renew any lease.
         NodeClient primary = NodeClient.over(loop.connectionTo(node));
-        CompletableFuture<?> done = configuredZone != null
+        CompletableFuture<?> done = configuredZone != null && !table.isCluster()
                 ? CompletableFuture.completedFuture(null)
-                : primary.info("server").thenAccept(info -> reportedZone = info.text("availability_zone"));
+                : primary.info("server").thenAccept(info -> {
+                    reportedZone = info.text("availability_zone");
+                    replicatesMigrations = info.number("valkey_version") >= 8;
+                });
         if (table.membership() != null) {
             setReplicas(List.of());
         } else {
             done = primary.info("replication").thenAccept(info -> checkReplicas(table, info, nowNanos));
         }
-        CompletableFuture<?> unused = done.whenComplete((result, error) -> polling = false);
+        CompletableFuture<?> unused = done.whenComplete((result, error) -> onPollDone(error));
+    }
+
+    /** Logs an error reply once. The health checks report a primary that does not reply. */
+    private void onPollDone(@Nullable Throwable error) {
+        polling = false;
+        NodeClient.CommandFailure failure = error == null ? null : NodeClient.CommandFailure.of(error);
+        if (failure != null && failure.isErrorReply() && !failure.error().equals(loggedError)) {
+            loggedError = failure.error();
+            LOG.warn(
+                    "cannot read the zone and replicas of node {}: {}", node.quotedId(), Failure.sanitize(loggedError));
+        }
     }
 
     private void checkReplicas(RoutingTable table, InfoReply primaryInfo, long polledAtNanos) {
@@ -94,7 +115,7 @@ public final class Shard {
                 primaryInfo.number("master_repl_offset"),
                 table.generation(),
                 polledAtNanos);
-        replicas.forEach(replica -> replica.check(checkpoint, this::locatePrimary));
+        replicas.forEach(replica -> replica.check(checkpoint, replicatesMigrations, this::locatePrimary));
     }
 
     /** Returns a node for each replica. It has the primary's id, under which its requests are counted. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * reading it back from the primary (rule K18 in docs/design/replication.md). Confined to one event loop.
  */
 public final class KnownValue {
-    /** Keeps a full batch of known values below the size limit of a batch that is read from the primary. */
+    /** Limits the known values of one batch to 1 MiB. */
     private static final int MAX_REQUEST_BYTES = 4 << 10;
 
     private static final int MAX_TTL_DIGITS = 12;

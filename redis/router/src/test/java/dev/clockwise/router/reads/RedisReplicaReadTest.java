@@ -113,10 +113,29 @@ class RedisReplicaReadTest {
             client.call("HELLO 3");
             awaitServedBy(replica.port(), client, "GET k", "_\r\n");
             String sha = client.call("SCRIPT LOAD return(7)").lines().toList().get(1);
-            awaitServedBy(replica.port(), client, "EVALSHA_RO " + sha + " 1 k", ":7\r\n");
-            assertThat(ask(replica, "SCRIPT EXISTS " + sha)).endsWith(":1\r\n");
+            assertThat(client.call("EVALSHA_RO " + sha + " 1 k")).isEqualTo(":7\r\n");
+            assertThat(calls(replica.port(), "evalsha_ro"))
+                    .as("SCRIPT KILL would not reach the replica")
+                    .isZero();
             ask(replica, "CONFIG SET availability-zone far");
             awaitServedBy(primary.port(), client, "GET k", "_\r\n");
+        }
+    }
+
+    @Test
+    void aReplicaServesAloneOnceItPermitsInfoAgain() throws Exception {
+        try (RedisServer primary = RedisServer.start("--repl-diskless-sync-delay", "0");
+                RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + primary.port())) {
+            ask(replica, "ACL SETUSER default -info");
+            try (LocalRouter router = startRouter(TestFleet.node('a', primary.port()), REPLICA);
+                    TestClient client = connect(router)) {
+                ReplicatedFleet.await(() -> ask(replica, "ACL LOG").contains("clockwise-local"));
+                ask(replica, "ACL SETUSER default +info");
+                awaitServedBy(replica.port(), client, "GET k", "$-1\r\n");
+                long before = calls(primary.port(), "get");
+                client.call("GET k");
+                assertThat(calls(primary.port(), "get")).isEqualTo(before);
+            }
         }
     }
 }

@@ -81,6 +81,18 @@ class RingReplicaReadTest {
     }
 
     @Test
+    void aReadStaysBehindAWriteThatIsAnsweredBeforeTheReadIsSent() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 2, 2, REPLICA);
+                TestClient client = fleet.router.talk()) {
+            pipeline(client, "MULTI", "SET k v", "EXEC", "GET k");
+            assertThat(nextReply(client) + nextReply(client) + nextReply(client) + nextReply(client))
+                    .endsWith(bulk("v"));
+            assertThat(calls(fleet.server(fleet.holders("k").get(1)).port(), "get"))
+                    .isZero();
+        }
+    }
+
+    @Test
     void aFailedReplicaReadFallsBackBeforeTheClientsNextWrite() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 3, 2, REPLICA);
                 TestClient client = fleet.router.talk()) {

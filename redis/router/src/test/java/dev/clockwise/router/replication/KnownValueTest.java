@@ -3,6 +3,7 @@ package dev.clockwise.router.replication;
 import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.testing.ReadProbe;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;

@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.NodeMeter.Outcome;
+import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.server.health.HealthProblem;
@@ -297,6 +298,14 @@ final class MetricsScrape {
     }
 
     private void addReadMetrics() {
+        // Export the counters before the first read, so that rates include it.
+        clusters.forEach(scrape -> {
+            RedisRouter router = scrape.cluster().router();
+            scrape.table()
+                    .active()
+                    .forEach(node ->
+                            router.readMeter().inZone(router.replicaMonitor().zoneOf(node)));
+        });
         counter(
                 "clockwise_reads",
                 "Read requests sent, by the server's role (primary or replica) and zone. An unknown zone is empty.",

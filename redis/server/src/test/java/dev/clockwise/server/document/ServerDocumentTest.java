@@ -192,7 +192,8 @@ class ServerDocumentTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{ from: zone } | set the zone",
+                "{ from: zone } | CLOCKWISE_ZONE",
+                "{ serverZones: { a: 10.0.0.0/8 } } | not the reverse",
                 "{ from: any, zone: a } | remove the zone",
                 "{ from: any }, policy: reroute | policy: reroute",
                 "{ from: replica }, replication: { reads: quorum } | reads: quorum",
