@@ -1,7 +1,5 @@
 package dev.clockwise.hash;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -15,13 +13,10 @@ import java.util.Arrays;
 public final class Utf8 {
 
     private static final int MAX_RETAINED_BYTES = 64 << 10;
-    private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
-
     private static final ThreadLocal<Utf8> THREAD_LOCAL = ThreadLocal.withInitial(Utf8::new);
 
     private byte[] bytes = new byte[256];
-
-    private ByteBuffer view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    private char[] characters = new char[bytes.length / 3];
     private int length;
 
     private Utf8() {}
@@ -51,44 +46,42 @@ public final class Utf8 {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** Encodes the text into the buffer. It copies the low byte of each character in bulk, and then checks for ASCII. */
-    @SuppressWarnings("deprecation") // the only bulk copy of a string's bytes that does not allocate
+    /**
+     * Encodes the text into the buffer. It assumes ASCII and checks that assumption afterward, which is faster than
+     * branching on each character.
+     */
+    @SuppressWarnings("deprecation") // getBytes drops the high byte of each character, which is correct for ASCII
     private void encode(String text) {
         int chars = text.length();
         if (bytes.length < 3L * chars) {
             bytes = new byte[Math.multiplyExact(3, chars)];
-            view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+            characters = new char[chars];
         }
-        length = chars;
-        if (isLatin1(text)) {
-            text.getBytes(0, chars, bytes, 0);
-            if (isAscii()) {
-                return;
-            }
+        // Bulk-copy the characters first: a charAt loop made lookups up to 50% slower, depending on inlining.
+        text.getChars(0, chars, characters, 0);
+        text.getBytes(0, chars, bytes, 0);
+        if (isAscii(characters, chars)) {
+            length = chars;
+        } else {
+            encodeNonAscii(text);
         }
-        encodeNonAscii(text);
     }
 
-    /** The JIT compiler can remove this loop for a compact string, which stores one byte per character. */
-    private static boolean isLatin1(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) > 0xff) {
-                return false;
+    /** Checks overlapping groups of eight characters. The loop that the JIT compiler unrolls is slower for short keys. */
+    private static boolean isAscii(char[] in, int count) {
+        int bits = 0;
+        if (count < 8) {
+            for (int i = 0; i < count; i++) {
+                bits |= in[i];
             }
+            return bits < 0x80;
         }
-        return true;
-    }
-
-    /** Checks the buffer eight bytes at a time. */
-    private boolean isAscii() {
-        long bits = view.getLong(0);
-        if (length < Long.BYTES) {
-            return (bits & ~(-1L << (Byte.SIZE * length)) & HIGH_BITS) == 0;
-        }
-        for (int i = length - Long.BYTES; i > 0; i -= Long.BYTES) {
-            bits |= view.getLong(i);
-        }
-        return (bits & HIGH_BITS) == 0;
+        int i = count;
+        do {
+            i = Math.max(0, i - 8);
+            bits |= in[i] | in[i + 1] | in[i + 2] | in[i + 3] | in[i + 4] | in[i + 5] | in[i + 6] | in[i + 7];
+        } while (i > 0);
+        return bits < 0x80;
     }
 
     private void encodeNonAscii(String text) {
