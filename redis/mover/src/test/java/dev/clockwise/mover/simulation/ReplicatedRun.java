@@ -78,6 +78,10 @@ final class ReplicatedRun {
 
     private List<Violation> play() {
         cast.store.observers.add(entry -> copies.look());
+        if (cast.replicaReads) {
+            // Shortly after a publication, a joining node is reachable but still lacks keys.
+            cast.store.observers.add(entry -> world.after(world.below(8000) * World.MICROS, traffic::readAll));
+        }
         IntStream.range(0, 2 + world.below(2)).forEach(each -> cast.startRouter(cast.store.newest()));
         writeAll();
         if (plot != ReplicationPlot.MOVE_IN_A_STORM || world.chance(70)) {

@@ -119,20 +119,16 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public void writeReply(ByteBuf reply) {
-        if (!outputClosed && session.inFlight() == 0) {
-            output.addLast(reply);
+        if (outputClosed) {
+            reply.release();
         } else {
-            writeMessage(reply);
+            output.add(reply);
         }
     }
 
     @Override
     public void writeMessage(ByteBuf message) {
-        if (outputClosed) {
-            message.release();
-        } else {
-            output.add(message);
-        }
+        writeReply(message);
     }
 
     @Override

@@ -72,29 +72,6 @@ public final class OutputBuffer {
         bytes.release();
     }
 
-    /** Like {@link #add}, for a buffer that nothing will follow soon. A large one is sent at once, while it is in the CPU cache. */
-    public void addLast(ByteBuf bytes) {
-        int length = bytes.readableBytes();
-        int sent = length > MAX_COPY_BYTES && chunks.isEmpty() && bytes.hasMemoryAddress()
-                ? trySend(bytes.memoryAddress() + bytes.readerIndex(), length)
-                : 0;
-        if (sent < length) {
-            write(sent == 0 ? bytes : bytes.slice(bytes.readerIndex() + sent, length - sent));
-        }
-        bytes.release();
-    }
-
-    /** Writes directly to the socket if nothing is queued for it, and returns the number of bytes written. */
-    private int trySend(long address, int length) {
-        try {
-            return socket != null && socket.isOpen() && pendingBytes() == 0
-                    ? socket.sendAddress(address, 0, length)
-                    : 0;
-        } catch (IOException e) {
-            return 0; // Netty's own write fails too, and reports it
-        }
-    }
-
     /** Writes a buffer. The caller retains ownership and must not modify the content. */
     void write(ByteBuf bytes) {
         int length = bytes.readableBytes();
@@ -151,8 +128,12 @@ public final class OutputBuffer {
         }
         batch.flip();
         clear();
-        if (direct && socket != null) {
-            batch.position(trySend(Buffer.memoryAddress(batch), batch.limit()));
+        if (direct && socket != null && socket.isOpen() && pendingBytes() == 0) {
+            try {
+                batch.position(socket.sendAddress(Buffer.memoryAddress(batch), 0, batch.limit()));
+            } catch (IOException ignored) {
+                // Netty's own write fails too, and reports it.
+            }
         }
         if (batch.hasRemaining()) {
             enqueue(channel.alloc().ioBuffer(batch.remaining()).writeBytes(batch));
