@@ -50,38 +50,27 @@ public final class Utf8 {
      * Encodes the text into the buffer. It assumes ASCII and checks that assumption afterward, which is faster than
      * branching on each character.
      */
-    @SuppressWarnings("deprecation") // getBytes drops the high byte of each character, which is correct for ASCII
     private void encode(String text) {
         int chars = text.length();
         if (bytes.length < 3L * chars) {
             bytes = new byte[Math.multiplyExact(3, chars)];
             characters = new char[chars];
         }
+        byte[] out = bytes;
         // Bulk-copy the characters first: a charAt loop made lookups up to 50% slower, depending on inlining.
-        text.getChars(0, chars, characters, 0);
-        text.getBytes(0, chars, bytes, 0);
-        if (isAscii(characters, chars)) {
+        char[] in = characters;
+        text.getChars(0, chars, in, 0);
+        int combinedBits = 0;
+        for (int i = 0; i < chars; i++) {
+            char c = in[i];
+            combinedBits |= c;
+            out[i] = (byte) c;
+        }
+        if (combinedBits < 0x80) {
             length = chars;
         } else {
             encodeNonAscii(text);
         }
-    }
-
-    /** Checks overlapping groups of eight characters. The loop that the JIT compiler unrolls is slower for short keys. */
-    private static boolean isAscii(char[] in, int count) {
-        int bits = 0;
-        if (count < 8) {
-            for (int i = 0; i < count; i++) {
-                bits |= in[i];
-            }
-            return bits < 0x80;
-        }
-        int i = count;
-        do {
-            i = Math.max(0, i - 8);
-            bits |= in[i] | in[i + 1] | in[i + 2] | in[i + 3] | in[i + 4] | in[i + 5] | in[i + 6] | in[i + 7];
-        } while (i > 0);
-        return bits < 0x80;
     }
 
     private void encodeNonAscii(String text) {
