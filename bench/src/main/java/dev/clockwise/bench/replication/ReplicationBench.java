@@ -196,6 +196,7 @@ public final class ReplicationBench {
 
     private static void printCostBySize(Fleet unreplicated, Fleet replicated) throws IOException {
         System.out.printf(
+                Locale.ROOT,
                 "%n| hash fields | server CPU per HSET without a replica, µs | with a replica, µs | ratio |%n|--:|--:|--:|--:|%n");
         for (int fields : List.of(10, 100, 1000, 10_000)) {
             double without = serverMicrosPerWrite(unreplicated, fields);
