@@ -4,7 +4,7 @@
 
   <groupId>dev.clockwise</groupId>
   <artifactId>clockwise-parent</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
 
   <name>Clockwise</name>
@@ -26,16 +26,19 @@
     <module>library/core</module>
     <module>library/dialects</module>
     <module>library/topology</module>
+    <module>library/zookeeper-shaded</module>
     <module>library/imports</module>
     <module>library/spymemcached</module>
     <module>redis/wire</module>
     <module>redis/router</module>
+    <module>redis/router-shaded</module>
     <module>redis/inspect</module>
     <module>redis/mover</module>
     <module>redis/server</module>
     <module>cli</module>
     <module>bench</module>
     <module>testing/peers</module>
+    <module>testing/consumers</module>
   </modules>
 
   <properties>
@@ -168,6 +171,11 @@
         <artifactId>clockwise-topology</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-zookeeper-shaded</artifactId>
+        <version>${project.version}</version>
       </dependency>
 
       <dependency>
@@ -470,6 +478,10 @@
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <clockwise.version>${project.version}</clockwise.version>
             </systemPropertyVariables>
+            <environmentVariables>
+              <!-- Keeps plan from connecting to the addresses in the examples. -->
+              <CLOCKWISE_ASK>loopback</CLOCKWISE_ASK>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -529,6 +541,19 @@
   </build>
 
   <profiles>
+    <!-- Maven runs the quick tests, unless -Dtest names the tests or -DexcludedGroups replaces this selection. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>long,exhaustive</excludedGroups>
+      </properties>
+    </profile>
+
     <!-- The static checks of `mvn verify`. -Dfast skips them: tests still run, nothing else is checked. -->
     <profile>
       <id>gates</id>
@@ -654,6 +679,7 @@
                   <include>src/main/java/**/*.java</include>
                   <include>src/test/java/**/*.java</include>
                   <include>model/*.java</include>
+                  <include>examples/*/src/**/*.java</include>
                 </includes>
                 <palantirJavaFormat>
                   <version>${palantir.version}</version>
@@ -668,6 +694,7 @@
                     <include>docs/**/*.yaml</include>
                     <include>config/**</include>
                     <include>.ci/*</include>
+                    <include>.github/**</include>
                     <include>clockwise</include>
                     <include>release</include>
                     <include>verify</include>

@@ -30,6 +30,7 @@
       </includes>
       <excludes>
         <exclude>examples/make-keys</exclude>
+        <exclude>examples/*/target/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
     </fileSet>

@@ -80,6 +80,7 @@
               <include>dev.clockwise.topology.store</include>
               <include>dev.clockwise.topology.file.FileStore</include>
               <include>dev.clockwise.router</include>
+              <include>dev.clockwise.router.health</include>
               <include>dev.clockwise.router.node.NodeOptions</include>
               <include>dev.clockwise.wire.resp.Value*</include>
               <include>dev.clockwise.router.fleet.Checks</include>

@@ -5,7 +5,7 @@
   <!-- No parent: it would bring the versions of all our dependencies along. -->
   <groupId>dev.clockwise</groupId>
   <artifactId>clockwise-bom</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
 
   <name>Clockwise BOM</name>
@@ -54,6 +54,16 @@
       <dependency>
         <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-router</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-router-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-zookeeper-shaded</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

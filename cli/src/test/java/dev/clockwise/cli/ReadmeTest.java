@@ -17,7 +17,9 @@ import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.router.LocalRouter;
 import dev.clockwise.router.Router;
+import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.wire.resp.Value;
@@ -59,6 +61,7 @@ class ReadmeTest {
     private static final String README = "README.md";
     private static final String GETTING_STARTED = "docs/guides/getting-started.md";
     private static final String LIBRARY = "docs/guides/library.md";
+    private static final String SPRING_BOOT = "docs/guides/spring-boot.md";
     private static final String LEAVING = "docs/guides/migrating-from-twemproxy.md";
     private static final List<String> GUIDE = List.of(README, GETTING_STARTED, "docs/reference/java-api.md");
     private static final String COMMAND = "$ ./clockwise ";
@@ -68,7 +71,7 @@ class ReadmeTest {
 
     @Test
     void theFiveLinesOfJavaCompileAndRun() throws Exception {
-        assertThat(blocks("java")).hasSize(6); // the last one, for memcached, needs an etcd server
+        assertThat(blocks("java")).hasSize(7); // the last one, for memcached, needs an etcd server
         Object[] values = run(blocks("java").get(0), "ring, owner, copies, move, balance");
         Placement ring = (Placement) values[0];
         assertThat(values[1]).isEqualTo(ring.owner("user:42").id());
@@ -106,9 +109,35 @@ class ReadmeTest {
         }
     }
 
+    /** {@code EmbeddedTlsTest} connects with such a context. */
+    @Test
+    void tlsExampleStartsARouterWithItsContext() throws Exception {
+        Path topology = Files.writeString(
+                folder.resolve("topology.yaml"),
+                "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + FreePorts.take() + "' }]\n");
+        Path ca = ExampleFiles.root().resolve("redis/server/src/test/resources/tls/server.crt");
+        String java = blocks("java")
+                .get(2)
+                .replace("topology.yaml", topology.toString())
+                .replace("ca.pem", ca.toString());
+        try (LocalRouter router = (LocalRouter) run(java, "router")[0]) {
+            assertThat(router.fleet().options().nodes().tls()).isNotNull();
+        }
+    }
+
+    @Test
+    void springBootGuideQuotesTheExample() throws IOException {
+        String example = "examples/spring-boot/src/main/";
+        assertThat(text(example + "java/com/example/ClockwiseConfiguration.java"))
+                .isEqualTo(
+                        "package com.example;\n\n" + blocks(SPRING_BOOT, "java").get(0) + "\n");
+        assertThat(text(example + "resources/application.properties"))
+                .startsWith(blocks(SPRING_BOOT, "properties").get(0));
+    }
+
     @Test
     void placementsCompileAndRun() throws Exception {
-        Object[] values = run(blocks("java").get(2), "slots, three, four");
+        Object[] values = run(blocks("java").get(3), "slots, three, four");
         assertThat(((Placement) values[0]).topology().rule()).isEqualTo(SlotsRule.NATIVE);
         Movement move = Movement.of(Placement.of((Topology) values[1]), Placement.of((Topology) values[2]));
         assertThat(move.flows()).extracting(Flow::to).extracting(Node::id).containsOnly("d");
@@ -168,7 +197,7 @@ class ReadmeTest {
 
     @Test
     void aDialectCompilesAndIsAdopted() throws Exception {
-        Object[] values = run(blocks("java").get(3), "servers, kept, none");
+        Object[] values = run(blocks("java").get(4), "servers, kept, none");
         assertThat(((Topology) values[1]).nodes())
                 .allMatch(node -> !node.points().isEmpty());
         assertThat(((Difference) values[2]).share().isZero()).isTrue();
@@ -220,7 +249,7 @@ class ReadmeTest {
     @Test
     void boundedLoadCompilesAndRuns() throws Exception {
         String ring = "import dev.clockwise.Placement;\nPlacement ring = Placement.ring(\"a\", \"b\");\n";
-        Object[] values = run(ring + blocks("java").get(4), "ring, load, node");
+        Object[] values = run(ring + blocks("java").get(5), "ring, load, node");
         assertThat(((Placement) values[0]).topology().nodes()).contains((Node) values[2]);
         BoundedLoad load = (BoundedLoad) values[1];
         assertThat(load.factor()).isEqualTo("1.25");
@@ -231,8 +260,8 @@ class ReadmeTest {
     private Object[] run(String statements, String values) throws Exception {
         String imports = statements.lines().filter(ReadmeTest::isImport).collect(Collectors.joining("\n"));
         String code = statements.lines().filter(line -> !isImport(line)).collect(Collectors.joining("\n"));
-        String source = imports + "\n" + "public class Snippet {\n  public static Object[] run() {\n" + code
-                + "\n    return new Object[] {" + values + "};\n  }\n}\n";
+        String source = imports + "\n" + "public class Snippet {\n  public static Object[] run() throws Exception {\n"
+                + code + "\n    return new Object[] {" + values + "};\n  }\n}\n";
         Path file = Files.writeString(folder.resolve("Snippet.java"), source);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter errors = new StringWriter();

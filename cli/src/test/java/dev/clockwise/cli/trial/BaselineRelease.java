@@ -2,28 +2,37 @@ package dev.clockwise.cli.trial;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.clockwise.cli.Clockwise;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The release that upgrades are tested from. {@code .ci/build-baseline} names its commit and builds it. */
+/** Past releases, which {@code .ci/build-baseline} builds from the git history. A missing commit fails the test. */
 final class BaselineRelease {
+
+    private static final String RELEASE_1_0_COMMIT = "d7a391f3";
 
     private BaselineRelease() {}
 
-    /** Returns the command that runs the release. Skips the calling test if the git history lacks the release. */
+    /** Returns the command that runs the last release. */
     static List<String> command() throws IOException, InterruptedException {
-        Process build = new ProcessBuilder("../.ci/build-baseline")
+        return build();
+    }
+
+    /** Returns the command that runs release 1.0.0, which knows neither outage records nor moves into a cluster. */
+    static List<String> commandOfFirstRelease() throws IOException, InterruptedException {
+        return build(RELEASE_1_0_COMMIT);
+    }
+
+    private static List<String> build(String... arguments) throws IOException, InterruptedException {
+        Process build = new ProcessBuilder(Program.with(List.of("../.ci/build-baseline"), arguments))
                 .redirectErrorStream(true)
                 .start();
         List<String> output = build.inputReader(UTF_8).lines().toList();
         assertThat(build.waitFor()).as("exit code of the build: %s", output).isZero();
         String lastLine =
                 output.get(output.size() - 1).replace("\u001b[0m", ""); // Maven ends its output with a colour reset
-        assumeFalse(lastLine.startsWith("skipped: "), lastLine);
         Path jar = Path.of(lastLine, "clockwise.jar");
         return Program.java(jar.toString(), Clockwise.class);
     }

@@ -160,8 +160,9 @@ class IntoClusterTrialTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void oldReleaseIsRefusedAndCannotWriteAfterAForcedCutover() throws Exception {
-        List<String> baseline = BaselineRelease.command();
+        List<String> baseline = BaselineRelease.commandOfFirstRelease();
         start(RedisServer.version(), 1, 60_000);
         Site.Router old = site.startRouter(baseline, "old", FreePorts.take(), store, "");
         old.program().awaitLine("serving");

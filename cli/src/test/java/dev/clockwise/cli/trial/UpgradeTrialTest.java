@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A rolling upgrade of a replicated fleet from the baseline release to this code, under checked traffic. */
+/** A rolling upgrade of a replicated fleet from a past release to this code, under checked traffic. */
 @Tag("long")
 class UpgradeTrialTest {
 
@@ -20,17 +20,26 @@ class UpgradeTrialTest {
 
     @Test
     void rollingUpgradeWithNodeCrashesLosesNoAcknowledgedWrite() throws Exception {
-        List<String> baseline = BaselineRelease.command();
+        upgradeFrom(BaselineRelease.command(), true);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void rollingUpgradeFromTheFirstReleasePostponesFailoversThatItCannotFollow() throws Exception {
+        upgradeFrom(BaselineRelease.commandOfFirstRelease(), false);
+    }
+
+    private void upgradeFrom(List<String> baseline, boolean readsOutageRecords) throws Exception {
         try (Site site = new Site()) {
             try {
-                upgrade(site, baseline);
+                upgrade(site, baseline, readsOutageRecords);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(site.toString(), e);
             }
         }
     }
 
-    private void upgrade(Site site, List<String> baseline) throws Exception {
+    private void upgrade(Site site, List<String> baseline, boolean readsOutageRecords) throws Exception {
         ReplicatedServers servers = new ReplicatedServers(site, RedisServer.version());
         Ledger ledger = new Ledger(ports);
         try (ledger) {
@@ -50,14 +59,19 @@ class UpgradeTrialTest {
             servers.restartEmpty(0);
             servers.awaitAllInSync();
 
-            // The old routers could not follow a failover that leaves keys without an in-sync copy.
+            // The second failover leaves keys without an in-sync copy, which needs an outage record.
             site.servers.get(3).signal("STOP");
             servers.awaitState(3, Member.State.OUT_OF_SYNC);
             site.servers.get(4).signal("STOP");
-            Program.until(
-                    "a log line about the old routers",
-                    () -> newRouters.get(0).toString().contains("runs an older release: upgrade or stop it"));
-            assertThat(servers.member(4).isInSync()).isTrue();
+            if (readsOutageRecords) {
+                servers.awaitState(4, Member.State.OUT_OF_SYNC);
+                ledger.awaitWrites(ports);
+            } else {
+                Program.until(
+                        "a log line about the old routers",
+                        () -> newRouters.get(0).toString().contains("runs an older release: upgrade or stop it"));
+                assertThat(servers.member(4).isInSync()).isTrue();
+            }
 
             for (Program router : oldRouters) {
                 router.signal("TERM");

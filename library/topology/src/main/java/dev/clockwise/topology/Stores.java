@@ -4,18 +4,17 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.store.EtcdStore;
 import dev.clockwise.topology.store.Store;
-import dev.clockwise.topology.store.ZooKeeperStore;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Opens topology stores by name: {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY}, or a file path. */
+/** Opens topology stores by name: {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY}, {@code classpath:PATH}, or a file path. */
 public final class Stores {
 
     private Stores() {}
 
     /** Returns whether the name is a file path rather than a URI. */
     public static boolean isFile(String name) {
-        return !name.matches("(?s)[A-Za-z][A-Za-z0-9+]+://.*");
+        return !name.startsWith(ClasspathStore.PREFIX) && !name.matches("(?s)[A-Za-z][A-Za-z0-9+]+://.*");
     }
 
     /**
@@ -27,13 +26,12 @@ public final class Stores {
         if (isFile(name)) {
             return new FileStore(Path.of(name));
         }
+        if (name.startsWith(ClasspathStore.PREFIX)) {
+            return new ClasspathStore(name);
+        }
         String scheme = name.substring(0, name.indexOf(':'));
         return switch (scheme.toLowerCase(Locale.ROOT)) {
-            case "zk" -> {
-                // The ZooKeeper client is on the class path even when this jar is on the module path.
-                Stores.class.getModule().addReads(Stores.class.getClassLoader().getUnnamedModule());
-                yield ZooKeeperStore.open(name);
-            }
+            case "zk" -> ZooKeeperClientSelector.open(name);
             case "etcd" -> EtcdStore.open(name);
             case "cluster" ->
                 throw new DocumentException(

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 public interface TopologySource extends AutoCloseable {
 
     /**
-     * Opens a source that watches {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY} or a file. Use
-     * {@link StoreSource#builder} for more options.
+     * Opens a source that watches {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY} or a file. A source for
+     * {@code classpath:PATH} is read-only and never changes. Use {@link StoreSource#builder} for more options.
      *
      * @throws DocumentException if the store cannot be read or contains no topology
      */

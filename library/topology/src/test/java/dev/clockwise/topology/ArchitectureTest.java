@@ -1,7 +1,11 @@
 package dev.clockwise.topology;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
 import dev.clockwise.testkit.ModuleArchitecture;
+import dev.clockwise.topology.store.ZooKeeperStore;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** The rules of construction of module topology. */
 class ArchitectureTest extends ModuleArchitecture {
@@ -12,6 +16,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise.topology.text",
                         "dev.clockwise.topology.json",
+                        "dev.clockwise.topology.tls",
                         "dev.clockwise.topology.document",
                         "dev.clockwise.topology.store",
                         "dev.clockwise.topology.file",
@@ -31,7 +36,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.nio.channels",
                         "java.nio.charset",
                         "java.nio.file..",
-                        "java.security",
+                        "java.security..",
                         "java.time",
                         "java.util",
                         "java.util.concurrent..",
@@ -46,5 +51,17 @@ class ArchitectureTest extends ModuleArchitecture {
                         "org.slf4j",
                         "org.snakeyaml.engine..",
                         "tools.jackson.core.."));
+    }
+
+    /** Applications may exclude the ZooKeeper client, and still use files and etcd. */
+    @Test
+    void onlyTheZooKeeperStoreUsesTheZooKeeperClient() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(ZooKeeperStore.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.curator..", "org.apache.zookeeper..")
+                .check(classes);
     }
 }

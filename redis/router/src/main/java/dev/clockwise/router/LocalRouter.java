@@ -13,8 +13,11 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.ReadPolicy;
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.node.NettyVersion;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.MultiKeyRule;
@@ -81,14 +84,17 @@ public final class LocalRouter implements AutoCloseable {
     private final @Nullable TopologySource ownedSource;
     private final EventLoops loops;
     private final RedisRouter router;
+    private final HealthMonitor monitor;
     private final Channel channel;
+    private final String password;
     private final URI uri;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private LocalRouter(TopologySource source, boolean ownsSource, FleetOptions fleetOptions, List<Option> options) {
+        NettyVersion.requireSupported();
         byte[] random = new byte[16];
         RANDOM.nextBytes(random);
-        String password = HexFormat.of().formatHex(random);
+        password = HexFormat.of().formatHex(random);
         ClientPolicy clientPolicy = new ClientPolicy(
                 new DefaultUser(password),
                 0,
@@ -111,6 +117,7 @@ public final class LocalRouter implements AutoCloseable {
             loops.close();
             throw e;
         }
+        monitor = HealthMonitor.startFor(router);
         uri = URI.create(
                 "redis://default:" + password + "@127.0.0.1:" + ((InetSocketAddress) channel.localAddress()).getPort());
     }
@@ -118,10 +125,10 @@ public final class LocalRouter implements AutoCloseable {
     /**
      * Starts a router. The port accepts connections when this method returns.
      *
-     * @param topology a file, {@code zk://…}, {@code etcd://…} or {@code cluster://…}
+     * @param topology a file, {@code classpath:…}, {@code zk://…}, {@code etcd://…} or {@code cluster://…}
      * @throws RuntimeException if the topology cannot be read; see {@link TopologySource#open(String)}
      * @throws IllegalArgumentException if a node has no address
-     * @throws IllegalStateException if no loopback port can be opened
+     * @throws IllegalStateException if the application's Netty is older than 4.2, or no loopback port can be opened
      */
     public static LocalRouter start(String topology, Option... options) {
         return start(topology, ReadPolicy.PRIMARY, options);
@@ -129,16 +136,18 @@ public final class LocalRouter implements AutoCloseable {
 
     /** Like {@link #start(String, Option...)}, but with a policy that can send reads to replicas. */
     public static LocalRouter start(String topology, ReadPolicy readPolicy, Option... options) {
-        TopologySource source =
-                ClusterAddress.isClusterUri(topology) ? ClusterSource.open(topology) : TopologySource.open(topology);
+        NodeOptions nodes =
+                NodeOptions.of("clockwise-local-" + ProcessHandle.current().pid());
+        return start(topology, FleetOptions.of(nodes).withReadPolicy(readPolicy), options);
+    }
+
+    /** Like {@link #start(String, Option...)}, but with custom timeout, TLS or replication options. */
+    public static LocalRouter start(String topology, FleetOptions fleetOptions, Option... options) {
+        TopologySource source = ClusterAddress.isClusterUri(topology)
+                ? ClusterSource.open(topology, defaults -> fleetOptions.nodes())
+                : TopologySource.open(topology);
         try {
-            return new LocalRouter(
-                    source,
-                    true,
-                    FleetOptions.of(NodeOptions.of(
-                                    "clockwise-local-" + ProcessHandle.current().pid()))
-                            .withReadPolicy(readPolicy),
-                    List.of(options));
+            return new LocalRouter(source, true, fleetOptions, List.of(options));
         } catch (RuntimeException e) {
             source.close();
             throw e;
@@ -146,8 +155,8 @@ public final class LocalRouter implements AutoCloseable {
     }
 
     /**
-     * Starts a router with custom timeout, TLS or replication options. The caller remains responsible for closing the
-     * source.
+     * Like {@link #start(String, FleetOptions, Option...)}, but follows a source that is already open. The caller remains
+     * responsible for closing the source.
      */
     public static LocalRouter start(TopologySource source, FleetOptions fleetOptions, Option... options) {
         return new LocalRouter(source, false, fleetOptions, List.of(options));
@@ -186,9 +195,23 @@ public final class LocalRouter implements AutoCloseable {
         return uri;
     }
 
+    /** Returns the password in {@link #uri()}, for clients that take it separately. */
+    public String password() {
+        return password;
+    }
+
     /** Returns the router's view of its nodes, including the current routing table. */
     public Fleet fleet() {
         return router.fleet();
+    }
+
+    /**
+     * Returns the shares of the key space that this router can read and write, and the causes of any shortfall, as
+     * {@code clockwise status} reports them. This method does not wait for any node. While the fleet is degraded, it may
+     * route sample keys on the calling thread, and caches the result for a few seconds.
+     */
+    public Health health() {
+        return monitor.health();
     }
 
     /** Closes all connections and waits for the router to stop. Close the clients first. This method is idempotent. */
@@ -198,6 +221,7 @@ public final class LocalRouter implements AutoCloseable {
             return;
         }
         Future<?> unused = channel.close().awaitUninterruptibly();
+        monitor.stop();
         router.close();
         loops.close();
         if (ownedSource != null) {

@@ -7,6 +7,9 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.monitor.HealthMonitor;
+import dev.clockwise.router.node.NettyVersion;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.topology.TopologySource;
@@ -54,12 +57,14 @@ public final class Router implements AutoCloseable {
 
     private final EventLoops loops;
     private final RedisRouter router;
+    private final HealthMonitor monitor;
     private final FleetLoop loop;
     private final RedisCommands commands;
 
     private final InProcessClient sharedClient;
 
     private Router(TopologySource source, FleetOptions options) {
+        NettyVersion.requireSupported();
         loops = EventLoops.start("clockwise-client", 1);
         try {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
@@ -67,6 +72,7 @@ public final class Router implements AutoCloseable {
 
             commands = router.newCommandHandler(loop, ClientPolicy.OPEN);
             sharedClient = new InProcessClient(loop, commands, Limits.DEFAULT);
+            monitor = HealthMonitor.startFor(router);
         } catch (RuntimeException e) {
             loops.close();
             throw e;
@@ -78,6 +84,7 @@ public final class Router implements AutoCloseable {
      * health-checked once per second. The caller remains responsible for closing the source.
      *
      * @throws IllegalArgumentException if a node of the topology has no address
+     * @throws IllegalStateException if the application's Netty is older than 4.2
      */
     public static Router connect(TopologySource source) {
         return connect(source, FleetOptions.of(NodeOptions.of("clockwise-client")));
@@ -87,6 +94,7 @@ public final class Router implements AutoCloseable {
      * Creates a router with the given options.
      *
      * @throws IllegalArgumentException if a node of the topology has no address
+     * @throws IllegalStateException if the application's Netty is older than 4.2
      */
     public static Router connect(TopologySource source, FleetOptions options) {
         return new Router(source, options);
@@ -95,6 +103,15 @@ public final class Router implements AutoCloseable {
     /** Returns the router's view of its nodes: the current topology and the status of each node. */
     public Fleet fleet() {
         return router.fleet();
+    }
+
+    /**
+     * Returns the shares of the key space that this router can read and write, and the causes of any shortfall, as
+     * {@code clockwise status} reports them. This method does not wait for any node. While the fleet is degraded, it may
+     * route sample keys on the calling thread, and caches the result for a few seconds.
+     */
+    public Health health() {
+        return monitor.health();
     }
 
     /** Opens a dedicated connection for stateful or blocking commands. */
@@ -296,6 +313,7 @@ public final class Router implements AutoCloseable {
     @Override
     public void close() {
         sharedClient.close();
+        monitor.stop();
         router.close();
         loops.close();
     }

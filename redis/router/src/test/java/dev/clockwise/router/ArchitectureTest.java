@@ -9,9 +9,11 @@ import dev.clockwise.Placement;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.command.CommandKind;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -24,6 +26,7 @@ class ArchitectureTest extends ModuleArchitecture {
         super(
                 Router.class,
                 List.of(
+                        "dev.clockwise.router.health",
                         "dev.clockwise.router.node",
                         "dev.clockwise.router.sentinel",
                         "dev.clockwise.router.fence",
@@ -47,6 +50,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.command.session",
                         "dev.clockwise.router.command",
                         "dev.clockwise.router.redis",
+                        "dev.clockwise.router.monitor",
                         "dev.clockwise.router"),
                 List.of(
                         "dev.clockwise",
@@ -119,12 +123,24 @@ class ArchitectureTest extends ModuleArchitecture {
     void timeRandomnessAndConnectionsComeFromTheEnvironment() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(EventLoops.class)
+                .doNotBelongToAnyOf(EventLoops.class, LoopClock.class)
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(ThreadLocalRandom.class, Bootstrap.class)
+                .check(classes);
+    }
+
+    /** Netty 4.2.0 has no {@link Ticker}. */
+    @Test
+    void onlyLoopClockUsesNettysTicker() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(LoopClock.class)
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(Ticker.class)
                 .check(classes);
     }
 

@@ -1,7 +1,7 @@
 package dev.clockwise.server;
 
 import dev.clockwise.server.document.PemFiles;
-import dev.clockwise.server.front.PemPair;
+import dev.clockwise.topology.tls.PemPair;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;

@@ -19,7 +19,6 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.server.page",
                         "dev.clockwise.server.front",
                         "dev.clockwise.server.hot",
-                        "dev.clockwise.server.health",
                         "dev.clockwise.server.document",
                         "dev.clockwise.server",
                         "dev.clockwise.server.admin"),

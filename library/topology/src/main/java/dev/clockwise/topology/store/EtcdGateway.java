@@ -60,7 +60,7 @@ final class EtcdGateway {
                 ThreadLocalRandom.current().nextInt(address.members().size()));
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-        http = (address.tls() ? builder.sslContext(address.createSslContext()) : builder).build();
+        http = (address.tls() ? builder.sslContext(EtcdTls.createContext(address)) : builder).build();
     }
 
     /** Returns the index of the member that will receive the next request. */

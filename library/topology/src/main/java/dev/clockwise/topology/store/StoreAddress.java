@@ -13,8 +13,6 @@ import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,10 +22,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
-import org.apache.zookeeper.util.PemReader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,31 +159,18 @@ public record StoreAddress(
         }
     }
 
-    /** Loads the TLS files. ZooKeeper's PEM reader is used for etcd too, so both stores accept the same files. */
-    SSLContext createSslContext() {
-        try {
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            KeyStore trusted = ca == null ? null : PemReader.loadTrustStore(ca.toFile());
-            if (trusted != null && trusted.size() == 0) {
-                throw new StoreException(shown, ca + " contains no certificate: specify a PEM file");
-            }
-            trust.init(trusted);
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(
-                    identity == null
-                            ? null
-                            : PemReader.loadKeyStore(identity.toFile(), identity.toFile(), Optional.empty()),
-                    new char[0]);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-            return context;
-        } catch (IOException | GeneralSecurityException e) {
-            throw new StoreException(
-                    shown,
-                    "the TLS files cannot be used (" + e.getMessage()
-                            + "): use PEM files, with both the certificate and its PKCS #8 key in the identity file",
-                    e);
-        }
+    /** Returns the exception for TLS files that cannot be loaded. */
+    StoreException unusableTlsFiles(Exception cause) {
+        return new StoreException(
+                shown,
+                "the TLS files cannot be used (" + cause.getMessage()
+                        + "): use PEM files, with both the certificate and its PKCS #8 key in the identity file",
+                cause);
+    }
+
+    /** Returns the exception for a CA file without a valid certificate. */
+    StoreException invalidCaFile() {
+        return new StoreException(shown, ca + " contains no certificate: specify a PEM file");
     }
 
     @Override

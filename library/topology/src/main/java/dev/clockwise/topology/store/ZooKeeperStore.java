@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +26,15 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.util.PemReader;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Store} that keeps the document in a znode and its history entries in child znodes. The zxid of the znode's
  * last write serves as the stamp for compare-and-set.
  *
- * <p>Curator maintains the session. No other class references Curator, so it is loaded only for {@code zk://}
- * addresses.
+ * <p>Curator maintains the session. No other class references Curator or ZooKeeper, so applications that do not use
+ * {@code zk://} can exclude both.
  */
 public final class ZooKeeperStore extends EnsembleStore {
 
@@ -83,7 +85,7 @@ public final class ZooKeeperStore extends EnsembleStore {
         // SASL does a reverse DNS lookup, and TLS would then verify that name instead of the configured one.
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         if (address.tls()) {
-            address.createSslContext(); // Validate the files now; ZooKeeper would only log a bad file.
+            validateTlsFiles(address);
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
             config.setProperty(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
@@ -91,6 +93,22 @@ public final class ZooKeeperStore extends EnsembleStore {
             setPem(config, "zookeeper.ssl.keyStore", address.identity());
         }
         return config;
+    }
+
+    /** Loads the TLS files with ZooKeeper's own reader, because the client would only log a bad file. */
+    private static void validateTlsFiles(StoreAddress address) {
+        Path ca = address.ca();
+        Path identity = address.identity();
+        try {
+            if (ca != null && PemReader.loadTrustStore(ca.toFile()).size() == 0) {
+                throw address.invalidCaFile();
+            }
+            if (identity != null) {
+                PemReader.loadKeyStore(identity.toFile(), identity.toFile(), Optional.empty());
+            }
+        } catch (IOException | GeneralSecurityException e) {
+            throw address.unusableTlsFiles(e);
+        }
     }
 
     private static void setPem(ZKClientConfig config, String setting, @Nullable Path file) {

@@ -5,6 +5,8 @@ import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.ConnectionPolicy;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.router.node.LoopClock;
+import dev.clockwise.router.node.NettyVersion;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
@@ -116,6 +118,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
 
     /** Like {@link #open(String)}, with customized connection options such as trusted certificates. */
     public static ClusterSource open(String uri, UnaryOperator<NodeOptions> options) {
+        NettyVersion.requireSupported();
         ClusterAddress address = ClusterAddress.parse(uri);
         EventLoops loops = EventLoops.start("clockwise-cluster", 1);
         try {
@@ -169,7 +172,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     private long now() {
-        return loop.ticker().nanoTime();
+        return LoopClock.nanoTime(loop);
     }
 
     private void tick() {

@@ -2,6 +2,7 @@ package dev.clockwise.router.fence;
 
 import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
@@ -122,7 +123,7 @@ public final class Fencing implements Handshake.Step {
                         + " or higher; or, only if no keys were moved, run DEL clockwise:fence directly on the server");
             } else {
                 long timeoutNanos = error == null ? 2 * options.connectTimeout().toNanos() : 0;
-                awaitTable(handshake, fence, loop.ticker().nanoTime() + timeoutNanos);
+                awaitTable(handshake, fence, LoopClock.nanoTime(loop) + timeoutNanos);
             }
         });
     }
@@ -130,7 +131,7 @@ public final class Fencing implements Handshake.Step {
     private void awaitTable(Handshake handshake, long fence, long deadlineNanos) {
         if (handshake.isDone() || fence <= handshake.currentVersion()) {
             applyFence(handshake, fence);
-        } else if (loop.ticker().nanoTime() - deadlineNanos < 0) {
+        } else if (LoopClock.nanoTime(loop) - deadlineNanos < 0) {
             Future<?> unused = loop.schedule(
                     () -> awaitTable(handshake, fence, deadlineNanos), TABLE_POLL_NANOS, TimeUnit.NANOSECONDS);
         } else {

@@ -6,6 +6,7 @@ import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeMeter;
@@ -298,7 +299,7 @@ public final class FleetLoop {
 
     /** Returns the event loop's monotonic time, which is virtual in simulations. */
     public long nanoTime() {
-        return loop.ticker().nanoTime();
+        return LoopClock.nanoTime(loop);
     }
 
     /** Runs a task in this loop after a delay, and logs any exception that it throws. */

@@ -10,7 +10,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
 /**
- * Works around a Netty epoll bug with half-closed sockets. Netty 4.2.18 removes a socket from epoll when it has no
+ * Works around a Netty epoll bug with half-closed sockets. Since 4.2.13, Netty removes a socket from epoll when it has no
  * interest ops, and cannot add it again, so a half-closed client loses its replies as soon as a write blocks. This
  * handler keeps such a socket registered in edge-triggered mode, in which a hang-up wakes the thread only once.
  */
@@ -67,7 +67,8 @@ record HalfOpenEpoll(IoHandler epoll) implements IoHandler {
     private record PersistentRegistration(IoRegistration socket) implements IoRegistration {
         @Override
         public long submit(IoOps events) {
-            return socket.submit(events.equals(EpollIoOps.NONE) ? EpollIoOps.EPOLLET : events);
+            // EpollIoOps.NONE does not exist before Netty 4.2.13.
+            return socket.submit(((EpollIoOps) events).value() == 0 ? EpollIoOps.EPOLLET : events);
         }
 
         @Override

@@ -186,7 +186,7 @@ final class CallQueue implements PendingCalls.Listener {
         }
         long timeoutNanos =
                 serving ? replyTimeoutNanos : dialer.options().connectTimeout().toNanos();
-        call.deadlineNanos = dialer.loop().ticker().nanoTime() + timeoutNanos;
+        call.deadlineNanos = LoopClock.nanoTime(dialer.loop()) + timeoutNanos;
         send(channel, call);
         calls.rescheduleTimer();
     }

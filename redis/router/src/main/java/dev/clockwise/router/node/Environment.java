@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 public interface Environment {
 
     /**
-     * Returns the event loops, which run all tasks and timers. Their {@link EventLoop#ticker() ticker} is the monotonic
+     * Returns the event loops, which run all tasks and timers. {@link LoopClock} reads their monotonic
      * clock.
      */
     List<EventLoop> loops();

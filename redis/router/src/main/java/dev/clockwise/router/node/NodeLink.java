@@ -80,7 +80,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.account = memory.openAccount(writeBatcher.loop(), this::dropReply);
 
         this.maxReplyBytes = Math.min(limits.frameBytes(), memory.maxReplyBytes());
-        this.lastReadNanos = writeBatcher.loop().ticker().nanoTime();
+        this.lastReadNanos = LoopClock.nanoTime(writeBatcher.loop());
     }
 
     /** Writes a call, followed by an end marker if it needs one. */
@@ -151,7 +151,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        lastReadNanos = writeBatcher.loop().ticker().nanoTime();
+        lastReadNanos = LoopClock.nanoTime(writeBatcher.loop());
         memory.runPendingEvictions();
         ByteBuf arrived = (ByteBuf) message;
         long growth = ReadBuffers.allocationSize(unread, arrived, targetCapacity());

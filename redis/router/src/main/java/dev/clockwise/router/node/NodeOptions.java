@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,15 @@ public record NodeOptions(
         return new NodeOptions(name, timeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, tls);
     }
 
-    /** Returns a copy with the given client-side TLS context. */
+    /**
+     * Returns a copy that connects to {@code rediss://} nodes with the trusted certificates and the client certificate
+     * of the given context. Each node's certificate must match the host in its address.
+     */
+    public NodeOptions withSslContext(SSLContext context) {
+        return withTls(new HostVerifyingSslContext(context));
+    }
+
+    /** Like {@link #withSslContext}, but with a client-side Netty context, which decides whether hosts are verified. */
     public NodeOptions withTls(SslContext context) {
         return new NodeOptions(
                 name, connectTimeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, context);

@@ -178,7 +178,7 @@ final class PendingCalls {
         if (timer != null || (size() == 0 && timedOut.isEmpty())) {
             return;
         }
-        long nowNanos = loop.ticker().nanoTime();
+        long nowNanos = LoopClock.nanoTime(loop);
         long delayNanos = Math.min(remainingNanos(sent, nowNanos), remainingNanos(waiting, nowNanos));
         if (!timedOut.isEmpty()) {
             delayNanos = Math.min(delayNanos, nextCheckNanos - nowNanos);
@@ -210,7 +210,7 @@ final class PendingCalls {
     }
 
     private void expireCalls() {
-        long nowNanos = loop.ticker().nanoTime();
+        long nowNanos = LoopClock.nanoTime(loop);
         while (remainingNanos(waiting, nowNanos) <= 0) {
             listener.onQueueTimeout(Objects.requireNonNull(pollWaiting()));
         }

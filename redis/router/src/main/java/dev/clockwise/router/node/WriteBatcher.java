@@ -47,7 +47,7 @@ public final class WriteBatcher implements Runnable {
     private void scheduleFlush() {
         if (!scheduled) {
             scheduled = true;
-            startNanos = loop.ticker().nanoTime();
+            startNanos = LoopClock.nanoTime(loop);
             loop.execute(this);
         }
     }

@@ -16,6 +16,7 @@ import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.reads.ReadMeter;
 import dev.clockwise.router.reads.ReplicaMonitor;
 import dev.clockwise.router.replication.Incarnation;
@@ -31,6 +32,7 @@ import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.router.standalone.TrackingGuard;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -72,8 +74,8 @@ public final class RedisRouter implements AutoCloseable {
             Duration fallbackTtl,
             KeySampleSink samples,
             @Nullable NearCacheOptions nearCacheOptions) {
-        ReroutePolicy reroutePolicy =
-                new ReroutePolicy(fallbackTtl, environment.loops().get(0).ticker());
+        EventLoop firstLoop = environment.loops().get(0);
+        ReroutePolicy reroutePolicy = new ReroutePolicy(fallbackTtl, () -> LoopClock.nanoTime(firstLoop));
         policy = new HoldPolicy(new ReplicaPolicy(options.replication(), reroutePolicy));
         fleet = Fleet.start(
                 source,

@@ -2,6 +2,7 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.health.HealthCause;
 
 /**
  * The key policy that holds (briefly pauses) commands during resharding. During the cutover, all commands on moving

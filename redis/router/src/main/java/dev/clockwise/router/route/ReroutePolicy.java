@@ -8,11 +8,11 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.Readmission;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
-import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
             + " if left == -1 or left > tonumber(ARGV[1]) then redis.call('pexpire', KEYS[1], ARGV[1]) end");
 
     private final AtomicBoolean warned = new AtomicBoolean();
-    private final Ticker clock;
+    private final LongSupplier nanoClock;
 
     private final Duration fallbackTtl;
     private final Map<String, ReroutedWrites> writesByOwner = new ConcurrentHashMap<>();
@@ -68,8 +69,8 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
      *
      * @param fallbackTtl the maximum time to live of a key written to a fallback node
      */
-    public ReroutePolicy(Duration fallbackTtl, Ticker clock) {
-        this.clock = clock;
+    public ReroutePolicy(Duration fallbackTtl, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.fallbackTtl = fallbackTtl;
     }
 
@@ -120,7 +121,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     /** Records a key written to a fallback node, and caps its TTL there. */
     private CompletionStage<?> recordWrite(Node owner, NodeConnection fallback, byte[] key) {
         writesByOwner
-                .computeIfAbsent(owner.id(), id -> new ReroutedWrites(owner, fallbackTtl, clock))
+                .computeIfAbsent(owner.id(), id -> new ReroutedWrites(owner, fallbackTtl, nanoClock))
                 .recordWrite(fallback.node(), key);
         byte[] millis = RespConversions.toArgument(Long.toString(fallbackTtl.toMillis()));
         CompletableFuture<Value> shortened =
@@ -266,7 +267,8 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
             if (current.isOut(candidate)) {
                 for (byte[] key : writes.keysWrittenTo(candidate)) {
                     deferredDeletes
-                            .computeIfAbsent(candidate.id(), id -> new ReroutedWrites(candidate, fallbackTtl, clock))
+                            .computeIfAbsent(
+                                    candidate.id(), id -> new ReroutedWrites(candidate, fallbackTtl, nanoClock))
                             .recordDeferred(candidate, key);
                 }
             } else if (writes.hasWrittenTo(candidate) && !cleaned.contains(candidate)) {

@@ -7,7 +7,6 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.wire.resp.Value;
-import io.netty.util.concurrent.Ticker;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +51,7 @@ final class ReroutedWrites {
 
     private final Node node;
     private final Duration fallbackTtl;
-    private final Ticker clock;
+    private final LongSupplier nanoClock;
     /** The written keys by fallback node id. */
     private final Map<String, Set<ByteBuffer>> keys = new HashMap<>();
 
@@ -62,10 +62,10 @@ final class ReroutedWrites {
     private boolean cleared;
     private long rerouteBlockedUntilNanos;
 
-    ReroutedWrites(Node node, Duration fallbackTtl, Ticker clock) {
+    ReroutedWrites(Node node, Duration fallbackTtl, LongSupplier nanoClock) {
         this.node = node;
-        this.clock = clock;
-        this.rerouteBlockedUntilNanos = clock.nanoTime();
+        this.nanoClock = nanoClock;
+        this.rerouteBlockedUntilNanos = nanoClock.getAsLong();
         this.fallbackTtl = fallbackTtl;
         synchronized (INSTANCES) {
             INSTANCES.add(this);
@@ -131,13 +131,13 @@ final class ReroutedWrites {
 
     /** Returns whether rerouting is blocked because the fallbacks may have stale keys. */
     synchronized boolean isRerouteBlocked() {
-        return clock.nanoTime() - rerouteBlockedUntilNanos < 0;
+        return nanoClock.getAsLong() - rerouteBlockedUntilNanos < 0;
     }
 
     /** After an overflow, blocks rerouting until the untracked keys have expired. */
     synchronized void blockRerouteIfOverflowed() {
         if (overflowed) {
-            rerouteBlockedUntilNanos = clock.nanoTime() + fallbackTtl.toNanos();
+            rerouteBlockedUntilNanos = nanoClock.getAsLong() + fallbackTtl.toNanos();
         }
     }
 
@@ -237,7 +237,7 @@ final class ReroutedWrites {
         overflowed = false;
         cleared = true;
         if (flushed) {
-            rerouteBlockedUntilNanos = clock.nanoTime() + fallbackTtl.toNanos();
+            rerouteBlockedUntilNanos = nanoClock.getAsLong() + fallbackTtl.toNanos();
         }
     }
 

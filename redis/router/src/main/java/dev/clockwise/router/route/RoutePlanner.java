@@ -223,6 +223,11 @@ public class RoutePlanner {
         return policy.route(table, owner, key, use) instanceof Route.To to ? to.node() : Node.NONE;
     }
 
+    /** Returns the route that a command for a key would take. The table must have an active node. Thread-safe. */
+    public static Route routeOf(RoutingTable table, KeyPolicy policy, byte[] key, KeyPolicy.Use use) {
+        return policy.route(table, table.placement().owner(key), key, use);
+    }
+
     /**
      * Returns the owner of a key or channel, or its primary under replication. The result depends only on the topology
      * document, so that all routers choose the same node.

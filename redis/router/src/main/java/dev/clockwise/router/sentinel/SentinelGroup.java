@@ -2,6 +2,7 @@ package dev.clockwise.router.sentinel;
 
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.node.PrimaryTracker;
 import dev.clockwise.router.node.SentinelAddress;
 import io.netty.channel.EventLoop;
@@ -128,7 +129,7 @@ final class SentinelGroup implements PrimaryTracker {
             return CompletableFuture.completedFuture(this).thenComposeAsync(SentinelGroup::discover, loop);
         }
         loop.execute(() -> {
-            if (loop.ticker().nanoTime() - queriedAtNanos >= MIN_QUERY_INTERVAL_NANOS) {
+            if (LoopClock.nanoTime(loop) - queriedAtNanos >= MIN_QUERY_INTERVAL_NANOS) {
                 queryAll();
             }
         });
@@ -227,7 +228,7 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     private List<CompletableFuture<SentinelAnswer>> queryAll() {
-        queriedAtNanos = loop.ticker().nanoTime();
+        queriedAtNanos = LoopClock.nanoTime(loop);
         List<CompletableFuture<SentinelAnswer>> answers =
                 links.stream().map(SentinelLink::query).toList();
         for (int i = 0; i < links.size(); i++) {

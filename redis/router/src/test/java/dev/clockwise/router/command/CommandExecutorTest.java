@@ -37,7 +37,6 @@ import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -284,7 +283,7 @@ class CommandExecutorTest {
                     fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', silent.getLocalPort()))));
             fleet.serve(fleet.revision().thenHolding(Instant.MAX));
             RoutingTable table = fleet.router().fleet().table();
-            KeyPolicy policy = new HoldPolicy(new ReroutePolicy(Duration.ofSeconds(1), Ticker.systemTicker()));
+            KeyPolicy policy = new HoldPolicy(new ReroutePolicy(Duration.ofSeconds(1), System::nanoTime));
             RoutePlanner planner =
                     new RoutePlanner(fleet.router().fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
             Set<Boolean> seen = new HashSet<>();

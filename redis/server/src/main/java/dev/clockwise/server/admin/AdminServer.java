@@ -1,9 +1,9 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.server.OpenFileLimits;
 import dev.clockwise.server.front.TlsFiles;
-import dev.clockwise.server.health.HealthMonitor;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
 import io.netty.buffer.Unpooled;

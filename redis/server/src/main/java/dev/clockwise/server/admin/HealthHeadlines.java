@@ -2,12 +2,12 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.server.admin.FleetSnapshot.NodeRow;
 import dev.clockwise.server.admin.Headline.Level;
-import dev.clockwise.server.health.Health;
-import dev.clockwise.server.health.HealthProblem;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package dev.clockwise.server.admin;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.server.health.Health;
+import dev.clockwise.router.health.Health;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -99,10 +99,8 @@ final class ReadyEndpoint implements AdminEndpoint {
                         .objects(
                                 "health",
                                 results,
-                                readiness -> readiness
-                                        .health()
-                                        .write(json.text(
-                                                "cluster", readiness.cluster().name())))
+                                readiness -> HealthJson.write(
+                                        json.text("cluster", readiness.cluster().name()), readiness.health()))
                         .objects("missing", unreachable(results), row -> {
                             json.text("cluster", row.cluster().name())
                                     .text("node", row.state().node().id());

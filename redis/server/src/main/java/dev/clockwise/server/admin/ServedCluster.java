@@ -3,9 +3,9 @@ package dev.clockwise.server.admin;
 import dev.clockwise.Balance;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.RedisListener;
-import dev.clockwise.server.health.HealthMonitor;
 import dev.clockwise.topology.TopologySource;
 import org.jspecify.annotations.Nullable;
 

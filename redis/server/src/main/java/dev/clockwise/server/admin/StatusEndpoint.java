@@ -47,7 +47,7 @@ final class StatusEndpoint implements AdminEndpoint {
                                 ? "cluster"
                                 : fleet.table().revision().storedReplicas() > 1 ? "replicated" : "standalone")
                 .number("version", fleet.table().version())
-                .object("health", () -> fleet.health().write(json))
+                .object("health", () -> HealthJson.write(json, fleet.health()))
                 .objects("headlines", Headline.of(fleet), headline -> FleetEndpoint.writeHeadline(json, headline))
                 .objects("nodes", fleet.rows(), row -> writeNode(json, fleet, row));
         FleetEndpoint.writeRouters(json, fleet);

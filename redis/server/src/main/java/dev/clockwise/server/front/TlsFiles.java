@@ -1,6 +1,7 @@
 package dev.clockwise.server.front;
 
 import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.topology.tls.PemPair;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;

@@ -6,7 +6,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.route.HealthCause;
+import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Route;
 

@@ -1,4 +1,4 @@
-package dev.clockwise.router.route;
+package dev.clockwise.router.health;
 
 import java.util.Locale;
 

@@ -1,7 +1,6 @@
-package dev.clockwise.server.health;
+package dev.clockwise.router.health;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.route.HealthCause;
 
 /**
  * One reason why a fleet is not healthy.
@@ -14,8 +13,13 @@ import dev.clockwise.router.route.HealthCause;
 public record HealthProblem(HealthCause cause, Node node, String detail, double unreadable, double unwritable) {
 
     /** Creates a problem that affects no key. */
-    HealthProblem(HealthCause cause, Node node, String detail) {
+    public HealthProblem(HealthCause cause, Node node, String detail) {
         this(cause, node, detail, 0, 0);
+    }
+
+    /** Returns one line with the cause, the node and the detail, for logs and health pages. */
+    public String summary() {
+        return cause.label() + (node.isNone() ? "" : " " + node.quotedId()) + ": " + detail;
     }
 
     /** Returns whether commands to the node itself are failing, as opposed to a replication or discovery problem. */
@@ -24,9 +28,5 @@ public record HealthProblem(HealthCause cause, Node node, String detail, double 
             case NODE_DOWN, NODE_FLUSHED, NODE_REFUSES, CLUSTER_DOWN, UNCOVERED_SLOTS, STALE_TOPOLOGY -> !node.isNone();
             default -> false;
         };
-    }
-
-    HealthProblem withShares(double unreadableShare, double unwritableShare) {
-        return new HealthProblem(cause, node, detail, unreadableShare, unwritableShare);
     }
 }

@@ -1,4 +1,4 @@
-package dev.clockwise.server.health;
+package dev.clockwise.router.monitor;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Method;
@@ -8,10 +8,13 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.redis.RedisRouter;
-import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Route;
+import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
@@ -103,13 +106,13 @@ final class ImpactCalculator {
     }
 
     private void addKeyImpact(byte[] key, double share) {
-        Node owner = table.placement().owner(key);
-        HealthProblem readProblem = problemOf(router.policy().route(table, owner, key, KeyPolicy.Use.READ), true);
+        HealthProblem readProblem =
+                problemOf(RoutePlanner.routeOf(table, router.policy(), key, KeyPolicy.Use.READ), true);
         if (readProblem != null) {
             add(readProblem, share, share);
             return;
         }
-        Route route = router.policy().route(table, owner, key, KeyPolicy.Use.WRITE);
+        Route route = RoutePlanner.routeOf(table, router.policy(), key, KeyPolicy.Use.WRITE);
         HealthProblem writeProblem = problemOf(route, false);
         Membership membership = table.membership();
         if (membership != null) {
@@ -156,9 +159,13 @@ final class ImpactCalculator {
         if (problem != null) {
             problems.merge(
                     new ProblemKey(problem.cause(), problem.node().id()),
-                    problem.withShares(unreadable, unwritable),
+                    withShares(problem, unreadable, unwritable),
                     (first, next) ->
-                            first.withShares(first.unreadable() + unreadable, first.unwritable() + unwritable));
+                            withShares(first, first.unreadable() + unreadable, first.unwritable() + unwritable));
         }
+    }
+
+    private static HealthProblem withShares(HealthProblem problem, double unreadable, double unwritable) {
+        return new HealthProblem(problem.cause(), problem.node(), problem.detail(), unreadable, unwritable);
     }
 }

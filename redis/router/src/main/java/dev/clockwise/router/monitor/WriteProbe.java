@@ -1,4 +1,4 @@
-package dev.clockwise.server.health;
+package dev.clockwise.router.monitor;
 
 import dev.clockwise.Node;
 import dev.clockwise.Position;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +121,7 @@ final class WriteProbe {
                 + (!loop.adoptedTable().isCluster()
                         ? 0
                         : SlotKeys.SUFFIXES[
-                                (int) slots.get(ThreadLocalRandom.current().nextInt(slots.size()))
+                                (int) slots.get(loop.random().nextInt(slots.size()))
                                         .low()]);
     }
 

@@ -1,14 +1,12 @@
-package dev.clockwise.server.health;
+package dev.clockwise.router.health;
 
-import dev.clockwise.router.route.HealthCause;
-import dev.clockwise.topology.json.Json;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
  * The share of the key space that one router can serve, and why the remainder is unavailable. Immutable.
  *
- * @param method how the shares were computed
+ * @param method how the shares were computed: {@code exact}, {@code expected}, or {@code counted} on sample keys
  * @param problems the problems, worst first; each unavailable key is attributed to exactly one
  */
 public record Health(String method, List<HealthProblem> problems) {
@@ -18,6 +16,11 @@ public record Health(String method, List<HealthProblem> problems) {
      * share is exactly 0 if all keys are unavailable.
      */
     private static final double ROUNDING_SCALE = 1e9;
+
+    /** Creates a health report from a copy of the problems. */
+    public Health {
+        problems = List.copyOf(problems);
+    }
 
     /** Returns the share of the key space that can be read, from 0 to 1. */
     public double readableShare() {
@@ -49,22 +52,6 @@ public record Health(String method, List<HealthProblem> problems) {
     /** Returns {@code healthy}, {@code degraded}, or {@code unavailable} if no key can be read. */
     public String state() {
         return problems.isEmpty() ? "healthy" : readableShare() > 0 ? "degraded" : "unavailable";
-    }
-
-    /** Writes the health into the current JSON object. */
-    public void write(Json json) {
-        json.text("state", state())
-                .number("readableShare", readableShare())
-                .number("writableShare", writableShare())
-                .text("method", method)
-                .objects(
-                        "problems",
-                        problems,
-                        problem -> json.text("cause", problem.cause().label())
-                                .node("node", problem.node())
-                                .text("detail", problem.detail())
-                                .number("unreadableShare", round(problem.unreadable()))
-                                .number("unwritableShare", round(problem.unwritable())));
     }
 
     private static double round(double share) {

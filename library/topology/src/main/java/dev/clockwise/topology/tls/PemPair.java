@@ -1,4 +1,4 @@
-package dev.clockwise.server.front;
+package dev.clockwise.topology.tls;
 
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -6,26 +6,27 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.Signature;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * A certificate chain and its private key, parsed from PEM. Used instead of Netty's PEM reader, which does not support
- * Ed25519.
+ * A certificate chain and its private key, parsed from PEM. The PEM readers of Netty and ZooKeeper do not support
+ * Ed25519, and an application may exclude both libraries.
  *
  * @param chain the leaf certificate, followed by its issuers
  */
 public record PemPair(List<X509Certificate> chain, PrivateKey key) {
 
+    private static final Pattern CERTIFICATE_PATTERN =
+            Pattern.compile("(?s)-----BEGIN [A-Z0-9 ]*CERTIFICATE-----.*?(?:-----END [A-Z0-9 ]*CERTIFICATE-----|\\z)");
     private static final Pattern PRIVATE_KEY_PATTERN =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
     private static final Map<String, String> SIGNATURE_ALGORITHMS =
@@ -40,21 +41,7 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
      *     material
      */
     public static PemPair parse(byte[] certificate, byte[] key) {
-        List<X509Certificate> chain = new ArrayList<>();
-        try {
-            for (Certificate entry : CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(certificate))) {
-                chain.add((X509Certificate) entry);
-            }
-        } catch (CertificateException e) {
-            throw new IllegalArgumentException(
-                    "the certificate is invalid: provide it in PEM format, followed by its chain", e);
-        }
-        if (chain.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the certificate file contains no certificate: provide one in PEM format, followed"
-                            + " by its chain");
-        }
+        List<X509Certificate> chain = parseCertificates(certificate);
         Matcher matcher = PRIVATE_KEY_PATTERN.matcher(new String(key, StandardCharsets.US_ASCII));
         if (!matcher.find()) {
             throw new IllegalArgumentException(
@@ -62,6 +49,38 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
                             + " convert it with openssl pkcs8 -topk8 -nocrypt");
         }
         return of(chain, matcher.group(1).replaceAll("\\s", ""));
+    }
+
+    /**
+     * Parses the certificates in a PEM file, and ignores its other content, such as a private key.
+     *
+     * @throws IllegalArgumentException if a certificate is invalid, or there is none
+     */
+    public static List<X509Certificate> parseCertificates(byte[] file) {
+        String blocks = CERTIFICATE_PATTERN
+                .matcher(new String(file, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(block -> block.group() + "\n")
+                .collect(Collectors.joining());
+        byte[] encoded = blocks.isEmpty() ? file : blocks.getBytes(StandardCharsets.ISO_8859_1);
+        List<X509Certificate> certificates;
+        try {
+            certificates =
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificates(new ByteArrayInputStream(encoded))
+                            .stream()
+                            .map(X509Certificate.class::cast)
+                            .toList();
+        } catch (CertificateException e) {
+            throw new IllegalArgumentException(
+                    "the certificate is invalid: provide it in PEM format, followed by its chain", e);
+        }
+        if (certificates.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the certificate file contains no certificate: provide one in PEM format, followed"
+                            + " by its chain");
+        }
+        return certificates;
     }
 
     private static PemPair of(List<X509Certificate> chain, String base64) {

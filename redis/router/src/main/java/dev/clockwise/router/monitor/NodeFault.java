@@ -1,11 +1,11 @@
-package dev.clockwise.server.health;
+package dev.clockwise.router.monitor;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.Fencing;
+import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.replication.ReplicationException;
-import dev.clockwise.router.route.HealthCause;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

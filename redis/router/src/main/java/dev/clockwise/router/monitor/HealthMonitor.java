@@ -1,4 +1,4 @@
-package dev.clockwise.server.health;
+package dev.clockwise.router.monitor;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
@@ -6,9 +6,11 @@ import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.redis.RedisRouter;
-import dev.clockwise.router.route.HealthCause;
 import dev.clockwise.router.sentinel.SentinelStatus;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
@@ -49,10 +51,16 @@ public final class HealthMonitor {
     /** Creates a monitor. {@code shares} computes the node shares of a routing table. */
     public HealthMonitor(RedisRouter router, Function<RoutingTable, Balance> shares) {
         this.router = router;
-
         this.shares = shares;
         this.loop = router.fleet().controlLoop();
         this.probe = new WriteProbe(loop);
+    }
+
+    /** Creates and starts a monitor for an embedded router. */
+    public static HealthMonitor startFor(RedisRouter router) {
+        HealthMonitor monitor = new HealthMonitor(router, table -> Balance.of(table.placement()));
+        monitor.start();
+        return monitor;
     }
 
     /** Starts probing the nodes at the health check interval, unless health checks are disabled. */

@@ -1,0 +1,80 @@
+package dev.clockwise.router.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.LeakPresenceDetector;
+import io.netty.util.LeakPresenceDetector.ResourceScope;
+import java.time.Duration;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Fails a test class that leaves a Netty buffer unreleased. Every buffer from a Netty allocator is counted, so the
+ * result depends on neither sampling nor garbage collection. The module's POM registers this extension and its
+ * {@link Detector}.
+ *
+ * <p>To see where the leaked buffers were allocated, rerun the class with
+ * {@code -Dio.netty.util.LeakPresenceDetector.trackCreationStack=true}.
+ */
+public final class BufferLeakCheck implements BeforeAllCallback, AfterAllCallback {
+
+    /** How long event loops may take to release their buffers after the last test. */
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final ResourceScope UNCHECKED = new ResourceScope("unchecked");
+
+    private static volatile ResourceScope testClassScope = UNCHECKED;
+
+    /** Counts each buffer in the scope of the running test class. Netty instantiates this class by reflection. */
+    public static final class Detector<T> extends LeakPresenceDetector<T> {
+        private final boolean tracksBuffers;
+
+        public Detector(Class<?> resourceType, int samplingInterval) {
+            super(resourceType);
+            tracksBuffers = resourceType == ByteBuf.class;
+        }
+
+        public Detector(Class<?> resourceType, int samplingInterval, long maxActive) {
+            this(resourceType, samplingInterval);
+        }
+
+        @Override
+        protected ResourceScope currentScope() {
+            return tracksBuffers ? testClassScope : UNCHECKED;
+        }
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        if (isTopLevel(context)) {
+            testClassScope = new ResourceScope(context.getDisplayName());
+            ByteBuf probe = ByteBufAllocator.DEFAULT.ioBuffer(1);
+            assertThat(testClassScope.hasOpenResources())
+                    .as("the leak detector counts buffers")
+                    .isTrue();
+            probe.release();
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        if (isTopLevel(context)) {
+            ResourceScope scope = testClassScope;
+            testClassScope = UNCHECKED;
+            try {
+                await().pollDelay(Duration.ZERO).atMost(RELEASE_TIMEOUT).until(() -> !scope.hasOpenResources());
+            } catch (ConditionTimeoutException e) {
+                scope.close(); // throws Netty's leak report
+            }
+        }
+    }
+
+    private static boolean isTopLevel(ExtensionContext context) {
+        return context.getParent().orElseThrow().getTestClass().isEmpty();
+    }
+}
