@@ -80,31 +80,6 @@
   </build>
 
   <profiles>
-    <!-- All fuzz tests are long. Without long tests, their JVM is not started. -->
-    <profile>
-      <id>short</id>
-      <activation>
-        <property>
-          <name>excludedGroups</name>
-          <value>long</value>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>fuzz</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
     <!-- The fuzz tests run with the CPU-bound tests. -->
     <profile>
       <id>serial</id>

@@ -17,6 +17,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <skipTests>true</skipTests>
+    <!-- The tests run Maven at the lowest priority, and it may have to download Spring Boot. -->
+    <test.timeout>30m</test.timeout>
 
     <!-- docs/reference/frameworks.md and docs/guides/library.md name these versions too. -->
     <redisson.version>3.52.0</redisson.version>

@@ -50,7 +50,8 @@ final class ClasspathStore implements Store {
     @Override
     public DocumentException missing(String remedy) {
         return new StoreException(
-                name, "no such resource: write its path from the root of the class path, such as src/main/resources");
+                name,
+                "no such resource: put the file in src/main/resources, and write its path relative to that directory");
     }
 
     /** Rejects documents that work only if a later version can follow. */

@@ -7,7 +7,7 @@ import dev.clockwise.topology.store.Store;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Opens topology stores by name: {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY}, {@code classpath:PATH}, or a file path. */
+/** Opens topology stores by name: {@code zk://HOSTS/PATH}, {@code etcd://HOSTS/KEY}, {@code classpath:PATH}, or a file path, optionally after {@code file:}. */
 public final class Stores {
 
     private Stores() {}
@@ -24,7 +24,7 @@ public final class Stores {
      */
     public static Store open(String name) {
         if (isFile(name)) {
-            return new FileStore(Path.of(name));
+            return new FileStore(Path.of(name.replaceFirst("^file:", "")));
         }
         if (name.startsWith(ClasspathStore.PREFIX)) {
             return new ClasspathStore(name);

@@ -77,6 +77,15 @@ class ClasspathStoreTest {
                 .hasMessageContainingAll(name, "no such resource");
     }
 
+    /** Spring applications write both prefixes. */
+    @Test
+    void filePrefixNamesAFile() throws IOException {
+        Path file = Files.writeString(folder.resolve("topology.yaml"), DOCUMENT);
+        try (TopologySource source = TopologySource.open("file:" + file)) {
+            assertThat(source.current()).isEqualTo(REVISION);
+        }
+    }
+
     @Test
     void documentsThatNeedALaterVersionAreRejected() {
         Revision moving = REVISION.thenCopying(REVISION.topology().plus(Node.of("c")));

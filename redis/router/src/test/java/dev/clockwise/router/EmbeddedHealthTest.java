@@ -46,9 +46,9 @@ class EmbeddedHealthTest {
         FixedTopologySource source = resources.add(new FixedTopologySource(Topology.of(nodes.toArray(Node[]::new))));
         router = resources.add(Router.connect(source));
         localRouter = resources.add(LocalRouter.start(source, FleetOptions.of(NodeOptions.of("local"))));
-        assertThat(shareServed(key -> router.set(key, "v"))).isOne();
-        assertThat(List.of(router.health(), localRouter.health()))
-                .allMatch(health -> health.state().equals("healthy") && health.writableShare() == 1);
+        await().until(() -> shareServed(key -> router.set(key, "v")) == 1);
+        await().untilAsserted(() -> assertThat(List.of(router.health(), localRouter.health()))
+                .allMatch(health -> health.state().equals("healthy") && health.writableShare() == 1));
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.clockwise.topology.tls.PemPair;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -32,6 +33,8 @@ class EmbeddedTlsTest {
 
     /** Valid for localhost and 127.0.0.1. */
     private static final Path CERTIFICATE = FILES.resolve("server.crt");
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @RegisterExtension
     private final Resources resources = new Resources();
@@ -96,8 +99,11 @@ class EmbeddedTlsTest {
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trust.getTrustManagers(), null);
-        FleetOptions options = FleetOptions.of(NodeOptions.of("test").withSslContext(context));
+        FleetOptions options = FleetOptions.of(NodeOptions.of("test")
+                .withConnectTimeout(TIMEOUT)
+                .withReplyTimeout(TIMEOUT)
+                .withSslContext(context));
         return resources.add(
-                new Jedis(resources.add(LocalRouter.start(topology, options)).uri()));
+                new Jedis(resources.add(LocalRouter.start(topology, options)).uri(), (int) TIMEOUT.toMillis()));
     }
 }

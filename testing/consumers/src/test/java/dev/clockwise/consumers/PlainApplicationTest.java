@@ -12,6 +12,8 @@ import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,8 @@ class PlainApplicationTest {
 
     /** Selects Netty 4.1.118. */
     private static final String LETTUCE_6 = dependency("io.lettuce:lettuce-core:6.6.0.RELEASE");
+
+    private static final String JEDIS = dependency("redis.clients:jedis:" + Release.property("jedis-sharding.version"));
 
     @RegisterExtension
     private final Resources resources = new Resources();
@@ -72,7 +76,7 @@ class PlainApplicationTest {
         for (String location :
                 new String[] {topology, "cluster://127.0.0.1:" + nodes.server(0).port()}) {
             assertThat(application.start(location).awaitFailure())
-                    .contains("needs Netty 4.2 (found Netty 4.1.118.Final)", "clockwise-router-shaded")
+                    .contains("needs Netty 4.2 (found Netty 4.1.118.Final", "clockwise-router-shaded")
                     .doesNotContain("NoClassDefFoundError");
         }
     }
@@ -88,6 +92,23 @@ class PlainApplicationTest {
                 PlainApplication.build(directory, LettuceApplication.class, bom, LETTUCE_6, dependency(UNSHADED));
         assertThat(application.jars()).contains("netty-transport-" + version + ".Final.jar");
         assertShardsKeys(application.start(topology));
+    }
+
+    /** The application selects the version of Netty's core jars, and Clockwise that of the epoll jars. */
+    @Tag("long")
+    @Tag("exhaustive")
+    @ParameterizedTest
+    @ValueSource(strings = {"4.2.4", "4.2.21"})
+    void unshadedRouterRunsOnMixedNettyVersionsWithAWarning(String version) throws Exception {
+        List<String> dependencies = new ArrayList<>();
+        for (String jar : List.of("common", "buffer", "transport", "handler", "resolver-dns")) {
+            dependencies.add(dependency("io.netty:netty-" + jar + ":" + version + ".Final"));
+        }
+        dependencies.addAll(List.of(dependency("org.slf4j:slf4j-simple:2.0.20"), JEDIS, dependency(UNSHADED)));
+        PlainApplication application = PlainApplication.build(
+                directory, JedisShardingApplication.class, NO_BOM, dependencies.toArray(String[]::new));
+        assertThat(assertShardsKeys(startWithJedisDialect(application)))
+                .contains("mixes Netty " + version + ".Final and ", "netty-bom");
     }
 
     @Tag("long")
@@ -122,6 +143,11 @@ class PlainApplicationTest {
     @Tag("exhaustive")
     @Test
     void jedis3DialectFindsTheKeysOfJedisSharding() throws Exception {
+        assertShardsKeys(startWithJedisDialect(
+                PlainApplication.build(directory, JedisShardingApplication.class, NO_BOM, JEDIS, dependency(SHADED))));
+    }
+
+    private ChildProcess startWithJedisDialect(PlainApplication application) throws IOException {
         Files.writeString(Path.of(topology), """
                 clockwise: 1
                 placement: { dialect: jedis3 }
@@ -130,10 +156,7 @@ class PlainApplicationTest {
                   - { id: b, address: "%s", order: 1 }
                   - { id: c, address: "%s", order: 2 }
                 """.formatted(nodes.address(0), nodes.address(1), nodes.address(2)));
-        String jedis = dependency("redis.clients:jedis:" + Release.property("jedis-sharding.version"));
-        assertShardsKeys(
-                PlainApplication.build(directory, JedisShardingApplication.class, NO_BOM, jedis, dependency(SHADED))
-                        .start(topology, nodes.address(0), nodes.address(1), nodes.address(2)));
+        return application.start(topology, nodes.address(0), nodes.address(1), nodes.address(2));
     }
 
     private String publishTo(String store) throws IOException, InterruptedException {

@@ -140,6 +140,10 @@ class SpringBootApplicationTest {
 
     private static void checkHealthFollowsDeadNodes(BootApplication application, RedisNodes nodes) throws Exception {
         awaitHealth(application, "UP", 1);
+        nodes.server(0).signal("STOP");
+        assertThat(application.get("/actuator/health").statusCode())
+                .as("HTTP status while one node hangs")
+                .isEqualTo(200);
         nodes.server(0).close();
         nodes.server(1).close();
         awaitHealth(application, "DEGRADED", 1.0 / RedisNodes.COUNT);
@@ -175,6 +179,10 @@ class SpringBootApplicationTest {
                     "spring.ssl.bundle.pem.nodes.keystore.certificate=file:" + RedisNodes.CERTIFICATE,
                     "spring.ssl.bundle.pem.nodes.keystore.private-key=file:" + RedisNodes.KEY)) {
                 application.awaitStarted();
+                for (int i = 0; i < KEYS; i++) { // the first TLS handshakes can time out on a busy machine
+                    String key = "warm-up:" + i;
+                    await().until(() -> application.put(key, "value"));
+                }
                 awaitHealth(application, "UP", 1);
                 int written = writeDuringMove(application, topology, nodes.address(2));
                 for (int i = 0; i < written; i++) {

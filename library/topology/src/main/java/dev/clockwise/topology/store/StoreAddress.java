@@ -170,7 +170,7 @@ public record StoreAddress(
 
     /** Returns the exception for a CA file without a valid certificate. */
     StoreException invalidCaFile() {
-        return new StoreException(shown, ca + " contains no certificate: specify a PEM file");
+        return new StoreException(shown, ca + " contains no certificate, or an invalid one: specify a PEM file");
     }
 
     @Override

@@ -58,7 +58,7 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
      */
     public static List<X509Certificate> parseCertificates(byte[] file) {
         String blocks = CERTIFICATE_PATTERN
-                .matcher(new String(file, StandardCharsets.ISO_8859_1))
+                .matcher(new String(file, StandardCharsets.ISO_8859_1).replaceAll("(?m)^#.*", ""))
                 .results()
                 .map(block -> block.group() + "\n")
                 .collect(Collectors.joining());

@@ -46,6 +46,12 @@ class PemPairTest {
     }
 
     @Test
+    void commentedOutCertificateIsIgnored() throws IOException {
+        assertThat(certificates(identity("server").replaceAll("(?m)^", "# ") + identity("client")))
+                .isEqualTo(certificates(identity("client")));
+    }
+
+    @Test
     void truncatedBundleIsRejected() throws IOException {
         String bundle = identity("server") + identity("client");
         assertThatThrownBy(() -> certificates(bundle.substring(0, bundle.length() - 100)))

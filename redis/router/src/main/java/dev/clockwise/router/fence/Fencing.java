@@ -6,13 +6,13 @@ import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +35,7 @@ public final class Fencing implements Handshake.Step {
     private final EventLoop loop;
     private final NodeOptions options;
     private final Consumer<Handshake> preCheck;
+    private final Runnable disconnectAll;
     private final Set<String> warnings = new HashSet<>();
 
     /** The highest fence that has exceeded this process's topology version. Shared by all event loops. */
@@ -42,16 +43,23 @@ public final class Fencing implements Handshake.Step {
 
     /** Creates the step. The source is read when a server's fence is missing or newer than this process's version. */
     public Fencing(TopologySource source, EventLoop loop, NodeOptions options) {
-        this(source, loop, options, new AtomicLong(), handshake -> {});
+        this(source, loop, options, new AtomicLong(), handshake -> {}, () -> {});
     }
 
-    /** Creates the step with a {@code preCheck}, which sends its commands first and may reject the connection. */
+    /**
+     * Creates the step for a router.
+     *
+     * @param preCheck sends its commands first, and may reject the connection
+     * @param disconnectAll closes the router's established connections, so that each has to pass this step again
+     */
     public Fencing(
             TopologySource source,
             EventLoop loop,
             NodeOptions options,
             AtomicLong highestFence,
-            Consumer<Handshake> preCheck) {
+            Consumer<Handshake> preCheck,
+            Runnable disconnectAll) {
+        this.disconnectAll = disconnectAll;
         this.highestFence = highestFence;
         this.preCheck = preCheck;
         this.source = source;
@@ -104,19 +112,24 @@ public final class Fencing implements Handshake.Step {
     }
 
     /**
-     * Returns the highest fence seen so far if the topology source is unreadable, and 0 otherwise. After seeing a newer
-     * fence on one server, a router must not use another server that has lost its fence. A readable source takes
-     * precedence, because the newer fence may have been forged.
+     * Returns the highest fence seen so far if the source cannot provide the newest topology, and 0 otherwise. After
+     * seeing a newer fence on one server, a router must not use another server that has lost its fence. An up-to-date
+     * source takes precedence, because the newer fence may have been forged. A copy, such as a ConfigMap or a class path
+     * resource, does not.
      */
     CompletableFuture<Long> highestFenceIfUnreadable() {
         return highestFence.get() == 0
                 ? CompletableFuture.completedFuture(0L)
-                : versionWithTimeout(source.read()).handle((version, error) -> error == null ? 0 : highestFence.get());
+                : readStoreVersion().handle((version, error) -> error == null ? 0 : highestFence.get());
     }
 
     private void refreshTopology(Handshake handshake, long fence) {
-        highestFence.accumulateAndGet(fence, Math::max);
+        boolean isNewFence = highestFence.getAndAccumulate(fence, Math::max) < fence;
         CompletableFuture<?> unused = readStoreVersion().whenComplete((stored, error) -> {
+            if (isNewFence && !hasRemoteStore() && error != null && error.getCause() instanceof DocumentException) {
+                // This router has missed a move, and may have been admitted by a server that has lost its fence.
+                disconnectAll.run();
+            }
             if (error == null && stored < fence) {
                 handshake.reject(FENCED_REASON_PREFIX + fence + ", but the topology store only has version " + stored
                         + ": publish the latest topology as version " + fence
@@ -136,17 +149,14 @@ public final class Fencing implements Handshake.Step {
                     () -> awaitTable(handshake, fence, deadlineNanos), TABLE_POLL_NANOS, TimeUnit.NANOSECONDS);
         } else {
             handshake.reject(FENCED_REASON_PREFIX + fence + ", but this router only has version "
-                    + handshake.currentVersion() + ": waiting for the newer topology");
+                    + handshake.currentVersion() + ": waiting for the newer topology in " + source.name());
         }
     }
 
     /** Reads the latest version from the store, with a timeout. The future completes in this event loop. */
     CompletableFuture<Long> readStoreVersion() {
-        return versionWithTimeout(source.readNewest());
-    }
-
-    private CompletableFuture<Long> versionWithTimeout(CompletionStage<Revision> read) {
-        CompletableFuture<Long> version = read.toCompletableFuture().thenApply(Revision::version);
+        CompletableFuture<Long> version =
+                source.readNewest().toCompletableFuture().thenApply(Revision::version);
         Duration timeout = options.connectTimeout().plus(hasRemoteStore() ? options.replyTimeout() : Duration.ZERO);
         Future<?> timer = loop.schedule(() -> version.cancel(false), timeout.toNanos(), TimeUnit.NANOSECONDS);
         return version.whenCompleteAsync((found, error) -> timer.cancel(false), loop);

@@ -3,6 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.node.NettyVersion;
 import dev.clockwise.router.node.NodeAddress;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -65,7 +66,7 @@ public final class EventLoops implements Environment, AutoCloseable {
 
     private final EventLoopGroup group;
     private final Map<SingleThreadEventExecutor, IoHandler> handlers = new HashMap<>();
-    private final boolean epoll = Epoll.isAvailable();
+    private final boolean epoll = !NettyVersion.isMixed() && Epoll.isAvailable();
     private final MemoryBudget memory;
     private final DescriptorBudget descriptors;
     private final AddressResolverGroup<InetSocketAddress> resolver;

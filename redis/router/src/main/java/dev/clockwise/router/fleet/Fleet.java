@@ -7,6 +7,7 @@ import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.InDoubtConnections;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
@@ -157,7 +158,15 @@ public final class Fleet implements AutoCloseable {
                         loop,
                         options.nodes(),
                         highestFence,
-                        roleCheck.andThen(handshake -> handshakeHook.accept(handshake, tableOf(handshake)))));
+                        roleCheck.andThen(handshake -> handshakeHook.accept(handshake, tableOf(handshake))),
+                        this::disconnectOutdatedRouter));
+    }
+
+    private void disconnectOutdatedRouter() {
+        for (FleetLoop loop : loops.values()) {
+            loop.eventLoop()
+                    .execute(() -> loop.disconnect("this router's topology is outdated", NodeConnection::isReady));
+        }
     }
 
     /**

@@ -1,7 +1,10 @@
 package dev.clockwise.router.node;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the Netty that the application's build has selected. Call this before loading a class that needs Netty 4.2,
@@ -12,12 +15,19 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class NettyVersion {
 
+    private static final Logger LOG = LoggerFactory.getLogger(NettyVersion.class);
+
+    private static final String REMEDY = "depend on clockwise-router-shaded instead, or select one 4.2 version for all"
+            + " Netty jars with netty-bom (in Spring Boot, with the netty.version property)";
+
     /** One class from each Netty jar that the router uses. A build can select a different version for each jar. */
     private static final List<String> CLASS_OF_EACH_JAR = List.of(
             "io.netty.channel.Channel",
             "io.netty.util.NetUtil",
             "io.netty.buffer.ByteBuf",
             "io.netty.handler.ssl.SslContext",
+            "io.netty.handler.codec.DecoderException",
+            "io.netty.handler.codec.dns.DnsRecord",
             "io.netty.resolver.AddressResolver",
             "io.netty.resolver.dns.DnsNameResolver",
             "io.netty.channel.unix.UnixChannel",
@@ -26,25 +36,42 @@ public final class NettyVersion {
     /** Identifies Netty 4.2 where the manifests are missing, as in a merged jar. */
     private static final String CLASS_SINCE_4_2 = "io.netty.channel.IoHandler";
 
+    /** The versions of the Netty jars, as far as the jars state them. */
+    private static final List<String> VERSIONS = CLASS_OF_EACH_JAR.stream()
+            .map(NettyVersion::find)
+            .map(type -> type == null ? null : versionOf(type))
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+
     private NettyVersion() {}
 
-    /** Throws an {@link IllegalStateException} that names the version and the remedy if any Netty jar is too old. */
+    /**
+     * Throws an {@link IllegalStateException} that names the version and the remedy if any Netty jar is too old. Logs a
+     * warning if the versions are mixed.
+     */
     public static void requireSupported() {
-        for (String name : CLASS_OF_EACH_JAR) {
-            Class<?> type = find(name);
-            String version = type == null ? null : versionOf(type);
-            if (version != null && version.matches("4\\.[01]\\..*")) {
-                throw unsupported("Netty " + version);
-            }
+        String found = VERSIONS.isEmpty() ? "4.1 or older" : String.join(" and ", VERSIONS);
+        if (find(CLASS_SINCE_4_2) == null || VERSIONS.stream().anyMatch(version -> version.matches("4\\.[01]\\..*"))) {
+            throw new IllegalStateException("clockwise-router needs Netty 4.2 (found Netty " + found + "): " + REMEDY
+                    + "; nothing was started");
         }
-        if (find(CLASS_SINCE_4_2) == null) {
-            throw unsupported("Netty 4.1 or older");
+        if (isMixed()) {
+            LOG.warn(
+                    "the application mixes Netty {}, so native transports may fail and the router uses NIO: {}",
+                    found,
+                    REMEDY);
         }
+    }
+
+    /** Returns whether the Netty jars differ in version. Netty's native transport supports no such combination. */
+    public static boolean isMixed() {
+        return VERSIONS.size() > 1;
     }
 
     /** Returns the version of the Netty jar that contains a class, or null if the class is in some other jar. */
     private static @Nullable String versionOf(Class<?> type) {
-        if (type.getModule().isNamed()) {
+        if (type.getModule().isNamed() && type.getModule().getName().startsWith("io.netty")) {
             return type.getModule().getDescriptor().rawVersion().orElse(null);
         }
         String title = type.getPackage().getImplementationTitle();
@@ -57,11 +84,5 @@ public final class NettyVersion {
         } catch (ClassNotFoundException | LinkageError e) {
             return null;
         }
-    }
-
-    private static IllegalStateException unsupported(String found) {
-        return new IllegalStateException("clockwise-router needs Netty 4.2 (found " + found
-                + "): depend on clockwise-router-shaded instead, or select one 4.2 version for all Netty jars with"
-                + " netty-bom (in Spring Boot, with the netty.version property); nothing was started");
     }
 }

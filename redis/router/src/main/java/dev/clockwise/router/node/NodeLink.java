@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeLink extends ChannelInboundHandlerAdapter {
 
+    private static final String JAVA_TLS_REMEDY = " (in a Java application, NodeOptions.withSslContext)";
     private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
 
     /** Receives the channel's events. */
@@ -256,13 +257,15 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private static String tlsRemedy(String reason) {
         if (reason.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*")) {
-            return "; the server requires a trusted client certificate: set nodes.tls.certificate or --nodes-certificate";
+            return "; the server requires a trusted client certificate: set nodes.tls.certificate or --nodes-certificate"
+                    + JAVA_TLS_REMEDY;
         }
         if (reason.contains("PKIX path building failed")) {
-            return "; to trust the server's CA, set nodes.tls.ca or --nodes-ca";
+            return "; to trust the server's CA, set nodes.tls.ca or --nodes-ca" + JAVA_TLS_REMEDY;
         }
         return reason.startsWith("No subject alternative")
-                ? "; if the cluster's certificate has only the host name in cluster://, add verify=seed"
+                ? "; use an address that is in the certificate"
+                        + "; if the cluster's certificate has only the host name in cluster://, add verify=seed"
                         + "; for a replica, set replica-announce-ip"
                 : "";
     }

@@ -59,7 +59,7 @@ class NodeLinkTest {
             assertThat(losses.why)
                     .containsExactly(
                             "TLS connection failed: Received fatal alert: certificate_required; the server requires a"
-                                    + " trusted client certificate: set nodes.tls.certificate or --nodes-certificate");
+                                    + " trusted client certificate: set nodes.tls.certificate or --nodes-certificate (in a Java application, NodeOptions.withSslContext)");
             channel.finishAndReleaseAll();
             assertThat(losses.why).hasSize(1);
         }
