@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** A running fat jar of the Spring Boot example, and an HTTP client for it. Thread-safe. */
 final class BootApplication implements AutoCloseable {
@@ -30,7 +31,7 @@ final class BootApplication implements AutoCloseable {
         for (String property : properties) {
             arguments.add("--" + property);
         }
-        process = ChildProcess.startJava(jar.getParent(), arguments);
+        process = ChildProcess.startJava(Objects.requireNonNull(jar.getParent()), arguments);
     }
 
     void awaitStarted() throws IOException {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** An application's Maven project in a temporary directory. It gets Clockwise only from the release's repository. */
@@ -23,7 +24,7 @@ final class MavenProject {
     }
 
     void write(String name, String content) throws IOException {
-        Files.createDirectories(file(name).getParent());
+        Files.createDirectories(Objects.requireNonNull(file(name).getParent()));
         Files.writeString(file(name), content);
     }
 
@@ -32,7 +33,7 @@ final class MavenProject {
         try (Stream<Path> paths = Files.walk(source)) {
             for (Path path : paths.filter(Files::isRegularFile).toList()) {
                 Path target = file(name).resolve(source.relativize(path));
-                Files.createDirectories(target.getParent());
+                Files.createDirectories(Objects.requireNonNull(target.getParent()));
                 Files.copy(path, target);
             }
         }

@@ -27,7 +27,12 @@ class WithoutCuratorTest {
             var open = loader.loadClass(Stores.class.getName()).getMethod("open", String.class);
             ((AutoCloseable) open.invoke(null, "site.yaml")).close();
             ((AutoCloseable) open.invoke(null, "etcd://127.0.0.1/site")).close();
+            String pem = "src/test/resources/tls/client.pem";
+            ((AutoCloseable) open.invoke(null, "etcd://127.0.0.1/site?ca=" + pem + "&identity=" + pem)).close();
             assertThatThrownBy(() -> open.invoke(null, "zk://127.0.0.1/site"))
+                    .cause()
+                    .hasMessageContainingAll(
+                            "the ZooKeeper client is missing", "add the dependency clockwise-zookeeper-shaded")
                     .hasCauseInstanceOf(NoClassDefFoundError.class);
         }
     }

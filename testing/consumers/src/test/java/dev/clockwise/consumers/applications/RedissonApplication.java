@@ -23,8 +23,11 @@ public final class RedissonApplication {
                 for (int i = 0; i < 100; i++) {
                     RLock lock = redisson.getLock("lock:" + i);
                     lock.lock();
-                    redisson.getBucket("key:" + i).set("value " + i);
-                    lock.unlock();
+                    try {
+                        redisson.getBucket("key:" + i).set("value " + i);
+                    } finally {
+                        lock.unlock();
+                    }
                     correct += !lock.isLocked()
                                     && redisson.getBucket("key:" + i).get().equals("value " + i)
                             ? 1
