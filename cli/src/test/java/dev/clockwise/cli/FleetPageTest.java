@@ -355,6 +355,15 @@ class FleetPageTest extends InBrowser {
 
         page.restartAdmin(() -> await(".state h1", "This router does not answer."), null);
         await(".state h1", "lost is down.");
+
+        // The request that fails is now that of the selector, not that of the periodic poll.
+        page.restartAdmin(
+                () -> {
+                    browser.press("Home");
+                    await(".state h1", "This router does not answer.");
+                },
+                null);
+        await(".state h1", "The store is unreachable.");
         assertThat(browser.events("Runtime.exceptionThrown")).isEmpty();
         browser.clearPageAndEvents();
     }

@@ -207,9 +207,9 @@ public final class LocalRouter implements AutoCloseable {
 
     /**
      * Returns the shares of the key space that this router can read and write, and the causes of any shortfall, as
-     * {@code clockwise status} reports them. This method does not wait for any node, so a node counts as available until a
-     * connection to it has failed. While the fleet is degraded, it may
-     * route sample keys on the calling thread, and caches the result for a few seconds.
+     * {@code clockwise status} reports them. This method does not wait for any node, so a node counts as available
+     * until a connection to it has failed. While the fleet is degraded, the method may route sample keys on the calling
+     * thread, and caches the result for a few seconds.
      */
     public Health health() {
         return monitor.health();

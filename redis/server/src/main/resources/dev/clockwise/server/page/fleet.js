@@ -48,17 +48,19 @@ function choose(cluster) {
 }
 
 const refresh = oneAtATime(async () => {
+  view.waitingSince = performance.now();
   const { cluster } = view, fleet = await requestForCluster('fleet', {});
+  view.waitingSince = undefined;
   if (view.cluster !== cluster) return;
   const changed = view.fleet?.version !== fleet.version;
-  Object.assign(view, { fleet, cluster: fleet.cluster, seen: performance.now() });
+  Object.assign(view, { fleet, cluster: fleet.cluster });
   draw();
   if (view.asked && changed) actions.plan(view.asked);
   if (view.key) actions.find(view.key);
 });
 
 /** Returns a warning headline if the router has stopped responding, so that stale data does not look current. */
-const staleHeadline = () => performance.now() - view.seen > STALE_AFTER_MS && !document.hidden && view.asking && {
+const staleHeadline = () => performance.now() - (view.waitingSince ?? Infinity) > STALE_AFTER_MS && !document.hidden && {
   level: 'failing', kind: 'silent', title: 'This router does not answer.', text: 'All figures below are old. Is clockwise up still running?',
 };
 
@@ -111,10 +113,7 @@ function draw() {
 async function poll() {
   setInterval(() => staleHeadline() && draw(), POLL_INTERVAL_MS);
   for (;;) {
-    view.seen = performance.now();
-    view.asking = true;
     await refresh();
-    view.asking = false;
     await pause(POLL_INTERVAL_MS);
     await new Promise(requestAnimationFrame); // pauses polling while the tab is hidden
   }
