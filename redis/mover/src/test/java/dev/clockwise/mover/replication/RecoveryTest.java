@@ -17,6 +17,7 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,32 +70,62 @@ class RecoveryTest {
     @Test
     @Tag("long")
     void aFleetThatRestartsFromItsDisksIsRecoveredWhole(@TempDir Path disks) throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2)) {
-            fleet.fill(KEYS, "v");
-            List<String> ids = List.of("a", "b", "c");
-            for (String id : ids) {
-                fleet.snapshot(id, Files.createDirectory(disks.resolve(id)));
-            }
-            ids.forEach(fleet::kill);
-            fleet.start("a", "--dir", disks.resolve("a").toString());
-            fleet.start("b");
-            fleet.start("c", "--dir", disks.resolve("c").toString());
-            try (TestClient client = fleet.router.talk()) {
-                await(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
-            }
-            // A survey gives the empty node an incarnation. That must not make it look like one with data.
-            withMover(fleet, Mover::assessLoss);
-            fleet.snapshot("b", Files.createDirectory(disks.resolve("empty")));
-            fleet.kill("b");
-            fleet.start("b", "--dir", disks.resolve("empty").toString());
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            fillAndSnapshot(fleet, disks);
+            fleet.killTogether("a", "b", "c");
+            restartWithOneEmptyNode(fleet, disks);
+            await(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
 
-            RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
-            assertThat(loss.gone()).isZero();
-            assertThat(loss.affected()).isEqualTo(1);
-            assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
-            fleet.assertPlaced(KEYS, "v");
-            assertThat(withMover(fleet, Mover::assessLoss).isFullyInSync()).isTrue();
+            assertThat(recoverAllKeys(fleet, disks).outdated()).isZero();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aFleetThatRestartsFromItsDisksAfterAFailoverIsRecoveredWhole(@TempDir Path disks) throws Exception {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
+                TestClient client = fleet.router.talk()) {
+            fillAndSnapshot(fleet, disks);
+            fleet.kill("a");
+            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
+            fleet.killTogether("b", "c");
+            restartWithOneEmptyNode(fleet, disks);
+            await(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*lost in a restart.*clockwise recover.*"));
+
+            // The keys of a and b survive only on a, which was out of sync.
+            assertThat(recoverAllKeys(fleet, disks).outdated()).isBetween(0.25, 0.4);
+        }
+    }
+
+    private static void fillAndSnapshot(ReplicatedFleet fleet, Path disks) throws IOException {
+        fleet.fill(KEYS, "v");
+        for (String id : List.of("a", "c")) {
+            fleet.snapshot(id, Files.createDirectory(disks.resolve(id)));
+        }
+    }
+
+    private static void restartWithOneEmptyNode(ReplicatedFleet fleet, Path disks) throws Exception {
+        fleet.start("a", "--dir", disks.resolve("a").toString());
+        fleet.start("b");
+        fleet.start("c", "--dir", disks.resolve("c").toString());
+    }
+
+    /** Restarts the empty node once more, checks that a recovery restores every key, and returns the reported loss. */
+    private static RecoveryLoss recoverAllKeys(ReplicatedFleet fleet, Path disks) throws Exception {
+        // Assessing the loss gives the empty node an incarnation. That must not make it look like a node with data.
+        withMover(fleet, Mover::assessLoss);
+        fleet.snapshot("b", Files.createDirectory(disks.resolve("empty")));
+        fleet.kill("b");
+        fleet.start("b", "--dir", disks.resolve("empty").toString());
+
+        RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
+        assertThat(loss.gone()).isZero();
+        assertThat(loss.affected()).isEqualTo(1);
+        assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
+        fleet.assertPlaced(KEYS, "v");
+        assertThat(withMover(fleet, Mover::assessLoss).isFullyInSync()).isTrue();
+        return loss;
     }
 
     @Test

@@ -118,6 +118,19 @@ public final class ReplicatedFleet implements AutoCloseable {
         requireNonNull(servers.remove(id)).close();
     }
 
+    /**
+     * Kills servers while the router's control loop is blocked, so that no failover happens between two kills. The
+     * router can otherwise fail a node over in less time than it takes to kill the next one.
+     */
+    public void killTogether(String... ids) {
+        router.router()
+                .fleet()
+                .controlLoop()
+                .eventLoop()
+                .submit(() -> List.of(ids).forEach(this::kill))
+                .syncUninterruptibly();
+    }
+
     public RedisServer server(String id) {
         return requireNonNull(servers.get(id));
     }
