@@ -189,7 +189,8 @@ final class FenceCheck {
                     + " so new connections are refused until the store is readable");
         } else {
             CompletableFuture<?> unused = writeIfNeeded(0)
-                    .thenCompose(written -> fencing.highestFenceIfUnreadable())
+                    .thenCompose(written -> fencing.awaitOtherFences(handshake, fence))
+                    .thenCompose(checked -> fencing.highestFenceIfUnreadable())
                     .thenAccept(known -> fencing.applyFence(handshake, Math.max(fence, known)));
         }
     }

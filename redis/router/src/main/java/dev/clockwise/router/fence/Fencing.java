@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -38,12 +37,12 @@ public final class Fencing implements Handshake.Step {
     private final Runnable disconnectAll;
     private final Set<String> warnings = new HashSet<>();
 
-    /** The highest fence that has exceeded this process's topology version. Shared by all event loops. */
-    private final AtomicLong highestFence;
+    /** Shared by all event loops. */
+    private final ObservedFences observed;
 
     /** Creates the step. The source is read when a server's fence is missing or newer than this process's version. */
     public Fencing(TopologySource source, EventLoop loop, NodeOptions options) {
-        this(source, loop, options, new AtomicLong(), handshake -> {}, () -> {});
+        this(source, loop, options, new ObservedFences(Set.of()), handshake -> {}, () -> {});
     }
 
     /**
@@ -56,11 +55,11 @@ public final class Fencing implements Handshake.Step {
             TopologySource source,
             EventLoop loop,
             NodeOptions options,
-            AtomicLong highestFence,
+            ObservedFences observed,
             Consumer<Handshake> preCheck,
             Runnable disconnectAll) {
         this.disconnectAll = disconnectAll;
-        this.highestFence = highestFence;
+        this.observed = observed;
         this.preCheck = preCheck;
         this.source = source;
         this.loop = loop;
@@ -112,19 +111,35 @@ public final class Fencing implements Handshake.Step {
     }
 
     /**
+     * Delays a starting router until it has tried to read the fences of its other servers, because this server may have
+     * lost the fence of a move that the router missed. The delay ends before queued commands time out.
+     */
+    CompletableFuture<Void> awaitOtherFences(Handshake handshake, long fence) {
+        if (fence > handshake.currentVersion()) {
+            return CompletableFuture.completedFuture(null); // the other handshakes are waiting for this fence
+        }
+        observed.markChecked(handshake.address());
+        return observed.awaitStartupCheck(
+                loop,
+                Math.min(
+                        options.connectTimeout().toNanos(),
+                        options.replyTimeout().toNanos() / 2));
+    }
+
+    /**
      * Returns the highest fence seen so far if the source cannot provide the newest topology, and 0 otherwise. After
      * seeing a newer fence on one server, a router must not use another server that has lost its fence. An up-to-date
      * source takes precedence, because the newer fence may have been forged. A copy, such as a ConfigMap or a class path
      * resource, does not.
      */
     CompletableFuture<Long> highestFenceIfUnreadable() {
-        return highestFence.get() == 0
+        return observed.highestNewerFence() == 0
                 ? CompletableFuture.completedFuture(0L)
-                : readStoreVersion().handle((version, error) -> error == null ? 0 : highestFence.get());
+                : readStoreVersion().handle((version, error) -> error == null ? 0 : observed.highestNewerFence());
     }
 
     private void refreshTopology(Handshake handshake, long fence) {
-        boolean isNewFence = highestFence.getAndAccumulate(fence, Math::max) < fence;
+        boolean isNewFence = observed.recordNewerFence(fence);
         CompletableFuture<?> unused = readStoreVersion().whenComplete((stored, error) -> {
             if (isNewFence && !hasRemoteStore() && error != null && error.getCause() instanceof DocumentException) {
                 // This router has missed a move, and may have been admitted by a server that has lost its fence.

@@ -2,6 +2,7 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.Fencing;
+import dev.clockwise.router.fence.ObservedFences;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -53,7 +53,7 @@ public final class Fleet implements AutoCloseable {
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private final AtomicLong highestFence = new AtomicLong();
+    private final ObservedFences fences;
     private final MoveWaits waits = new MoveWaits();
 
     /** The table of the highest version that was accepted. It may not be published yet. */
@@ -88,6 +88,9 @@ public final class Fleet implements AutoCloseable {
                 options,
                 node -> readmission.readmit(this, node).whenComplete((result, error) -> onReadmissionDone(node, error)),
                 new LoopScheduler());
+        // Only a local source can be an outdated copy, and cluster nodes have no fences.
+        List<Node> nodesToCheck = source.isRemote() || table().isCluster() ? List.of() : table().active();
+        fences = new ObservedFences(nodesToCheck.stream().map(NodeAddress::of).toList());
         Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
         ConnectionPolicies policies = new ConnectionPolicies(connectionPolicy(handshakeHook), resolver);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
@@ -97,6 +100,7 @@ public final class Fleet implements AutoCloseable {
             dialer.setTlsContexts(address -> policies.tlsContextFor(address, options.nodes()));
             loops.put(loop, new FleetLoop(environment, loop, dialer, sentinels, state, policies, loops.isEmpty()));
         }
+        controlLoop().eventLoop().execute(() -> nodesToCheck.forEach(this::checkFence));
         loops.values().forEach(loop -> loop.eventLoop().execute(loop::connectAll));
         checks = new HealthChecks(controlLoop(), state, policies, options.checks());
         acceptedTable = state.table();
@@ -157,9 +161,15 @@ public final class Fleet implements AutoCloseable {
                         source,
                         loop,
                         options.nodes(),
-                        highestFence,
+                        fences,
                         roleCheck.andThen(handshake -> handshakeHook.accept(handshake, tableOf(handshake))),
                         this::disconnectOutdatedRouter));
+    }
+
+    /** Makes the first connection attempt to a node, whose handshake reads the fence. Runs in the control loop. */
+    private void checkFence(Node node) {
+        CompletableFuture<?> unused =
+                controlLoop().connectionTo(node).connectNow().thenRun(() -> fences.markChecked(NodeAddress.of(node)));
     }
 
     private void disconnectOutdatedRouter() {

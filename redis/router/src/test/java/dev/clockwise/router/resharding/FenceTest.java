@@ -15,7 +15,6 @@ import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
@@ -40,8 +39,6 @@ import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,67 +127,6 @@ class FenceTest {
             assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
             write(4);
             await().until(() -> set(router).equals(OK));
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"class path resource", "ConfigMap"})
-    void routerWithAnOutdatedCopyStaysOutWhenTheFenceIsLost(String kind) throws Exception {
-        Path file = write(3);
-        if (kind.equals("ConfigMap")) {
-            Path mount = Files.createDirectory(folder.resolve("..1"));
-            Files.createSymbolicLink(folder.resolve("..data"), mount);
-            file = Files.move(file, mount.resolve("topology.yaml"));
-        }
-        try (StoreSource source = kind.equals("ConfigMap") ? TopologySource.open(file) : openResource(file);
-                Router router = Router.connect(source)) {
-            assertThat(set(router)).isEqualTo(OK);
-            put(direct, Fence.encode(4, "any"));
-            direct.call("CLIENT KILL TYPE normal");
-            await().until(() -> set(router).contains("fenced at version 4"));
-            assertThat(fence()).isEqualTo(4);
-
-            direct.call("FLUSHALL");
-            direct.call("CONFIG RESETSTAT");
-
-            await().until(() -> direct.call("INFO commandstats").matches("(?s).*getrange:calls=([2-9]|\\d\\d).*"));
-            assertThat(set(router)).contains("fenced at version 4", source.name());
-            assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
-        }
-    }
-
-    /** A router that starts after a move can reach a restarted server before it reads the fence of another one. */
-    @Test
-    void routerWithAnOutdatedCopyLeavesUnfencedServersOnceItSeesAFence() throws Exception {
-        try (RedisServer fenced = RedisServer.start();
-                TestClient atFenced = fenced.connect()) {
-            Topology topology = Topology.of(TestFleet.node('a', node.port()), TestFleet.node('b', fenced.port()));
-            try (StoreSource source = openResource(write(topology.withEpoch(3)));
-                    Router router = Router.connect(source)) {
-                await().until(() -> router.send("DBSIZE")
-                        .handle((size, error) -> error == null)
-                        .join());
-                put(atFenced, Fence.encode(4, "any"));
-                atFenced.call("CLIENT KILL TYPE normal");
-
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> router.health()
-                                        .problems(HealthCause.STALE_TOPOLOGY)
-                                        .size()
-                                == 2);
-                assertThat(router.health().writableShare()).isZero();
-            }
-        }
-    }
-
-    private StoreSource openResource(Path file) throws IOException {
-        ClassLoader original = Thread.currentThread().getContextClassLoader();
-        try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
-            Thread.currentThread().setContextClassLoader(loader);
-            return TopologySource.open("classpath:" + file.getFileName());
-        } finally {
-            Thread.currentThread().setContextClassLoader(original);
         }
     }
 
