@@ -111,19 +111,16 @@ public final class Fencing implements Handshake.Step {
     }
 
     /**
-     * Delays a starting router until it has tried to read the fences of its other servers, because this server may have
-     * lost the fence of a move that the router missed. The delay ends before queued commands time out.
+     * Marks this server as checked, and waits until a starting router has tried to read the fences of its other servers.
+     * This server may have lost the fence of a move that the router missed.
      */
     CompletableFuture<Void> awaitOtherFences(Handshake handshake, long fence) {
         if (fence > handshake.currentVersion()) {
-            return CompletableFuture.completedFuture(null); // the other handshakes are waiting for this fence
+            // A newer fence must be recorded first. The fleet marks the server when the connection attempt ends.
+            return CompletableFuture.completedFuture(null);
         }
         observed.markChecked(handshake.address());
-        return observed.awaitStartupCheck(
-                loop,
-                Math.min(
-                        options.connectTimeout().toNanos(),
-                        options.replyTimeout().toNanos() / 2));
+        return observed.awaitStartupCheck(loop, options.connectTimeout().toNanos());
     }
 
     /**
@@ -164,7 +161,8 @@ public final class Fencing implements Handshake.Step {
                     () -> awaitTable(handshake, fence, deadlineNanos), TABLE_POLL_NANOS, TimeUnit.NANOSECONDS);
         } else {
             handshake.reject(FENCED_REASON_PREFIX + fence + ", but this router only has version "
-                    + handshake.currentVersion() + ": waiting for the newer topology in " + source.name());
+                    + handshake.currentVersion() + ": waiting for the newer topology in " + source.name()
+                    + (hasRemoteStore() ? "" : "; if that is a copy, update or redeploy it"));
         }
     }
 

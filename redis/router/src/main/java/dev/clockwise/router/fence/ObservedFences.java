@@ -38,7 +38,7 @@ public final class ObservedFences {
      * for all callers, so a hung server causes only one delay.
      */
     CompletableFuture<Void> awaitStartupCheck(EventLoop loop, long timeoutNanos) {
-        if (startupCheck.isDone()) {
+        if (unchecked.isEmpty() || startupCheck.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
         Future<?> timer = loop.schedule(() -> startupCheck.complete(null), timeoutNanos, TimeUnit.NANOSECONDS);

@@ -89,7 +89,7 @@ public final class Fleet implements AutoCloseable {
                 node -> readmission.readmit(this, node).whenComplete((result, error) -> onReadmissionDone(node, error)),
                 new LoopScheduler());
         // Only a local source can be an outdated copy, and cluster nodes have no fences.
-        List<Node> nodesToCheck = source.isRemote() || table().isCluster() ? List.of() : table().active();
+        List<Node> nodesToCheck = source.isRemote() || table().isCluster() ? List.of() : table().activeOrJoining();
         fences = new ObservedFences(nodesToCheck.stream().map(NodeAddress::of).toList());
         Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
         ConnectionPolicies policies = new ConnectionPolicies(connectionPolicy(handshakeHook), resolver);

@@ -19,6 +19,7 @@ import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import java.io.IOException;
 import java.net.URL;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("every-redis")
 class TopologyCopyFencingTest {
     private static final String OK = "+OK\r\n";
+    private static final String EARLIER_RUN_ID = "earlier";
     private static final NodeOptions LONG_TIMEOUTS =
             NodeOptions.of("test").withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1));
 
@@ -68,16 +70,16 @@ class TopologyCopyFencingTest {
         try (StoreSource source = kind.equals("ConfigMap") ? TopologySource.open(file) : openResource(file);
                 Router router = Router.connect(source)) {
             assertThat(set(router, "k")).isEqualTo(OK);
-            writeFence(direct, 4);
+            writeFence(direct, 4, EARLIER_RUN_ID);
             direct.call("CLIENT KILL TYPE normal");
             await().until(() -> set(router, "k").contains("fenced at version 4"));
-            assertThat(direct.call("GET " + Fence.KEY)).contains(Fence.encode(4, "any"));
+            assertThat(direct.call("GET " + Fence.KEY)).contains(Fence.encode(4, EARLIER_RUN_ID));
 
             direct.call("FLUSHALL");
             direct.call("CONFIG RESETSTAT");
 
             await().until(() -> direct.call("INFO commandstats").matches("(?s).*getrange:calls=([2-9]|\\d\\d).*"));
-            assertThat(set(router, "k")).contains("fenced at version 4", source.name());
+            assertThat(set(router, "k")).contains("fenced at version 4", source.name(), "redeploy");
             assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
         }
     }
@@ -92,7 +94,7 @@ class TopologyCopyFencingTest {
                 await().until(() -> router.send("DBSIZE")
                         .handle((size, error) -> error == null)
                         .join());
-                writeFence(atFenced, 4);
+                writeFence(atFenced, 4, EARLIER_RUN_ID);
                 atFenced.call("CLIENT KILL TYPE normal");
 
                 await().atMost(Duration.ofSeconds(30))
@@ -106,12 +108,14 @@ class TopologyCopyFencingTest {
     }
 
     /** A router that starts after a move can reach a restarted server before it reads the fence of another one. */
-    @Test
-    void routerThatStartsWithAnOutdatedCopyWritesNothingBeforeADistantFenceIsRead() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void routerThatStartsWithAnOutdatedCopyWritesNothingBeforeADistantFenceIsRead(boolean fencePredatesRestart)
+            throws Exception {
         try (RedisServer fenced = RedisServer.start();
                 TestClient atFenced = fenced.connect();
                 FaultProxy distant = FaultProxy.start(fenced.port())) {
-            writeFence(atFenced, 4);
+            writeFence(atFenced, 4, fencePredatesRestart ? EARLIER_RUN_ID : runId(atFenced));
             distant.setFault(NetworkFault.slow(Duration.ofMillis(300), 1_000_000));
 
             assertThat(firstWriteWithACopy(distant, LONG_TIMEOUTS)).contains("fenced at version 4");
@@ -121,7 +125,7 @@ class TopologyCopyFencingTest {
 
     /** These timeouts let the router wait for a day, so the wait must end when the other node has been tried. */
     @ParameterizedTest
-    @ValueSource(strings = {"unfenced", "fenced at the same version", "down"})
+    @ValueSource(strings = {"unfenced", "fenced", "fenced before a restart", "down"})
     void routerThatStartsWithACurrentCopyServesOnceItHasTriedEveryNode(String otherState) throws Exception {
         try (RedisServer other = RedisServer.start();
                 TestClient atOther = other.connect();
@@ -129,7 +133,7 @@ class TopologyCopyFencingTest {
             if (otherState.equals("down")) {
                 proxy.setFault(NetworkFault.REFUSING);
             } else if (otherState.startsWith("fenced")) {
-                writeFence(atOther, 3);
+                writeFence(atOther, 3, otherState.equals("fenced") ? runId(atOther) : EARLIER_RUN_ID);
             }
             NodeOptions options =
                     LONG_TIMEOUTS.withConnectTimeout(Duration.ofDays(1)).withReplyTimeout(Duration.ofDays(2));
@@ -143,8 +147,19 @@ class TopologyCopyFencingTest {
         try (FaultProxy hung = FaultProxy.start(node.port())) {
             hung.setFault(NetworkFault.STALLED);
 
-            assertThat(firstWriteWithACopy(hung, LONG_TIMEOUTS.withReplyTimeout(Duration.ofSeconds(5))))
+            assertThat(firstWriteWithACopy(hung, LONG_TIMEOUTS.withConnectTimeout(Duration.ofSeconds(2))))
                     .isEqualTo(OK);
+        }
+    }
+
+    @Test
+    void shortReplyTimeoutDoesNotShortenTheWaitForOtherFences() throws Exception {
+        try (FaultProxy hung = FaultProxy.start(node.port())) {
+            hung.setFault(NetworkFault.STALLED);
+
+            assertThat(firstWriteWithACopy(hung, LONG_TIMEOUTS.withReplyTimeout(Duration.ofSeconds(1))))
+                    .contains("nothing was sent");
+            assertThat(direct.call("DBSIZE")).isEqualTo(":0\r\n");
         }
     }
 
@@ -180,8 +195,12 @@ class TopologyCopyFencingTest {
                 folder.resolve("topology.yaml"), TopologyDocument.write(topology.withEpoch(3), DocumentFormat.YAML));
     }
 
-    private static void writeFence(TestClient server, long version) throws IOException {
-        server.send("SET", Fence.KEY, Fence.encode(version, "any"));
+    private static String runId(TestClient server) throws IOException {
+        return InfoReply.parse(server.call("INFO server")).runId().orElseThrow();
+    }
+
+    private static void writeFence(TestClient server, long version, String runId) throws IOException {
+        server.send("SET", Fence.KEY, Fence.encode(version, runId));
         assertThat(server.read()).isEqualTo(RespConversions.toArgument(OK));
     }
 
