@@ -88,8 +88,8 @@ public final class Fleet implements AutoCloseable {
                 options,
                 node -> readmission.readmit(this, node).whenComplete((result, error) -> onReadmissionDone(node, error)),
                 new LoopScheduler());
-        // Only a local source can be an outdated copy, and cluster nodes have no fences.
-        List<Node> nodesToCheck = source.isRemote() || table().isCluster() ? List.of() : table().activeOrJoining();
+        // Only a local source can be an outdated copy.
+        List<Node> nodesToCheck = source.isRemote() ? List.of() : table().activeOrJoining();
         fences = new ObservedFences(nodesToCheck.stream().map(NodeAddress::of).toList());
         Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
         ConnectionPolicies policies = new ConnectionPolicies(connectionPolicy(handshakeHook), resolver);
