@@ -1,4 +1,37 @@
-/** Topologies, placements, movement and balance. No I/O and no threads. */
+/**
+ * Consistent hashing for sharded stores, caches and partitioned queues, without I/O or threads.
+ *
+ * <h2>Shard a store</h2>
+ *
+ * <p>A {@link dev.clockwise.HashRing} maps keys to your own objects, and is thread-safe while its members change.
+ *
+ * <pre>{@code
+ * HashRing<DataSource> shards = HashRing.of(Map.of("db-1", first, "db-2", second));
+ * DataSource shard = shards.locate(userId);
+ * shards.put("db-3", third);
+ * }</pre>
+ *
+ * <h2>Spread a cache over healthy servers</h2>
+ *
+ * <pre>{@code
+ * HashRing<CacheClient> caches = HashRing.of(clientsById);
+ * Optional<CacheClient> cache = caches.locateFirst("user:42", CacheClient::isHealthy);
+ * caches.replaceAll(discoveredClientsById);
+ * }</pre>
+ *
+ * <h2>Assign partitions to workers</h2>
+ *
+ * <p>{@link dev.clockwise.Partitions} gives each worker an even share, however few partitions there are.
+ *
+ * <pre>{@code
+ * Partitions previous = Partitions.assign(12, List.of("worker-1", "worker-2", "worker-3"));
+ * List<Integer> mine = previous.ownedBy("worker-1");
+ * Partitions next = previous.rebalance(List.of("worker-1", "worker-2", "worker-3", "worker-4"));
+ * }</pre>
+ *
+ * <p>For lookups that do not allocate, use an immutable {@link dev.clockwise.Placement}. To preview a change, use
+ * {@link dev.clockwise.Movement} and {@link dev.clockwise.Balance}.
+ */
 @SuppressWarnings({"module"}) // the qualified export names a module that is compiled later
 module dev.clockwise.core {
     requires com.dynatrace.hash4j;

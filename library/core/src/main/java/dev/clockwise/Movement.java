@@ -17,15 +17,15 @@ import java.util.TreeMap;
 /**
  * Describes which keys change owner in a topology change, and between which nodes they move.
  *
- * <p>A movement can be computed exactly ({@link #between}), estimated from theory ({@link #expected}), or counted over
- * the caller's keys ({@link #counting}). {@link #bestMethod} reports which is possible, and {@link #of} chooses between
- * the first two.
+ * <p>Most callers need {@link #of}, which computes the movement exactly if possible, and otherwise estimates it from
+ * theory. {@link #between} and {@link #expected} each require one of those methods, and throw if it is not the
+ * {@linkplain #bestMethod best}. {@link #counting} measures the caller's keys, and works for any two placements.
  *
  * <p>Nodes are matched by id. Movement between two {@linkplain #isUnchanged unchanged} nodes is reported by
  * {@link #needless()}. Immutable and thread-safe.
  *
  * <pre>{@code
- * Movement move = Movement.between(ring, ring.plus(Node.of("cache-4"))); // exact: all of it to cache-4
+ * Movement move = Movement.of(ring, ring.plus("cache-4")); // exact: all of it to cache-4
  * }</pre>
  */
 public final class Movement {
@@ -99,8 +99,8 @@ public final class Movement {
     }
 
     /**
-     * Computes the exact movement in time linear in the total number of points. Two rings of 160,000 points take tens
-     * of milliseconds.
+     * Like {@link #of}, but throws unless the result is exact. Takes time linear in the total number of points: tens of
+     * milliseconds for two rings of 160,000 points.
      *
      * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is not {@code EXACT}
      */

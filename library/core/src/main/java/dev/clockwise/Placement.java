@@ -8,10 +8,16 @@ import dev.clockwise.placement.Ownership;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Maps keys to nodes for one topology. Each key has an owner and a <em>preference list</em>: the owner followed by the
- * nodes that should store its replicas.
+ * nodes that should store its replicas. To map keys to your own objects while nodes change, use {@link HashRing}.
+ *
+ * <p>Most callers need only {@link #owner(String)} and {@link #owners(String, int)}, or their overloads for other key
+ * types. Methods whose names end in {@code At} take a hash position, <b>not a key</b>.
  *
  * <p>Any byte sequence is a valid key, and key lookups never throw. If no node has a positive weight, the result is
  * {@link Node#NONE} or an empty list. String keys are hashed as UTF-8. Placements are immutable and thread-safe without
@@ -24,7 +30,6 @@ import java.util.Collection;
  * <pre>{@code
  * Placement ring = Placement.ring("cache-1", "cache-2", "cache-3");
  * Node owner = ring.owner("user:42");
- * Client client = clients.get(owner.id()); // key maps by id: a Node changes with its weight
  * List<Node> copies = ring.owners("user:42", 3);
  * }</pre>
  */
@@ -57,6 +62,12 @@ public interface Placement {
         return of(Topology.of(nodes));
     }
 
+    /** Builds the default ring for a collection of nodes and any further nodes; see {@link #ring(String...)}. */
+    static Placement ring(Collection<Node> nodes, Node... more) {
+        // Without the variable arity, this overload would clash with the one for ids.
+        return ring(Stream.concat(nodes.stream(), Arrays.stream(more)).toArray(Node[]::new));
+    }
+
     /**
      * Builds a placement that takes the hash modulo the node count. It is a baseline for comparison: nearly all keys
      * move when the count changes.
@@ -68,6 +79,11 @@ public interface Placement {
 
     /** Returns the topology that this placement was built from. */
     Topology topology();
+
+    /** Returns all nodes, including drained ones, sorted by id. */
+    default List<Node> nodes() {
+        return topology().nodes();
+    }
 
     /**
      * Returns the hash that maps keys to positions. Exact comparison of two placements requires equal key hashes. If
@@ -96,6 +112,18 @@ public interface Placement {
         return owner(bytes.bytes(), 0, bytes.length());
     }
 
+    /** Returns the owner of a numeric key, which is hashed as its decimal text: 42 has the owner of {@code "42"}. */
+    default Node owner(long key) {
+        Utf8 bytes = Utf8.of(key);
+        return owner(bytes.bytes(), 0, bytes.length());
+    }
+
+    /** Returns the owner of a UUID key, which is hashed as the lowercase text of {@link UUID#toString()}. */
+    default Node owner(UUID key) {
+        Utf8 bytes = Utf8.of(key);
+        return owner(bytes.bytes(), 0, bytes.length());
+    }
+
     /**
      * Returns the owner of the key between the buffer's position and limit, without changing either. A buffer with no
      * accessible array, such as a direct buffer, is copied to a thread-local array, so keys of up to 64 KiB need no
@@ -117,7 +145,11 @@ public interface Placement {
     }
 
     /**
-     * Returns the owner of a position, for callers that compute their own hashes.
+     * Returns the owner of a position, <b>without hashing it</b>. For a numeric key, call {@link #owner(long)}.
+     *
+     * <p>Positions must be spread evenly over the whole {@linkplain PositionHash#space() space}, which has 64 bits by
+     * default. Ids, {@code hashCode()} values and 32-bit hashes cover only a tiny part of it, so they all go to one or
+     * two nodes. To agree with {@code owner}, compute the position with {@link #keyHash()}.
      *
      * @param position an unsigned integer, taken modulo the size of the space
      * @throws UnsupportedOperationException if {@link #hasPositions()} is false
@@ -161,6 +193,16 @@ public interface Placement {
         return owners(bytes.bytes(), 0, bytes.length(), copies);
     }
 
+    /** Returns the preference list of a {@linkplain #owner(long) numeric key}; see {@link #owners(String, int)}. */
+    default PreferenceList owners(long key, int copies) {
+        return owners(Long.toString(key), copies);
+    }
+
+    /** Returns the preference list of a {@linkplain #owner(UUID) UUID key}; see {@link #owners(String, int)}. */
+    default PreferenceList owners(UUID key, int copies) {
+        return owners(key.toString(), copies);
+    }
+
     /**
      * Writes up to {@code result.length} nodes of a key's preference list into the array and returns the number
      * written. The remaining elements are unchanged.
@@ -185,7 +227,7 @@ public interface Placement {
     }
 
     /**
-     * Writes the preference list of a position, taken modulo the size of the space; see
+     * Writes the preference list of a {@linkplain #ownerAt(long) position}, taken modulo the size of the space; see
      * {@link #owners(byte[], int, int, Node[])}.
      *
      * @throws UnsupportedOperationException if {@link #hasPositions()} is false
@@ -237,9 +279,14 @@ public interface Placement {
      */
     Explanation explainAt(Position position, int copies);
 
-    /** Returns a placement with the node added; see {@link Topology#plus}. */
+    /** Returns a placement with the node added; see {@link Topology#plus(Node)}. */
     default Placement plus(Node node) {
         return changedTo(topology().plus(node));
+    }
+
+    /** Returns a placement with a node of weight 1 added; see {@link Topology#plus(Node)}. */
+    default Placement plus(String id) {
+        return plus(Node.of(id));
     }
 
     /** Returns a placement with the node removed; see {@link Topology#minus}. */

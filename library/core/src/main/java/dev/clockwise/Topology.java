@@ -83,6 +83,11 @@ public final class Topology {
         return withNextEpoch(new Topology(epoch, rule, replicas, List.copyOf(updated)));
     }
 
+    /** Returns a copy with a node of weight 1 added; see {@link #plus(Node)}. */
+    public Topology plus(String id) {
+        return plus(Node.of(id));
+    }
+
     /**
      * Returns a copy with the node removed and the epoch incremented.
      *

@@ -2,6 +2,8 @@
  * Consistent hashing: which node owns a key, and exactly which keys move when the nodes change.
  *
  * <ul>
+ *   <li>A {@link dev.clockwise.HashRing} maps keys to your own objects while the nodes change.
+ *   <li>{@link dev.clockwise.Partitions} divides numbered partitions evenly among workers.
  *   <li>A {@link dev.clockwise.Topology} is a set of {@linkplain dev.clockwise.Node nodes} with a placement rule.
  *   <li>A {@link dev.clockwise.Placement} finds the owner of a key. The {@code hash} package maps the key to a
  *       position, and the {@code placement} package maps the position to a node.
@@ -10,8 +12,8 @@
  *   <li>The {@code planner} package assigns tokens and slots, and the {@code load} package limits the load per node.
  * </ul>
  *
- * <p>All types in this package except the key counters are immutable. None performs I/O, starts a thread or reads a
- * clock.
+ * <p>All types in this package except {@code HashRing} and the key counters are immutable. None performs I/O, starts a
+ * thread or reads a clock.
  */
 @NullMarked
 package dev.clockwise;

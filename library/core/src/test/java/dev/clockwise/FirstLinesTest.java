@@ -54,6 +54,15 @@ class FirstLinesTest {
     }
 
     @Test
+    void ringAcceptsACollectionOfNodesAndPlusAcceptsAnId() {
+        List<Node> nodes = List.of(Node.of("a").withWeight(2));
+        assertThat(Placement.ring(nodes).plus("b").nodes())
+                .containsExactly(nodes.get(0), Node.of("b"))
+                .isEqualTo(Placement.ring(nodes, Node.of("b")).nodes());
+        assertThat(Placement.ring(List.of()).nodes()).isEmpty(); // must not become an ambiguous call
+    }
+
+    @Test
     void aWeightMayBeADouble() {
         Node node = Node.of("a");
         assertThat(node.withWeight(0.1 + 0.2)).isEqualTo(node.withWeight("0.3"));

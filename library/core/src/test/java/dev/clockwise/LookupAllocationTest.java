@@ -16,6 +16,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +160,17 @@ class LookupAllocationTest {
     @Test
     void ringLookupDoesNotAllocate() {
         assertNothingAllocated(Placement.of(Topology.of(RingRule.NATIVE, NODES)));
+    }
+
+    @Test
+    void asciiLongAndUuidKeysDoNotAllocate() {
+        Placement ring = Placement.ring(NODES);
+        for (String key : List.of("", "user:42", "user:1234567", "k".repeat(44), "k".repeat(300))) {
+            assertThat(allocated(() -> ring.owner(key))).as(key).isLessThan(LOOKUPS);
+        }
+        UUID uuid = new UUID(-1, 42);
+        assertThat(allocated(() -> ring.owner(uuid))).isLessThan(LOOKUPS);
+        assertThat(allocated(() -> ring.owner(Long.MIN_VALUE))).isLessThan(LOOKUPS);
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.clockwise.contract.DeterminismContract;
 import dev.clockwise.contract.ExactnessContract;
 import dev.clockwise.contract.ExplanationContract;
 import dev.clockwise.contract.FootprintContract;
+import dev.clockwise.contract.HashRingContract;
 import dev.clockwise.contract.IdentityContract;
 import dev.clockwise.contract.MinimalMovementContract;
 import dev.clockwise.contract.ReplicaContract;
@@ -26,4 +27,5 @@ public abstract class PlacementContract
                 ReplicaContract,
                 SnapshotContract,
                 FootprintContract,
+                HashRingContract,
                 ExplanationContract {}

@@ -11,8 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Consistent hashing with bounded loads, on top of any placement. A key goes to the first node in its preference list
@@ -24,7 +27,7 @@ import java.util.function.BiFunction;
  * above its capacity; it then receives no new keys until it is below again.
  *
  * <pre>{@code
- * BoundedLoad load = BoundedLoad.of(ring, "1.25");
+ * BoundedLoad load = BoundedLoad.of(ring, 1.25);
  * Node node = load.acquire("user:42");
  * // … use the node …
  * load.release(node);
@@ -43,6 +46,12 @@ public final class BoundedLoad {
     private record Snapshot(Placement placement, Map<String, LoadCounter> counters) {
         boolean tryAcquire(Node node, long total) {
             return Objects.requireNonNull(counters.get(node.id())).tryAcquire(total);
+        }
+
+        /** Tries to acquire a node with the capacity that it would have if all weights summed to the given one. */
+        boolean tryAcquire(Node node, long total, BigDecimal factor, BigDecimal totalWeight) {
+            AtomicLong count = Objects.requireNonNull(counters.get(node.id())).count();
+            return LoadCounter.of(node, factor, totalWeight, count).tryAcquire(total);
         }
     }
 
@@ -75,6 +84,11 @@ public final class BoundedLoad {
         }
         BigDecimal normalized = factor.stripTrailingZeros();
         return new BoundedLoad(placement, normalized.scale() < 0 ? normalized.setScale(0) : normalized);
+    }
+
+    /** Creates an instance from a factor such as {@code 1.25}; see {@link #of(Placement, BigDecimal)}. */
+    public static BoundedLoad of(Placement placement, Number factor) {
+        return of(placement, factor.toString());
     }
 
     /** Creates an instance from a decimal factor such as {@code "1.25"}; see {@link #of(Placement, BigDecimal)}. */
@@ -114,8 +128,58 @@ public final class BoundedLoad {
         return acquire(bytes.bytes(), 0, bytes.length());
     }
 
+    /** Acquires a node for a {@linkplain Placement#owner(long) numeric key}; see {@link #acquire(String)}. */
+    public Node acquire(long key) {
+        Utf8 bytes = Utf8.of(key);
+        return acquire(bytes.bytes(), 0, bytes.length());
+    }
+
     /**
-     * Acquires a node for a position, for callers that compute their own hashes; see
+     * Like {@link #acquire(String)}, but skips unhealthy nodes and divides the total load among the healthy ones. If
+     * the owner is unhealthy or full, the predicate is called for every node, so it should be cheap.
+     *
+     * @return the acquired node, or {@link Node#NONE} if no active node is healthy
+     */
+    public Node acquire(String key, Predicate<? super Node> isHealthy) {
+        Snapshot snapshot = current;
+        Node owner = snapshot.placement().owner(key);
+        Node acquired = Node.NONE;
+        long totalLoad = total.incrementAndGet();
+        try {
+            boolean ownerAcquired = !owner.isNone() && isHealthy.test(owner) && snapshot.tryAcquire(owner, totalLoad);
+            acquired = ownerAcquired ? owner : acquireHealthy(key, isHealthy);
+            return acquired;
+        } finally {
+            if (acquired.isNone()) {
+                total.decrementAndGet();
+            }
+        }
+    }
+
+    /** Acquires the first healthy node with spare capacity. The total has already been incremented. */
+    private Node acquireHealthy(String key, Predicate<? super Node> isHealthy) {
+        int copies = 4;
+        while (true) {
+            Snapshot snapshot = current;
+            Set<Node> healthy = snapshot.placement().ownership().nodes().stream()
+                    .filter(isHealthy)
+                    .collect(Collectors.toSet());
+            if (healthy.isEmpty()) {
+                return Node.NONE;
+            }
+            BigDecimal healthyWeight = healthy.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+            PreferenceList list = snapshot.placement().owners(key, copies);
+            for (Node node : list) {
+                if (healthy.contains(node) && snapshot.tryAcquire(node, total.get(), factor, healthyWeight)) {
+                    return node;
+                }
+            }
+            copies = 2 * list.size();
+        }
+    }
+
+    /**
+     * Acquires a node for a {@linkplain Placement#ownerAt(long) position}, which must already be a hash; see
      * {@link #acquire(byte[], int, int)}.
      *
      * @param position an unsigned integer, taken modulo the size of the space
@@ -158,10 +222,13 @@ public final class BoundedLoad {
     /**
      * Releases one acquisition in O(1). The node may since have been changed or removed from the topology.
      *
-     * @param node the node returned by {@code acquire}; only its id is used
+     * @param node the node returned by {@code acquire}; only its id is used, and {@link Node#NONE} is ignored
      * @throws IllegalStateException if the node's load is zero, in which case nothing changes
      */
     public void release(Node node) {
+        if (node.isNone()) {
+            return;
+        }
         LoadCounter counter = current.counters().get(node.id());
         if (counter == null || !counter.release()) {
             throw new IllegalStateException("node " + node.quotedId()

@@ -27,6 +27,11 @@ public sealed interface Partition extends Ownership permits Arcs, Residues {
     /** Returns the index of a cell's owner in {@link #nodes()}, or the size of that list if no node is active. */
     int ownerNumber(int cell);
 
+    /** Returns the {@linkplain #ownerNumber owner's index} for an unsigned 64-bit position. */
+    default int ownerNumberAt(long position) {
+        return ownerNumber(cellAt(position));
+    }
+
     /** Returns the preference list of a cell. */
     PreferenceList owners(int cell, int copies);
 

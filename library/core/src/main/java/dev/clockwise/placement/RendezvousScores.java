@@ -108,11 +108,16 @@ final class RendezvousScores {
     }
 
     private boolean ranksBefore(long draw, int node, long otherDraw, int other) {
+        return compare(draw, node, otherDraw, other) < 0;
+    }
+
+    /** Compares the draws of two nodes, which may be for different inputs. The better draw sorts first. */
+    int compare(long draw, int node, long otherDraw, int other) {
         int order = weights[node] == weights[other] ? 0 : compareCosts(draw, weights[node], otherDraw, weights[other]);
         if (order == 0) {
             order = Long.compareUnsigned(otherDraw, draw);
         }
-        return order == 0 ? node < other : order < 0;
+        return order == 0 ? Integer.compare(node, other) : order;
     }
 
     /** Returns the node ranked directly after {@code node}, which must not be last. O(nodes). */

@@ -77,7 +77,12 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     @Override
     public Node ownerAt(long position) {
-        return index == null ? owner(cellAt(position)) : activeNodes.node(index.ownerAt(position));
+        return activeNodes.node(ownerNumberAt(position));
+    }
+
+    @Override
+    public int ownerNumberAt(long position) {
+        return index == null ? owners[cellAt(position)] : index.ownerAt(position);
     }
 
     @Override

@@ -143,7 +143,7 @@ class BoundedLoadTest {
             BoundedLoad load = BoundedLoad.of(placement, "1.25");
             assertThat(load.acquire("k")).isSameAs(Node.NONE);
             assertThat(load.acquireAt(7)).isSameAs(Node.NONE);
-            assertThatThrownBy(() -> load.release(Node.NONE)).isInstanceOf(IllegalStateException.class);
+            load.release(Node.NONE);
             assertThat(load.total()).isZero();
         }
     }

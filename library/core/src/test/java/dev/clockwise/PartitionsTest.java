@@ -1,0 +1,214 @@
+package dev.clockwise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIndexOutOfBoundsException;
+
+import dev.clockwise.testkit.Property;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PartitionsTest {
+
+    @ParameterizedTest
+    @CsvSource({"12, 6, 2, 2", "32, 20, 1, 2", "64, 10, 6, 7", "3, 8, 0, 1", "10000, 1000, 10, 10"})
+    void equalWorkersDifferByAtMostOnePartition(int count, int workers, int min, int max) {
+        Partitions partitions = Partitions.assign(count, ids(workers));
+        assertThat(ids(workers))
+                .allSatisfy(id -> assertThat(partitions.ownedBy(id)).hasSizeBetween(min, max));
+    }
+
+    @Test
+    void everyWorkerGetsItsRoundedShare() {
+        Property.check("every worker gets its rounded share", 300, random -> {
+            Map<String, Integer> weights = weights(random, 30);
+            assertEven(Partitions.assign(count(random), weights), weights);
+        });
+    }
+
+    @Test
+    void inputOrderDoesNotMatter() {
+        Property.check("input order does not matter", 100, random -> {
+            Map<String, Integer> weights = weights(random, 30);
+            List<String> ids = new ArrayList<>(weights.keySet());
+            Collections.shuffle(ids, new Random(random.nextLong()));
+            Map<String, Integer> shuffled = new LinkedHashMap<>();
+            ids.forEach(id -> shuffled.put(id, weights.get(id)));
+            int count = count(random);
+            Partitions previous = Partitions.assign(count, ids);
+
+            assertThat(previous).isEqualTo(Partitions.assign(count, weights.keySet()));
+            assertThat(Partitions.assign(count, shuffled)).isEqualTo(Partitions.assign(count, weights));
+            assertThat(previous.rebalance(shuffled)).isEqualTo(previous.rebalance(weights));
+        });
+    }
+
+    @Test
+    void rebalanceKeepsAsManyPartitionsAsAnyEvenAssignment() {
+        Property.check("rebalance moves the minimum", 500, random -> {
+            Partitions previous = random.nextBoolean()
+                    ? Partitions.assign(count(random), weights(random, 10))
+                    : Partitions.restore(random.ints(count(random), 0, 10)
+                            .mapToObj(i -> "w" + i)
+                            .toList());
+            Map<String, Integer> weights = weights(random, 10);
+            int count = random.nextInt(4) == 0 ? count(random) : previous.count();
+            Partitions next = previous.rebalance(count, weights);
+
+            assertEven(next, weights);
+            assertThat(kept(previous, next)).isEqualTo(maxKept(previous, count, weights));
+            assertThat(next.rebalance(weights)).isEqualTo(next);
+        });
+    }
+
+    @Test
+    void joinOrLeaveMovesNothingBetweenOtherEqualWorkers() {
+        Property.check("only the changed worker gains or loses", 200, random -> {
+            List<String> all = Ids.distinct(random, 2 + random.nextInt(20));
+            List<String> others = all.subList(1, all.size());
+            Partitions small = Partitions.assign(count(random), others);
+            Partitions joined = small.rebalance(all);
+            Partitions left = joined.rebalance(others);
+            for (String id : others) {
+                assertThat(joined.gainedBy(id, small)).isEmpty();
+                assertThat(left.lostBy(id, joined)).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void assignKeepsMostPartitionsWhenAWorkerJoins() {
+        Property.check("assign keeps most partitions", 20, random -> {
+            List<String> ids = Ids.distinct(random, 21);
+            long moved = 1024 - kept(Partitions.assign(1024, ids.subList(1, 21)), Partitions.assign(1024, ids));
+            assertThat(moved).isBetween(48L, 3 * 48L);
+        });
+    }
+
+    @Test
+    void gainedAndLostCoverRemovedWorkersAndNewPartitions() {
+        Partitions previous = Partitions.restore(List.of("a", "b", "a", "gone"));
+        Partitions next = Partitions.restore(List.of("a", "a", "b", "b", "a"));
+        assertThat(next.gainedBy("a", previous)).containsExactly(1, 4);
+        assertThat(next.lostBy("a", previous)).containsExactly(2);
+        assertThat(next.lostBy("gone", previous)).containsExactly(3);
+        assertThat(next.ownedBy("gone")).isEmpty();
+        assertThat(next).hasToString("{a=[0, 1, 4], b=[2, 3]}").isNotEqualTo(previous);
+    }
+
+    @Test
+    void restoredAssignmentRebalancesLikeTheOriginal() {
+        Partitions original = Partitions.assign(64, ids(10)).rebalance(ids(7));
+        List<String> saved = new ArrayList<>(original.owners());
+        Partitions restored = Partitions.restore(saved);
+        saved.clear();
+        assertThat(restored).isEqualTo(original).hasSameHashCodeAs(original);
+        assertThat(restored.rebalance(ids(11))).isEqualTo(original.rebalance(ids(11)));
+        assertThat(original.owners()).isUnmodifiable();
+        assertThat(original.ownedBy("w0")).isUnmodifiable();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, Partitions.MAX_COUNT + 1, Integer.MAX_VALUE})
+    void countOutOfRangeIsRejected(int count) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Partitions.assign(count, ids(2)))
+                .withMessageStartingWith("the partition count must be from 1 to 1048576 (was " + count + ")");
+    }
+
+    @Test
+    void invalidWorkersAreRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Partitions.assign(12, List.of("a", "b", "a")))
+                .withMessageContaining("\"a\" was given twice");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Partitions.assign(12, ids(2)).rebalance(List.of()))
+                .withMessage("cannot assign 12 partitions without workers: pass at least one worker id");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Partitions.assign(12, Map.of("a", 0)))
+                .withMessageContaining("all have weight 0");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Partitions.assign(12, Map.of("a", -1)))
+                .withMessageContaining("(was -1)");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Partitions.restore(Arrays.asList("a", null)))
+                .withMessageStartingWith("partition 1 has no worker id");
+    }
+
+    @Test
+    void unknownPartitionIsRejected() {
+        assertThatIndexOutOfBoundsException()
+                .isThrownBy(() -> Partitions.assign(12, ids(2)).owner(12))
+                .withMessage("the partition must be from 0 to 11 (was 12)");
+    }
+
+    private static void assertEven(Partitions partitions, Map<String, Integer> weights) {
+        long total = totalWeight(weights);
+        assertThat(partitions.owners()).isSubsetOf(weights.keySet());
+        weights.forEach((id, weight) -> {
+            long scaledShare = (long) partitions.count() * weight;
+            assertThat((long) partitions.ownedBy(id).size())
+                    .isBetween(scaledShare / total, (scaledShare + total - 1) / total);
+            assertThat(partitions.ownedBy(id))
+                    .isSorted()
+                    .allMatch(partition -> partitions.owner(partition).equals(id));
+        });
+    }
+
+    /** Tries every way to round the shares, and returns the most partitions that can stay with their workers. */
+    private static long maxKept(Partitions previous, int count, Map<String, Integer> weights) {
+        List<String> remaining = previous.owners().stream().limit(count).toList();
+        long total = totalWeight(weights);
+        long max = 0;
+        for (int roundUps = 0; roundUps < 1 << weights.size(); roundUps++) {
+            long assigned = 0;
+            long kept = 0;
+            int bit = 0;
+            for (Map.Entry<String, Integer> worker : weights.entrySet()) {
+                long quota = ((long) count * worker.getValue() + ((roundUps >> bit++) & 1) * (total - 1)) / total;
+                assigned += quota;
+                kept += Math.min(quota, Collections.frequency(remaining, worker.getKey()));
+            }
+            max = assigned == count ? Math.max(max, kept) : max;
+        }
+        return max;
+    }
+
+    private static long kept(Partitions previous, Partitions next) {
+        return IntStream.range(0, Math.min(previous.count(), next.count()))
+                .filter(partition -> previous.owner(partition).equals(next.owner(partition)))
+                .count();
+    }
+
+    private static long totalWeight(Map<String, Integer> weights) {
+        return weights.values().stream().mapToLong(Integer::longValue).sum();
+    }
+
+    private static int count(SplittableRandom random) {
+        return 1 + random.nextInt(random.nextBoolean() ? 15 : 200);
+    }
+
+    private static Map<String, Integer> weights(SplittableRandom random, int maxWorkers) {
+        int maxWeight = List.of(1, 5, 1_000_000_000).get(random.nextInt(3));
+        Map<String, Integer> weights = new LinkedHashMap<>();
+        random.ints(random.nextInt(2 * maxWorkers), 0, maxWorkers)
+                .forEach(i -> weights.put("w" + i, random.nextInt(maxWeight + 1)));
+        weights.put("w" + random.nextInt(maxWorkers), 1);
+        return weights;
+    }
+
+    private static List<String> ids(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "w" + i).toList();
+    }
+}
