@@ -21,7 +21,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Runs JMH benchmarks and stores the best time and allocation of each. Not thread-safe. */
+/** Runs JMH benchmarks and stores the time and allocation of each. Not thread-safe. */
 final class BenchmarkResults {
 
     private static final String ALLOCATION_METRIC = "gc.alloc.rate.norm";
@@ -30,12 +30,13 @@ final class BenchmarkResults {
     private final PrintStream log;
 
     /**
-     * The best result over all iterations.
+     * The result over all iterations.
      *
-     * @param nanos the time per operation
+     * @param nanos the time per operation in the best iteration
+     * @param meanNanos the mean time per operation
      * @param bytes the bytes allocated per operation
      */
-    record Result(double nanos, double bytes) {}
+    record Result(double nanos, double meanNanos, double bytes) {}
 
     /**
      * JMH run settings.
@@ -85,12 +86,12 @@ final class BenchmarkResults {
             for (String name : result.getParams().getParamsKeys()) {
                 key.append(' ').append(result.getParams().getParam(name));
             }
-            resultsByKey.put(key.toString(), bestIteration(result));
+            resultsByKey.put(key.toString(), summarize(result));
         }
     }
 
     @SuppressWarnings("rawtypes") // JMH's API uses raw types
-    private static Result bestIteration(RunResult run) {
+    private static Result summarize(RunResult run) {
         double nanos = Double.MAX_VALUE;
         double bytes = Double.MAX_VALUE;
         for (BenchmarkResult fork : run.getBenchmarkResults()) {
@@ -103,7 +104,7 @@ final class BenchmarkResults {
                 }
             }
         }
-        return new Result(nanos, bytes);
+        return new Result(nanos, run.getPrimaryResult().getScore(), bytes);
     }
 
     /**

@@ -18,13 +18,17 @@ public final class LookupTable {
     private static final String BENCHMARK = "TextLookupBenchmark.owner";
     private static final List<Integer> NODE_COUNTS = List.of(10, 100, 1000);
     private static final int ROUNDS = 7;
-    private static final BenchmarkResults.RunSettings ONE_FORK = new BenchmarkResults.RunSettings(1, 10, 12, 50);
+    private static final BenchmarkResults.RunSettings ONE_FORK = new BenchmarkResults.RunSettings(1, 20, 12, 50);
     private static final ContenderType[] CONTENDERS = {
         ContenderType.RING,
         ContenderType.SLOTS,
+        ContenderType.HASH_RING,
+        ContenderType.HASH_RING_SLOTS,
         ContenderType.JUMP_BACK,
+        ContenderType.JUMP_BACK_ON_BYTES,
         ContenderType.JUMP_BACK_ON_CHARS,
         ContenderType.JUMP_BACK_ANCHOR,
+        ContenderType.JUMP_BACK_ANCHOR_ON_BYTES,
         ContenderType.GUAVA,
         ContenderType.JEDIS
     };
@@ -45,7 +49,7 @@ public final class LookupTable {
                         times.computeIfAbsent(new Cell(contender, nodes), cell -> new ListStatistics())
                                 .addValue(results.find(BENCHMARK, contender, nodes)
                                         .orElseThrow()
-                                        .nanos());
+                                        .meanNanos());
                     }
                 }
             }

@@ -5,6 +5,7 @@ import com.dynatrace.hash4j.consistent.ConsistentHashing;
 import com.dynatrace.hash4j.random.PseudoRandomGeneratorProvider;
 import com.google.common.hash.Hashing;
 import dev.clockwise.Node;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -93,6 +94,18 @@ abstract class BucketContender extends HashBasedContender {
     @Override
     public Object structure() {
         return new Object[0];
+    }
+
+    /** JumpBackHash with the encoder of {@code HashRing}. */
+    static final class JumpBackOnBytes extends JumpBack {
+        JumpBackOnBytes(int nodes) {
+            super(nodes);
+        }
+
+        @Override
+        public Object owner(String key) {
+            return owner(key.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     /** JumpBackHash that hashes a string's characters, without encoding them. A string and its bytes get different owners. */

@@ -69,12 +69,12 @@ public final class ClockwiseContender implements Contender {
     }
 
     @Override
-    public Contender addNode() {
+    public ClockwiseContender addNode() {
         return withPlacement(placement.changedTo(afterJoin));
     }
 
     @Override
-    public Contender removeNode() {
+    public ClockwiseContender removeNode() {
         return withPlacement(placement.changedTo(afterLeave));
     }
 

@@ -7,6 +7,8 @@ import java.util.function.IntFunction;
 public enum ContenderType {
     RING("Clockwise ring", ClockwiseContender::ring),
     SLOTS("Clockwise slots", ClockwiseContender::slots),
+    HASH_RING("Clockwise ring, `HashRing`", nodes -> new HashRingContender(ClockwiseContender.ring(nodes))),
+    HASH_RING_SLOTS("Clockwise slots, `HashRing`", nodes -> new HashRingContender(ClockwiseContender.slots(nodes))),
     SPYMEMCACHED("spymemcached ketama", SpymemcachedContender::new),
     XMEMCACHED("xmemcached ketama", XmemcachedContender::new),
     JEDIS("Jedis 3 sharded", JedisContender::new),
@@ -15,8 +17,10 @@ public enum ContenderType {
     TREE_MAP("`TreeMap` ring", TreeMapRing::new),
     SORTED_ARRAY("sorted `long[]`, binary search", SortedArrayRing::new),
     JUMP_BACK("hash4j JumpBack", BucketContender.JumpBack::new),
+    JUMP_BACK_ON_BYTES("hash4j JumpBack, `getBytes`", BucketContender.JumpBackOnBytes::new),
     JUMP_BACK_ON_CHARS("hash4j JumpBack, `hashCharsToLong`", BucketContender.JumpBackOnChars::new),
     JUMP_BACK_ANCHOR("hash4j JumpBackAnchor", JumpBackAnchor::new),
+    JUMP_BACK_ANCHOR_ON_BYTES("hash4j JumpBackAnchor, `getBytes`", JumpBackAnchor.OnBytes::new),
     GUAVA("Guava `consistentHash`", BucketContender.Guava::new),
     RENDEZVOUS("naive rendezvous", Rendezvous::new);
 

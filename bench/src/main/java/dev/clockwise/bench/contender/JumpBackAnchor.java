@@ -4,9 +4,10 @@ import com.dynatrace.hash4j.consistent.ConsistentBucketSetHasher;
 import com.dynatrace.hash4j.consistent.ConsistentHashing;
 import com.dynatrace.hash4j.random.PseudoRandomGeneratorProvider;
 import dev.clockwise.Node;
+import java.nio.charset.StandardCharsets;
 
 /** JumpBackAnchorHash from hash4j, which allows any bucket to be removed. Changes are made in place. */
-final class JumpBackAnchor extends HashBasedContender {
+class JumpBackAnchor extends HashBasedContender {
 
     private final Members<Node> members;
     private final Node[] nodes;
@@ -59,5 +60,17 @@ final class JumpBackAnchor extends HashBasedContender {
     @Override
     public Object structure() {
         return hasher;
+    }
+
+    /** JumpBackAnchorHash with the encoder of {@code HashRing}. */
+    static final class OnBytes extends JumpBackAnchor {
+        OnBytes(int nodes) {
+            super(nodes);
+        }
+
+        @Override
+        public Object owner(String key) {
+            return owner(key.getBytes(StandardCharsets.UTF_8));
+        }
     }
 }
