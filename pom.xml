@@ -515,6 +515,8 @@
           <version>3.12.0</version>
           <configuration>
             <doclint>all,-missing</doclint>
+            <!-- The plugin would also document packages that are exported only to our own modules. -->
+            <excludePackageNames>dev.clockwise.movement,dev.clockwise.topology.text,dev.clockwise.wire.command,dev.clockwise.wire.reply</excludePackageNames>
             <failOnError>true</failOnError>
             <quiet>true</quiet>
             <detectOfflineLinks>false</detectOfflineLinks>

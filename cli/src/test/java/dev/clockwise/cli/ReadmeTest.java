@@ -1,8 +1,9 @@
 package dev.clockwise.cli;
 
+import static dev.clockwise.cli.ManualExamples.blocks;
+import static dev.clockwise.cli.ManualExamples.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.Balance;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
@@ -24,11 +25,7 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,11 +37,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +51,6 @@ import tools.jackson.databind.JsonNode;
  */
 class ReadmeTest {
 
-    private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)\\n *```", Pattern.DOTALL);
     private static final String README = "README.md";
     private static final String GETTING_STARTED = "docs/guides/getting-started.md";
     private static final String LIBRARY = "docs/guides/library.md";
@@ -70,17 +63,9 @@ class ReadmeTest {
     private Path folder = Path.of("");
 
     @Test
-    void theFiveLinesOfJavaCompileAndRun() throws Exception {
-        assertThat(blocks("java")).hasSize(7); // the last one, for memcached, needs an etcd server
-        Object[] values = run(blocks("java").get(0), "ring, owner, copies, move, balance");
-        Placement ring = (Placement) values[0];
-        assertThat(values[1]).isEqualTo(ring.owner("user:42").id());
-        List<?> copies = (List<?>) values[2];
-        assertThat(copies).hasSize(3);
-        assertThat(((Node) copies.get(0)).id()).isEqualTo(values[1]);
-        Movement move = (Movement) values[3];
-        assertThat(move.flows()).extracting(Flow::to).extracting(Node::id).containsOnly("cache-4");
-        assertThat(((Balance) values[4]).nodes()).hasSize(3);
+    void everyJavaExampleIsAccountedFor() throws IOException {
+        // LibraryGuideTest runs the first example. The last one, for memcached, needs an etcd server.
+        assertThat(guideBlocks("java")).hasSize(7);
     }
 
     @Test
@@ -93,7 +78,7 @@ class ReadmeTest {
                                     + a.port() + "\" }\n  - { id: b, address: \"redis://127.0.0.1:"
                                     + b.port() + "\" }\n")
                     .toString();
-            String java = blocks("java").get(1).replace("topology.yaml", topology);
+            String java = guideBlocks("java").get(1).replace("topology.yaml", topology);
             Object[] values = run(java, "source, router, written, read, length");
             try (TopologySource source = (TopologySource) values[0];
                     Router router = (Router) values[1]) {
@@ -116,7 +101,7 @@ class ReadmeTest {
                 folder.resolve("topology.yaml"),
                 "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + FreePorts.take() + "' }]\n");
         Path ca = ExampleFiles.root().resolve("redis/server/src/test/resources/tls/server.crt");
-        String java = blocks("java")
+        String java = guideBlocks("java")
                 .get(2)
                 .replace("topology.yaml", topology.toString())
                 .replace("ca.pem", ca.toString());
@@ -137,11 +122,11 @@ class ReadmeTest {
 
     @Test
     void placementsCompileAndRun() throws Exception {
-        Object[] values = run(blocks("java").get(3), "slots, three, four");
+        Object[] values = run(guideBlocks("java").get(3), "slots, three, four");
         assertThat(((Placement) values[0]).topology().rule()).isEqualTo(SlotsRule.NATIVE);
         Movement move = Movement.of(Placement.of((Topology) values[1]), Placement.of((Topology) values[2]));
         assertThat(move.flows()).extracting(Flow::to).extracting(Node::id).containsOnly("d");
-        Matcher named = Pattern.compile("\\| `(\\w+Rule\\.\\w+)` \\|").matcher(text());
+        Matcher named = Pattern.compile("\\| `(\\w+Rule\\.\\w+)` \\|").matcher(guideText());
         int rules = 0;
         while (named.find()) {
             rules++;
@@ -167,7 +152,7 @@ class ReadmeTest {
                 "`slots` when `capacity` is set",
                 ModuloRule.NATIVE,
                 "`modulo`");
-        String line = text().replace('\n', ' ');
+        String line = guideText().replace('\n', ' ');
         String exceptions = line.substring(line.indexOf("have exceptions."), line.indexOf("A planner may move"));
         List<Node> nodes =
                 IntStream.range(0, 12).mapToObj(i -> Node.of("n" + i)).toList();
@@ -197,7 +182,7 @@ class ReadmeTest {
 
     @Test
     void aDialectCompilesAndIsAdopted() throws Exception {
-        Object[] values = run(blocks("java").get(4), "servers, kept, none");
+        Object[] values = run(guideBlocks("java").get(4), "servers, kept, none");
         assertThat(((Topology) values[1]).nodes())
                 .allMatch(node -> !node.points().isEmpty());
         assertThat(((Difference) values[2]).share().isZero()).isTrue();
@@ -210,7 +195,7 @@ class ReadmeTest {
         assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adopted)
                         .code())
                 .isZero();
-        String java = blocks(LIBRARY, "java").get(1).replace("topology.yaml", adopted);
+        String java = blocks(LIBRARY, "java").get(6).replace("topology.yaml", adopted);
         Node server = (Node) run(java, "server")[0];
         assertThat(CommandRun.of("owner", "-t", ExampleFiles.path("sessions.yaml"), "user:42")
                         .text())
@@ -249,47 +234,21 @@ class ReadmeTest {
     @Test
     void boundedLoadCompilesAndRuns() throws Exception {
         String ring = "import dev.clockwise.Placement;\nPlacement ring = Placement.ring(\"a\", \"b\");\n";
-        Object[] values = run(ring + blocks("java").get(5), "ring, load, node");
+        Object[] values = run(ring + guideBlocks("java").get(5), "ring, load, node");
         assertThat(((Placement) values[0]).topology().nodes()).contains((Node) values[2]);
         BoundedLoad load = (BoundedLoad) values[1];
         assertThat(load.factor()).isEqualTo("1.25");
         assertThat(load.total()).as("what was acquired was released").isZero();
     }
 
-    /** Compiles and runs statements, and returns these values of theirs. */
     private Object[] run(String statements, String values) throws Exception {
-        String imports = statements.lines().filter(ReadmeTest::isImport).collect(Collectors.joining("\n"));
-        String code = statements.lines().filter(line -> !isImport(line)).collect(Collectors.joining("\n"));
-        String source = imports + "\n" + "public class Snippet {\n  public static Object[] run() throws Exception {\n"
-                + code + "\n    return new Object[] {" + values + "};\n  }\n}\n";
-        Path file = Files.writeString(folder.resolve("Snippet.java"), source);
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter errors = new StringWriter();
-        List<String> options =
-                List.of("-cp", System.getProperty("java.class.path", ""), "-d", folder.toString(), "-proc:none");
-        boolean compiled = compiler.getTask(
-                        errors,
-                        null,
-                        null,
-                        options,
-                        null,
-                        compiler.getStandardFileManager(null, null, null).getJavaFileObjects(file))
-                .call();
-        assertThat(compiled).as(errors.toString()).isTrue();
-        try (URLClassLoader loader = new URLClassLoader(
-                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
-            return (Object[]) loader.loadClass("Snippet").getMethod("run").invoke(null);
-        }
-    }
-
-    private static boolean isImport(String line) {
-        return line.strip().startsWith("import ");
+        return ManualExamples.run(folder, statements, values);
     }
 
     @Test
     void documentedTopologyIsValid() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("topology.yaml"), blocks("yaml").get(0));
+                folder.resolve("topology.yaml"), guideBlocks("yaml").get(0));
         Topology topology = TopologyDocument.read(file);
         assertThat(topology.nodes()).extracting(Node::id).containsExactly("cache-1", "cache-2", "cache-3");
         Placement placement = Placement.of(topology);
@@ -364,12 +323,6 @@ class ReadmeTest {
         }
     }
 
-    @Test
-    void libraryGuideLookupReturnsDocumentedOwner() throws Exception {
-        String java = blocks(LIBRARY, "java").get(0);
-        assertThat(java).contains("// \"" + run(java, "owner")[0] + "\"");
-    }
-
     /** {@code ChoosingTest} runs those of its page. */
     @Test
     void noOtherPageHasConsoleExamples() throws IOException {
@@ -381,7 +334,7 @@ class ReadmeTest {
                         "resharding.md", "planning.md", "migrating-from-twemproxy.md", "choosing-a-placement.md");
     }
 
-    private static List<String> blocks(String language) throws IOException {
+    private static List<String> guideBlocks(String language) throws IOException {
         List<String> all = new ArrayList<>();
         for (String page : GUIDE) {
             all.addAll(blocks(page, language));
@@ -389,31 +342,11 @@ class ReadmeTest {
         return all;
     }
 
-    /** The blocks of a language, those in lists with their indent. */
-    private static List<String> blocks(String page, String language) throws IOException {
-        List<String> blocks = new ArrayList<>();
-        Matcher block = BLOCK.matcher(text(page));
-        while (block.find()) {
-            if (block.group(1).equals(language)) {
-                blocks.add(block.group(2));
-            }
-        }
-        return blocks;
-    }
-
-    private static String text() throws IOException {
+    private static String guideText() throws IOException {
         StringBuilder all = new StringBuilder();
         for (String page : GUIDE) {
             all.append(text(page));
         }
         return all.toString();
-    }
-
-    private static String text(String page) {
-        try {
-            return Files.readString(ExampleFiles.root().resolve(page));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
