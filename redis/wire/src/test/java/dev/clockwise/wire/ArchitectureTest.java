@@ -16,8 +16,8 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise.wire",
                         "dev.clockwise.wire.resp",
-                        "dev.clockwise.wire.reply",
-                        "dev.clockwise.wire.command"),
+                        "dev.clockwise.wire.command",
+                        "dev.clockwise.wire.reply"),
                 List.of(
                         "java.io",
                         "java.lang..",

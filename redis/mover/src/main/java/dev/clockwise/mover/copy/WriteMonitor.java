@@ -9,6 +9,7 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.resp.Value;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -136,7 +137,7 @@ final class WriteMonitor {
                 fail("its server has too much traffic for MONITOR");
             } else if (!nonWriteCommands.contains(name)) {
                 expectedCalls.computeIfPresent(name, (unused, calls) -> calls + 1);
-                onWrite.accept(name, line.arguments());
+                onWrite.accept(name, line.arguments().stream().map(Key::new).toList());
             }
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             fail("the output of MONITOR has an unknown format");
@@ -147,7 +148,7 @@ final class WriteMonitor {
     private boolean isFromCopier(MonitorLine line) {
         String address = line.client();
         callerAddress = address.equals("lua") ? callerAddress : address;
-        copierAddress = line.isSnapshotScript() ? address : copierAddress;
+        copierAddress = line.runsScript("-- clockwise:read") ? address : copierAddress; // the script of KeySnapshot
         return callerAddress.equals(copierAddress);
     }
 
