@@ -81,7 +81,8 @@ public final class CheckCommand extends ReportCommand {
     @Option(
             names = "--keys",
             paramLabel = "FILE",
-            description = "Access log with one key per line and one line per access (- for standard input).")
+            description = "Access log with one key per line and one line per access, or the output of redis-cli"
+                    + " monitor (- for standard input).")
     private @Nullable Path accessLog;
 
     @Option(

@@ -59,6 +59,16 @@ public final class InputWarnings {
         otherWarnings.add(warning + RAW_HINT);
     }
 
+    /** Adds a warning for which {@code --raw} is not a remedy. */
+    void addVerbatim(String warning) {
+        otherWarnings.add(warning);
+    }
+
+    /** Counts a key without inspecting it. */
+    void countKey() {
+        keyCount++;
+    }
+
     void addAll(InputWarnings other) {
         otherWarnings.addAll(other.otherWarnings);
         keyCount += other.keyCount;
@@ -77,6 +87,14 @@ public final class InputWarnings {
         return Formatting.count(count) + " of " + Formatting.count(keyCount);
     }
 
+    /** Prints only the warning about the format if there is one, because the format causes the others. */
+    void report(String name, Terminal terminal, FormatDetector format) {
+        format.warning()
+                .ifPresentOrElse(
+                        warning -> terminal.warn("warning: " + name + ": " + warning + RAW_HINT),
+                        () -> report(name, terminal));
+    }
+
     /** Prints the warnings, prefixed with the input's name. */
     public void report(String name, Terminal terminal) {
         List<String> warnings = new ArrayList<>(otherWarnings);
@@ -87,8 +105,8 @@ public final class InputWarnings {
         }
         if (hasSpreadsheetQuoting || 2 * quotedKeys > keyCount) {
             warnings.add(formatOutOfTotal(quotedKeys)
-                    + " keys are in quotes, which count as part of the key: remove the quotes (redis-cli omits"
-                    + " them when piped)" + RAW_HINT);
+                    + " keys are in quotes, as in CSV or redis-cli output, and the quotes and any numbering count as"
+                    + " part of the key: remove them (redis-cli omits them when piped)" + RAW_HINT);
         }
         if (paddedKeys > 0) {
             warnings.add(formatOutOfTotal(paddedKeys)

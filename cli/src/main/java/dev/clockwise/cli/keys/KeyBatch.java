@@ -34,6 +34,14 @@ public final class KeyBatch {
         return starts[count];
     }
 
+    /** Fills the batch with a single key. */
+    void fill(byte[] key, long block) {
+        bytes = key;
+        blockNumber = block;
+        count = 1;
+        set(0, 0, key.length);
+    }
+
     /** Returns whether the line is the last line of the input and lacks a newline. */
     boolean isUnterminated(int line) {
         return ends[line] == limit;

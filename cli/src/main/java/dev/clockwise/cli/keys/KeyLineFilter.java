@@ -8,17 +8,20 @@ import java.util.regex.Pattern;
 
 /**
  * Cleans up the lines of a text key file before passing them to another sink. Removes trailing CRs, leading byte order
- * marks, blank lines and a header row. Each thread uses its own instance.
+ * marks, blank lines and a header row. Delegates the lines of a MONITOR log to {@link MonitorLogFilter}. Each thread
+ * uses its own instance.
  */
 final class KeyLineFilter implements KeyReader.BatchSink {
 
     private static final String KEY_COLUMN_TITLE = "[\"']?((cache|redis)[ _-]?)?(keys?|key[ _-]?name)[\"']?";
     private static final Pattern HEADER = Pattern.compile("(?i)" + KEY_COLUMN_TITLE);
     private static final Pattern MULTIPLE_COLUMNS =
-            Pattern.compile("(?is)" + KEY_COLUMN_TITLE + "[,;].*|sep=.|[^,]+,+|[^\t]+\t[^\t].*");
+            Pattern.compile("(?is)" + KEY_COLUMN_TITLE + "[,;].*|sep=.|\"[^\"]*\"[,;].*[^\"]|[^,]+,+|[^\t]+\t[^\t].*");
 
     private final KeyReader.BatchSink sink;
     private final InputWarnings warnings = new InputWarnings();
+    private final FormatDetector format;
+    private final MonitorLogFilter monitorLog;
     private boolean sawFirstLine;
     private long carriageReturns;
     private long unterminatedLines;
@@ -26,14 +29,18 @@ final class KeyLineFilter implements KeyReader.BatchSink {
     private long keysWithColorCodes;
     private boolean headerTreatedAsKey;
 
-    KeyLineFilter(KeyReader.BatchSink sink) {
+    KeyLineFilter(KeyReader.BatchSink sink, FormatDetector format) {
         this.sink = sink;
+        this.format = format;
+        this.monitorLog = new MonitorLogFilter(sink, warnings);
     }
 
     /** Merges the warnings of the per-thread filters. */
     static InputWarnings mergeWarnings(List<KeyLineFilter> filters) {
         InputWarnings merged = new InputWarnings();
         filters.forEach(filter -> merged.addAll(filter.warnings));
+        MonitorLogFilter.addWarnings(
+                filters.stream().map(filter -> filter.monitorLog).toList(), merged);
         long carriageReturns =
                 filters.stream().mapToLong(filter -> filter.carriageReturns).sum();
         long unterminatedLines =
@@ -64,6 +71,10 @@ final class KeyLineFilter implements KeyReader.BatchSink {
 
     @Override
     public void acceptBatch(KeyBatch batch) {
+        if (format.isMonitorLog()) {
+            monitorLog.acceptBatch(batch);
+            return;
+        }
         int lines = batch.count();
         int kept = 0;
         byte[] bytes = batch.bytes();
@@ -116,7 +127,7 @@ final class KeyLineFilter implements KeyReader.BatchSink {
             return true;
         }
         if (MULTIPLE_COLUMNS.matcher(line).matches()) {
-            warnings.add("the input appears to have several columns (" + Formatting.quoted(line)
+            warnings.add("the input appears to be CSV or TSV with several columns (" + Formatting.quoted(line)
                     + "), but each whole line is read as one key: keep only the key column");
         } else if (line.indexOf('\r') >= 0) {
             warnings.add("the first key contains a CR, which counts as part of the key: use consistent line endings");

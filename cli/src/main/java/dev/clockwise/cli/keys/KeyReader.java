@@ -10,11 +10,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads keys from a file or standard input, one per line. A key can contain arbitrary bytes, and the final newline is
  * optional. Unless the source is raw, the text encoding and line endings are normalized. Memory per sink is bounded by
- * the block size and the longest key.
+ * the block size and the longest line. A MONITOR log is read as the keys of its commands.
  */
 public final class KeyReader {
 
@@ -33,6 +34,11 @@ public final class KeyReader {
 
         /** Called before a read that may block, so that the sink can flush its output. */
         default void onIdle() {}
+
+        /** Returns whether the writer may wait for the result of one key before it sends the next. */
+        default boolean isInteractive() {
+            return false;
+        }
     }
 
     /** Receives keys one at a time. */
@@ -79,7 +85,7 @@ public final class KeyReader {
      * is raw.
      */
     static void readLines(KeySource source, String name, Terminal terminal, Sink sink) {
-        forEach(source, name, terminal, () -> {}, List.of(sink));
+        forEach(source, name, terminal, () -> {}, text -> text, List.of(sink));
     }
 
     /** Returns the number of counting threads to use on this machine. */
@@ -112,28 +118,39 @@ public final class KeyReader {
         String name = source.name(INPUT_KIND);
         Runnable onIdle = sinks.get(0)::onIdle;
         if (source.raw()) {
-            return forEach(source, name, terminal, onIdle, sinks);
+            return forEach(source, name, terminal, onIdle, text -> text, sinks);
         }
-        List<KeyLineFilter> filters = sinks.stream().map(KeyLineFilter::new).toList();
+        FormatDetector format = new FormatDetector();
+        boolean interactive = sinks.get(0).isInteractive();
+        List<KeyLineFilter> filters =
+                sinks.stream().map(sink -> new KeyLineFilter(sink, format)).toList();
         try {
-            forEach(source, name, terminal, onIdle, filters);
+            forEach(source, name, terminal, onIdle, text -> format.inspect(text, interactive), filters);
         } catch (Output.BrokenPipeException e) {
             KeyLineFilter.mergeWarnings(filters)
-                    .report(name, terminal); // the warnings also apply to the output already printed
+                    .report(name, terminal, format); // the warnings also apply to the output already printed
             throw e;
         }
         InputWarnings warnings = KeyLineFilter.mergeWarnings(filters);
-        warnings.report(name, terminal);
+        warnings.report(name, terminal, format);
         return warnings.keyCount();
     }
 
     private static long forEach(
-            KeySource source, String name, Terminal terminal, Runnable onIdle, List<? extends BatchSink> sinks) {
+            KeySource source,
+            String name,
+            Terminal terminal,
+            Runnable onIdle,
+            UnaryOperator<InputStream> inspector,
+            List<? extends BatchSink> sinks) {
         try (InputStream file = source.open(name, terminal);
                 ByteProgress progress = new ByteProgress(terminal, "reading keys", source.size());
                 InputStream progressStream = new ProgressInputStream(file, onIdle, progress::advance);
                 InputStream text = source.raw() ? progressStream : TextDecoder.open(progressStream)) {
-            return forEach(new BlockReader(source.raw() ? text : CarriageReturnFilter.wrapIfNeeded(text)), name, sinks);
+            return forEach(
+                    new BlockReader(source.raw() ? text : inspector.apply(CarriageReturnFilter.wrapIfNeeded(text))),
+                    name,
+                    sinks);
         } catch (IOException e) {
             throw new CliException(name + " could not be read: " + DocumentFile.reason(e), e);
         }

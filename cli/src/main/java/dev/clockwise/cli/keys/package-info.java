@@ -5,7 +5,7 @@
  *
  * <p>Unless the {@code KeySource} is raw, {@code KeyLineFilter} cleans up the lines and {@code InputWarnings} reports
  * suspicious input. {@code TsvEscaping} escapes keys and ids for tab-separated output, which {@code OwnerFileReader}
- * can read back.
+ * can read back. {@code FormatDetector} recognizes other file formats, and {@code MonitorLogFilter} reads MONITOR logs.
  */
 @NullMarked
 package dev.clockwise.cli.keys;

@@ -161,6 +161,11 @@ public final class OwnerCommand implements Callable<Integer> {
         }
 
         @Override
+        public boolean isInteractive() {
+            return true;
+        }
+
+        @Override
         public void onIdle() {
             if (jsonLines != null) {
                 jsonLines.flush();
