@@ -30,7 +30,8 @@ final class LabelPart {
         SHORT_HOST("{host:short}", node -> ServerName.of(node).shortHostName()),
         SHORT_IP("{ip:short}", node -> ServerName.of(node).shortIp()),
         PORT("{port}", node -> ServerName.of(node).socketPort()),
-        LIST_INDEX("{index}", Node::id);
+        LIST_INDEX("{index}", Node::id),
+        WEIGHT("{weight}", node -> node.weight().toPlainString());
 
         private final String placeholder;
         /**
@@ -63,7 +64,7 @@ final class LabelPart {
         /** Returns the node attributes that the value is derived from, with any optional one last. */
         List<String> attributes() {
             return switch (this) {
-                case TEXT, INDEX, INDEX_FROM_1, INDEX_LE32, ID -> List.of();
+                case TEXT, INDEX, INDEX_FROM_1, INDEX_LE32, ID, WEIGHT -> List.of();
                 case NAME -> List.of("name");
                 case SERVER, SHORT_SERVER, LONG_SERVER, SERVER_HOST, SERVER_PORT, UNIX -> List.of(ServerName.SERVER);
                 case SOCKET, BARE_SOCKET, HOST, SHORT_HOST, SHORT_IP, PORT ->

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  *   <li>{@code {unix}}: the server, if it is a Unix socket path
  *   <li>{@code {name}}: the {@code name} attribute
  *   <li>{@code {index}}: the node's zero-based index in the {@linkplain Listing server list}
+ *   <li>{@code {weight}}: the node's weight, as in 2 or 0.5; changing the weight then moves all of the node's points
  *   <li>{@code {socket}}, {@code {socket:bare}}: the text of a Java socket address, as is or without a leading slash
  *   <li>{@code {host}}, {@code {port}}: the host and port of that socket address
  *   <li>{@code {host:short}}, {@code {ip:short}}: its host or IP address, followed by the port unless that is 11211
@@ -115,7 +116,7 @@ public final class LabelTemplate {
         while (token.find()) {
             parts.add(parsePart(template, token.group()));
         }
-        if (parts.stream().noneMatch(part -> part.kind().dependsOnNode())) {
+        if (parts.stream().noneMatch(part -> part.kind().dependsOnNode() && part.kind() != LabelPart.Kind.WEIGHT)) {
             throw new IllegalArgumentException("label \"" + template
                     + "\" must contain {id}, or all nodes would have the same points: use a template such"
                     + " as {id}#{i}");

@@ -119,7 +119,15 @@ class LabelTemplateTest {
                 .withMessage("unknown placeholder " + placeholder + " in label \"" + template
                         + "\": use one of {i}, {i+1}, {i:le32}, {id}, {name}, {server}, {server:short},"
                         + " {server:long}, {server:host}, {server:port}, {unix}, {socket}, {socket:bare}, {host},"
-                        + " {host:short}, {ip:short}, {port}, {index}");
+                        + " {host:short}, {ip:short}, {port}, {index}, {weight}");
+    }
+
+    @Test
+    void weightIsWrittenInPlainDecimalAndDoesNotIdentifyANode() {
+        LabelTemplate.Speller speller = LabelTemplate.parse("{id}*{weight}-{i}").speller(Topology.of());
+        assertThat(speller.display(Node.of("a").withWeight("10.0"), 7)).isEqualTo("a*10-7");
+        assertThat(speller.display(Node.of("a").withWeight("0.50"), 7)).isEqualTo("a*0.5-7");
+        assertThatIllegalArgumentException().isThrownBy(() -> LabelTemplate.parse("{weight}-{i}"));
     }
 
     @Test
