@@ -35,6 +35,9 @@ public final class DialectRule implements PlacementRule {
      */
     private static final int MAX_POINTS = 1 << 21;
 
+    /** The defaults of parameters added after a dialect's release. Omitting them keeps existing fingerprints stable. */
+    private static final Map<String, List<String>> OMITTED_DEFAULTS = Map.of("jedis3", List.of("nameLabel=since-2.10"));
+
     private final Dialect dialect;
     private final Dialect.Values values;
     private final PlacementRule delegate;
@@ -83,6 +86,7 @@ public final class DialectRule implements PlacementRule {
     public List<String> canonical() {
         List<String> canonical = new ArrayList<>();
         values.values().forEach((name, value) -> canonical.add(name + "=" + value));
+        canonical.removeAll(OMITTED_DEFAULTS.getOrDefault(dialect.name(), List.of()));
         canonical.addAll(delegate.canonical());
         return canonical;
     }

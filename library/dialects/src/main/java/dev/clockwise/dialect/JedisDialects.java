@@ -32,7 +32,7 @@ final class JedisDialects {
     static List<Dialect> all() {
         return List.of(new Dialect(
                 "jedis3",
-                "Jedis 3: ShardedJedis",
+                "Jedis 2 and 3: ShardedJedis",
                 "160 points per unit of weight, labeled with the shard's name or, if it has none, its"
                         + " list position",
                 Proof.RUN,
@@ -42,7 +42,12 @@ final class JedisDialects {
                                 "keyTagPattern",
                                 "whether to hash the whole key or the part that matches \\{(.+?)\\}",
                                 "none",
-                                "DEFAULT_KEY_TAG_PATTERN")),
+                                "DEFAULT_KEY_TAG_PATTERN"),
+                        Parameter.choice(
+                                "nameLabel",
+                                "the Jedis version, for named shards; 2.0.0 to 2.9.3 include the weight in labels",
+                                "since-2.10",
+                                "before-2.10")),
                 List.of(
                         new Attribute("name", "the shard's name; without it, labels use the list position", false),
                         new Attribute(
@@ -55,9 +60,10 @@ final class JedisDialects {
 
     private static PlacementRule ring(Values values) {
         PositionHash hash = values.is("hash", "MD5") ? KeyHashes.KETAMA_MD5 : MURMUR;
+        String named = values.is("nameLabel", "before-2.10") ? "{name}*{weight}{i}" : "{name}*{i}";
         return RingRule.of(hash)
                 .withTag(values.is("keyTagPattern", "none") ? null : KEY_TAG)
-                .withLabel(LabelTemplate.firstOf("{name}*{i}", "SHARD-{index}-NODE-{i}"))
+                .withLabel(LabelTemplate.firstOf(named, "SHARD-{index}-NODE-{i}"))
                 .withPoints(POINTS)
                 .withTie(Tie.LAST_LISTED);
     }
