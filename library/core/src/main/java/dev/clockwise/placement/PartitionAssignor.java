@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class PartitionAssignor {
 
     private static final int UNASSIGNED = -1;
