@@ -6,6 +6,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.ExitCodes;
@@ -56,7 +57,11 @@ public final class BalanceCommand extends ReportCommand {
             keyCounts = ownerCounter.balance();
         }
         Balance balance = BusyIndicator.run(terminal, "computing shares", () -> Balance.of(placement));
-        BalanceReport report = new BalanceReport(placement.topology(), balance, keyCounts);
+        int replicas = placement.topology().replicas();
+        StoredCopies copies = replicas == 1
+                ? null
+                : BusyIndicator.run(terminal, "computing copies", () -> StoredCopies.of(placement, replicas));
+        BalanceReport report = new BalanceReport(placement.topology(), balance, copies, keyCounts);
         print(() -> BalanceText.print(report, terminal), report::write);
         if (placement.ownership().nodes().isEmpty()) {
             terminal.out().flush();

@@ -24,12 +24,15 @@ final class BalanceText {
             terminal.println(summary(report.keyCounts().balance()) + " over "
                     + Formatting.plural(report.keyCounts().keys(), "key"));
         }
+        if (report.copies() != null) {
+            terminal.println("stored copies: " + summary(report.copies().balance()));
+        }
     }
 
     private static TextTable table(BalanceReport report) {
-        TextTable table = report.keyCounts() == null
-                ? new TextTable("NODE", ">WEIGHT", ">SHARE", ">TARGET", ">RATIO", "")
-                : new TextTable("NODE", ">WEIGHT", ">SHARE", ">TARGET", ">RATIO", ">KEYS", "");
+        String headings = "NODE,>WEIGHT,>SHARE,>TARGET,>RATIO," + (report.keyCounts() == null ? "" : ">KEYS,")
+                + (report.copies() == null ? "" : ">STORED,");
+        TextTable table = new TextTable(headings.split(",", -1));
         double largest = report.shares().nodes().stream()
                 .mapToDouble(nodeShare -> nodeShare.share().toDouble())
                 .reduce(1e-9, Math::max);
@@ -43,6 +46,9 @@ final class BalanceText {
             if (report.keyCounts() != null) {
                 cells.add(Formatting.count(
                         report.keyCounts().keysOf(nodeShare.node().id())));
+            }
+            if (report.copies() != null) {
+                cells.add(report.copies().storedBy(nodeShare).toPercent(2));
             }
             cells.add(Bars.of(nodeShare.share().toDouble() / largest, 30));
             table.addRow(cells.toArray(String[]::new));

@@ -3,6 +3,7 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +25,17 @@ final class RedundancyCheck implements Check {
             findings.add(singleCopyFinding(input));
         }
         checkZones(findings, copies, active);
+        if (copies > 1) {
+            StoredCopies stored = StoredCopies.of(input.placement(), copies);
+            stored.above(input.maxBalanceRatio())
+                    .findFirst()
+                    .ifPresent(node -> findings.add(new CheckFinding(
+                            FindingName.UNEVEN_COPIES,
+                            stored.describe(node),
+                            node.ratio().toDouble(),
+                            input.balanceLimit(),
+                            StoredCopies.REMEDY)));
+        }
         if (copies > active.size()) {
             findings.add(tooFewNodesFinding(input, active.size()));
         }
@@ -62,14 +74,23 @@ final class RedundancyCheck implements Check {
 
     private static void checkZones(List<CheckFinding> findings, int copies, List<Node> active) {
         Map<String, Integer> zoneSizes = new HashMap<>();
-        int nodesWithoutZone = 0;
+        List<String> idsWithoutZone = new ArrayList<>();
         for (Node node : active) {
             String zone = node.zone();
             if (zone == null) {
-                nodesWithoutZone++;
+                idsWithoutZone.add(node.quotedId());
             } else {
                 zoneSizes.merge(zone, 1, Integer::sum);
             }
+        }
+        int nodesWithoutZone = idsWithoutZone.size();
+        if (copies > 1 && nodesWithoutZone > 0 && !zoneSizes.isEmpty()) {
+            findings.add(new CheckFinding(
+                    FindingName.MISSING_ZONE,
+                    "no zone is set for " + Formatting.list(idsWithoutZone, 5) + ": copies of a key may share a zone",
+                    nodesWithoutZone,
+                    "all nodes have a zone, or none",
+                    "set each node's zone"));
         }
         boolean singleZone = zoneSizes.size() == 1 && nodesWithoutZone == 0;
         boolean noZones = zoneSizes.isEmpty() && nodesWithoutZone > 0 && copies > 1;

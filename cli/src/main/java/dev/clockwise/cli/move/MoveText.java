@@ -46,8 +46,8 @@ final class MoveText {
         } else {
             plan.printChanges(terminal);
         }
-        String warning = plan.warning();
-        if (warning != null && before.rule().equals(after.rule())) {
+        String warning = before.rule().equals(after.rule()) ? plan.warning() : plan.copyWarning();
+        if (warning != null) {
             terminal.println(Styled.warning(warning));
         }
         terminal.println();

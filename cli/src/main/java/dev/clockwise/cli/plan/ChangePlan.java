@@ -85,6 +85,11 @@ public final class ChangePlan {
         return report.warning();
     }
 
+    /** Returns the part of the {@link #warning} that concerns copies, or null if there is none. */
+    public @Nullable String copyWarning() {
+        return report.copyWarning();
+    }
+
     /** Returns the keys that target nodes already store before they own them; empty if they were not queried. */
     public StaleValues staleValues() {
         return report.staleValues();

@@ -4,9 +4,13 @@ import dev.clockwise.Arc;
 import dev.clockwise.Balance;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
+import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
+import dev.clockwise.Share;
+import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.plan.PlanReport.Side;
@@ -15,10 +19,14 @@ import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link PlanReport} from a movement, and decides whether the change needs a warning. */
 final class PlanAnalysis {
+
+    /** Higher than the limit of {@code check}, because zones are uneven while nodes are added one at a time. */
+    private static final Share MAX_COPY_RATIO = Share.of(2, 1);
 
     private final Movement movement;
     private final @Nullable MovedKeyCounts counts;
@@ -32,9 +40,12 @@ final class PlanAnalysis {
 
     PlanReport report(
             NamedTopology before, NamedTopology after, CopyChange.ReplicationFactors factors, StaleValues staleValues) {
+        boolean replicated = factors.before() > 1 || factors.after() > 1;
+        StoredCopies oldCopies = replicated ? StoredCopies.of(movement.before(), factors.before()) : null;
+        StoredCopies newCopies = replicated ? StoredCopies.of(movement.after(), factors.after()) : null;
         return new PlanReport(
-                new Side(before.name(), before.topology(), Balance.of(movement.before())),
-                new Side(after.name(), after.topology(), Balance.of(movement.after())),
+                new Side(before.name(), before.topology(), Balance.of(movement.before()), oldCopies),
+                new Side(after.name(), after.topology(), Balance.of(movement.after()), newCopies),
                 changes,
                 movement.method(),
                 new Amount(movement.moved(), counts == null ? null : counts.moved()),
@@ -50,7 +61,33 @@ final class PlanAnalysis {
                 counts == null ? 0 : counts.keys(),
                 counts == null ? List.of() : counts.examples(),
                 staleValues,
-                warning());
+                warning(),
+                factors.after() > 1 && oldCopies != null && newCopies != null
+                        ? copyWarning(oldCopies, newCopies)
+                        : null);
+    }
+
+    /** Warns only about problems that the change introduces or worsens, so that they can be repaired in steps. */
+    private @Nullable String copyWarning(StoredCopies before, StoredCopies after) {
+        Topology old = movement.before().topology();
+        List<Node> nodes = movement.after().topology().nodes();
+        boolean zoned = nodes.stream().anyMatch(node -> node.isActive() && node.zone() != null);
+        Predicate<Node> lacksZone = node -> node.isActive() && node.zone() == null;
+        for (Node node : nodes) {
+            if (zoned
+                    && lacksZone.test(node)
+                    && old.node(node.id()).filter(lacksZone).isEmpty()) {
+                return "warning: node " + node.quotedId() + " has no zone, but other nodes do, so copies of a key may"
+                        + " share a zone: set one with --zone " + Formatting.shellQuote(node.id() + "=ZONE");
+            }
+        }
+        return after.above(MAX_COPY_RATIO)
+                .filter(node -> node.ratio().compareTo(before.balance().maxOverMean()) > 0)
+                .filter(node -> after.storedBy(node).compareTo(before.storedBy(node)) > 0)
+                .map(node -> "warning: after the change, " + after.describe(node) + ", and the limit is "
+                        + Formatting.ratio(MAX_COPY_RATIO) + ": " + StoredCopies.REMEDY)
+                .findFirst()
+                .orElse(null);
     }
 
     private List<CountedFlow> flows() {

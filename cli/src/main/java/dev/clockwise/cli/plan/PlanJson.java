@@ -54,7 +54,7 @@ final class PlanJson {
         });
         json.numberOrNull("arcs", report.arcs() == 0 ? null : report.movedArcs());
         json.objectOrNull("copies", report.copies(), this::writeCopies);
-        json.object("oldValues", () -> report.staleValues().write(json));
+        json.object("oldValues", () -> report.staleValues().write(json)).text("warning", report.warning());
     }
 
     private void writeSide(String name, Side side) {
@@ -66,7 +66,8 @@ final class PlanJson {
                         .text("rule", side.topology().rule().type())
                         .number("maxOverMean", side.balance().maxOverMean().toDouble())
                         .number("minOverMean", side.balance().minOverMean().toDouble())
-                        .fingerprints(side.topology()));
+                        .fingerprints(side.topology())
+                        .objectOrNull("storedCopies", side.copies(), copies -> json.balance(copies.balance())));
     }
 
     private Json writeAmount(Amount amount) {

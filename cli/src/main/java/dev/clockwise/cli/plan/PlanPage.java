@@ -2,6 +2,7 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Movement;
 import dev.clockwise.Share;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.TextTable;
@@ -103,6 +104,14 @@ final class PlanPage {
         TextTable table = new TextTable("WHAT", ">BEFORE", ">AFTER");
         for (int i = 0; i < names.size(); i++) {
             table.addRow(names.get(i), before.get(i), after.get(i));
+        }
+        StoredCopies oldCopies = report.before().copies();
+        StoredCopies newCopies = report.after().copies();
+        if (oldCopies != null && newCopies != null) {
+            table.addRow(
+                    "max/mean of stored copies",
+                    Formatting.ratio(oldCopies.balance().maxOverMean()),
+                    Formatting.ratio(newCopies.balance().maxOverMean()));
         }
         return table;
     }

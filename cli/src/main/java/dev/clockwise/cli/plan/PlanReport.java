@@ -5,6 +5,7 @@ import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.inspect.StaleValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param keys the number of user keys counted; 0 without {@code --keys}
  * @param movedKeyExamples the first few user keys that move
  * @param staleValues the keys that target nodes already store before they own them
- * @param warning a warning about the change, or null
+ * @param ownerWarning a warning about the change of owners, or null
+ * @param copyWarning a warning about the placement of copies, or null
  */
 record PlanReport(
         Side before,
@@ -39,15 +41,26 @@ record PlanReport(
         long keys,
         List<String> movedKeyExamples,
         StaleValues staleValues,
-        @Nullable String warning) {
+        @Nullable String ownerWarning,
+        @Nullable String copyWarning) {
+
+    /** Returns all warnings as one line, or null if there is none. */
+    @Nullable
+    String warning() {
+        return ownerWarning == null ? copyWarning : ownerWarning + (copyWarning == null ? "" : "; " + copyWarning);
+    }
 
     /** Returns whether any copy of a key is created or dropped. */
     boolean changesCopies() {
         return copies != null && copies.hasChanges();
     }
 
-    /** The topology before or after the change. */
-    record Side(String name, Topology topology, Balance balance) {}
+    /** The topology before or after the change. {@code copies} is null if both sides have one copy of each key. */
+    record Side(
+            String name,
+            Topology topology,
+            Balance balance,
+            @Nullable StoredCopies copies) {}
 
     /**
      * The differences between the two topologies, ignoring the epoch.

@@ -1,6 +1,8 @@
 package dev.clockwise.cli.plan;
 
+import dev.clockwise.Balance;
 import dev.clockwise.Share;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Bars;
@@ -42,7 +44,12 @@ final class PlanText {
         if (report.arcs() > 0) {
             terminal.println(PlanTables.arcsSummary(report));
         }
-        printBalance(report.before(), report.after());
+        printBalance("", report.before().balance(), report.after().balance());
+        StoredCopies oldCopies = report.before().copies();
+        StoredCopies newCopies = report.after().copies();
+        if (oldCopies != null && newCopies != null) {
+            printBalance("stored copies: ", oldCopies.balance(), newCopies.balance());
+        }
         printCopies();
         if (!report.movedKeyExamples().isEmpty()) {
             terminal.println();
@@ -97,11 +104,11 @@ final class PlanText {
         return amount.keys() == null ? amount.share() : Share.of(amount.keys(), report.keys());
     }
 
-    private void printBalance(Side before, Side after) {
-        terminal.println("max/mean " + Formatting.ratio(before.balance().maxOverMean()) + " → "
-                + Formatting.ratio(after.balance().maxOverMean()) + ", min/mean "
-                + Formatting.ratio(before.balance().minOverMean()) + " → "
-                + Formatting.ratio(after.balance().minOverMean()));
+    private void printBalance(String label, Balance before, Balance after) {
+        terminal.println(label + "max/mean " + Formatting.ratio(before.maxOverMean()) + " → "
+                + Formatting.ratio(after.maxOverMean()) + ", min/mean "
+                + Formatting.ratio(before.minOverMean()) + " → "
+                + Formatting.ratio(after.minOverMean()));
     }
 
     private void printCopies() {

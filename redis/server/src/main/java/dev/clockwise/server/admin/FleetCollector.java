@@ -6,6 +6,7 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.document.KeyShares;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ final class FleetCollector implements AutoCloseable {
     private final FleetProbe probe;
     private @Nullable Placement targetPlacement;
     private @Nullable KeyFlows flows;
+    private @Nullable Placement storedPlacement;
+    private Map<String, Double> storedShares = Map.of();
 
     FleetCollector(ServedCluster cluster) {
         this.cluster = cluster;
@@ -61,10 +64,12 @@ final class FleetCollector implements AutoCloseable {
                         table.isCluster()
                                 ? (double) nodeShare.node().points().size() / ClusterView.SLOTS
                                 : nodeShare.share().toDouble()));
+        Map<String, Double> stored = table.revision().storedReplicas() > 1 ? storedShares(table) : shares;
         List<FleetSnapshot.NodeRow> rows = NodeSnapshot.fromHealthChecks(cluster, table).stream()
                 .map(node -> new FleetSnapshot.NodeRow(
                         node,
                         shares.getOrDefault(node.node().id(), 0.0),
+                        stored.getOrDefault(node.node().id(), 0.0),
                         nodeHistory.statsOf(node.status()),
                         probe.usageOf(node.node())))
                 .toList();
@@ -77,6 +82,16 @@ final class FleetCollector implements AutoCloseable {
                 flows(table, peers.move()),
                 peers,
                 BusyKeySnapshot.of(cluster, MAX_HOT_KEYS));
+    }
+
+    private synchronized Map<String, Double> storedShares(RoutingTable table) {
+        if (table.placement() != storedPlacement) {
+            storedPlacement = table.placement();
+            storedShares = new HashMap<>();
+            KeyShares.storedByNode(storedPlacement, table.revision().storedReplicas())
+                    .forEach((id, share) -> storedShares.put(id, share.toDouble()));
+        }
+        return storedShares;
     }
 
     /** Returns the most recent topology versions, oldest first. */

@@ -122,6 +122,7 @@ final class FleetEndpoint implements AdminEndpoint {
                                     MAX_TEXT_LENGTH))
                     .number("trouble", FleetSnapshot.severity(row, totalCommands))
                     .number("share", row.share())
+                    .number("storedShare", row.storedShare())
                     .number("commandsPerSecond", Math.round(traffic.rate()))
                     .number("errorsPerSecond", Math.ceil(10 * traffic.errorRate()) / 10)
                     .numberOrNull("keys", usage == null ? null : usage.keys())

@@ -38,10 +38,11 @@ record FleetSnapshot(
      */
     private static final double ERROR_RATE_THRESHOLD = 0.1;
 
-    /** One node, with its share of the keys. */
+    /** One node, with the shares of the keys that it owns and that it stores. */
     record NodeRow(
             NodeSnapshot snapshot,
             double share,
+            double storedShare,
             NodeHistory.TrafficStats traffic,
             FleetProbe.@Nullable NodeUsage usage) {
 
@@ -153,11 +154,11 @@ record FleetSnapshot(
         }
         double share = inSyncRows.stream()
                 .filter(row -> row.usage() != null)
-                .mapToDouble(NodeRow::share)
+                .mapToDouble(NodeRow::storedShare)
                 .sum();
         long storedKeys = inSyncRows.stream()
                 .mapToLong(row -> row.usage() == null ? 0 : row.usage().keys())
                 .sum();
-        return share == 0 ? 0 : Math.round(storedKeys / share * resyncing.share());
+        return share == 0 ? 0 : Math.round(storedKeys / share * resyncing.storedShare());
     }
 }

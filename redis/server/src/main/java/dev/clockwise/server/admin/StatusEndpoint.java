@@ -63,6 +63,7 @@ final class StatusEndpoint implements AdminEndpoint {
                 .text("sync", replica == null ? null : replica.member().state().word())
                 .text("zone", row.node().zone())
                 .number("share", row.share())
+                .number("storedShare", row.storedShare())
                 .numberOrNull("keys", usage == null ? null : usage.keys())
                 .numberOrNull("usedBytes", usage == null ? null : usage.bytes())
                 .numberOrNull("maxBytes", usage == null || usage.maxBytes() == 0 ? null : usage.maxBytes());

@@ -78,6 +78,8 @@ final class WhatIfEndpoint implements AdminEndpoint {
         String address = change.equals("add") && !embedded && !table.isCluster()
                 ? " --address " + Formatting.shellQuote(id + "=redis://HOST:PORT")
                 : "";
+        boolean zoned = before.replicas() > 1 && before.nodes().stream().anyMatch(node -> node.zone() != null);
+        String zone = change.equals("add") && zoned ? " --zone " + Formatting.shellQuote(id + "=ZONE") : "";
         return AdminResponse.json(
                 200,
                 json -> flows.write(json.nullField("problem")
@@ -87,7 +89,8 @@ final class WhatIfEndpoint implements AdminEndpoint {
                         .text(
                                 "command",
                                 Headline.commandLine(cluster, "move") + " --" + change
-                                        + (id.startsWith("-") ? "=" : " ") + Formatting.shellQuote(option) + address)));
+                                        + (id.startsWith("-") ? "=" : " ") + Formatting.shellQuote(option) + address
+                                        + zone)));
     }
 
     private static Topology applyChange(RoutingTable table, String change, String id, String weight) {
