@@ -20,6 +20,7 @@ public enum FindingName {
     COPIES_OVER_ZONES("the replication factor exceeds the number of zones"),
     UNEVEN_COPIES("the stored copies are more uneven than --balance allows"),
     MISSING_ZONE("only some nodes of a replicated topology have a zone"),
+    SAME_SERVER("nodes of a replicated topology share a server"),
     NOT_IN_SYNC("nodes of a replicated topology are out of sync or resyncing"),
     REPLICATION_MISFIT("a replicated topology was changed without a move, so routers reject it"),
     EQUAL_WEIGHTS("the nodes have equal weights but different capacities (--size)"),

@@ -7,7 +7,6 @@ import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +35,16 @@ final class RedundancyCheck implements Check {
                             input.balanceLimit(),
                             StoredCopies.REMEDY)));
         }
+        int servers = ServerGroups.of(input.balance()).size();
+        if (copies > 1 && servers < active.size()) {
+            findings.add(new CheckFinding(
+                    FindingName.SAME_SERVER,
+                    Formatting.count(active.size()) + " active nodes are on " + Formatting.plural(servers, "server")
+                            + ": copies of a key may share a server",
+                    servers,
+                    "one server for each node",
+                    "give each node its own server"));
+        }
         if (copies > active.size()) {
             findings.add(tooFewNodesFinding(input, active.size()));
         }
@@ -60,16 +69,17 @@ final class RedundancyCheck implements Check {
     }
 
     private static CheckFinding singleCopyFinding(CheckInput input) {
-        Share largest = input.activeShares().stream()
-                .map(Balance.NodeShare::share)
-                .max(Comparator.naturalOrder())
-                .orElse(Share.ZERO);
+        List<List<Balance.NodeShare>> servers = ServerGroups.of(input.balance());
+        Share largest = servers.isEmpty() ? Share.ZERO : ServerGroups.share(servers.get(0));
+        boolean shared = servers.size() < input.activeShares().size();
         return new CheckFinding(
                 FindingName.ONE_COPY,
-                "1 copy of each key: losing a node loses up to " + Formatting.percent(largest) + " of the keys",
+                "1 copy of each key: losing a " + (shared ? "server" : "node") + " loses up to "
+                        + Formatting.percent(largest) + " of the keys",
                 1,
                 "at least 2 copies, unless the data can be reloaded",
-                "accept this finding for a cache, or enable replication with clockwise move --replicas 2");
+                "accept this finding for a cache, or " + (shared ? "give each node its own server and " : "")
+                        + "enable replication with clockwise move --replicas 2");
     }
 
     private static void checkZones(List<CheckFinding> findings, int copies, List<Node> active) {
