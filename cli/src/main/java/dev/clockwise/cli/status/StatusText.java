@@ -67,12 +67,16 @@ final class StatusText {
     private void printNodes(List<Mapping> nodes) {
         TextTable table = new TextTable("NODE", "STATE", "ZONE", ">SHARE", ">KEYS", ">MEMORY", "ADDRESS");
         for (Mapping node : nodes) {
+            // Routers of earlier releases do not send this field.
+            String noCount = node.find("countedUnder") == null || isNull(node, "countedUnder")
+                    ? NONE
+                    : "see " + text(node, "countedUnder");
             table.addRow(
                     text(node, "id"),
                     text(node, "state") + (isNull(node, "sync") ? "" : ", " + text(node, "sync")),
                     textOrNone(node, "zone"),
                     percent(node, "share"),
-                    isNull(node, "keys") ? NONE : count(node, "keys"),
+                    isNull(node, "keys") ? noCount : count(node, "keys"),
                     bytes(node, "usedBytes") + (isNull(node, "maxBytes") ? "" : " of " + bytes(node, "maxBytes")),
                     textOrNone(node, "address"));
         }

@@ -12,10 +12,12 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -134,13 +136,22 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
         Presence.parseAll(clients).forEach(presence -> byRouter.put(presence.router(), presence));
         Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());
         String role = Presence.roleOf(revision.topology(), node);
+        // A router announces one role for each node of a shared server.
+        boolean hasOtherRoles = Presence.parseAll(clients).stream()
+                .anyMatch(presence -> !presence.role().equals(role));
+        Set<String> roles = new HashSet<>(Set.of(role));
+        String server = NodeClientFactory.hostAndPort(node);
+        revision.topology().nodes().stream()
+                .filter(other ->
+                        hasOtherRoles && NodeClientFactory.hostAndPort(other).equalsIgnoreCase(server))
+                .forEach(other -> roles.add(Presence.roleOf(revision.topology(), other)));
         Map<String, RouterEntry> routers = new HashMap<>();
         for (ClientEntry client : clients) {
             for (Presence parsed : Presence.parseAll(List.of(client))) {
                 Presence presence = parsed.role().equals(Presence.UNREPORTED)
                         ? byRouter.getOrDefault(parsed.router(), parsed)
                         : parsed;
-                State state = classify(presence, revision.version(), role);
+                State state = classify(presence, revision.version(), roles);
                 Instant connectedSince = now.minusSeconds(client.number("age"));
                 RouterEntry router = new RouterEntry(
                         presence.router(),
@@ -157,7 +168,7 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
         return routers;
     }
 
-    private static State classify(Presence presence, long version, String role) {
+    private static State classify(Presence presence, long version, Set<String> roles) {
         boolean hasNoRecord = presence.role().equals(Presence.UNREPORTED);
         if (hasNoRecord && presence.version() == 0) {
             return State.UNTOLD;
@@ -168,6 +179,6 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
         if (presence.version() != version) {
             return presence.version() < version ? State.BEHIND : State.AHEAD;
         }
-        return hasNoRecord || presence.role().equals(role) ? State.CURRENT : State.DIFFERENT;
+        return hasNoRecord || roles.contains(presence.role()) ? State.CURRENT : State.DIFFERENT;
     }
 }

@@ -146,8 +146,8 @@ final class ServerChecks {
             long nodeCount = countNodesAt(server);
             for (ConnectedRouters.RouterEntry router : server.routers()) {
                 String name = router.name() + " on " + router.host();
-                // Ignore DIFFERENT for a server that backs several nodes, and AHEAD while another mover is running.
-                boolean differs = (router.state() == ConnectedRouters.State.DIFFERENT && nodeCount == 1)
+                // Ignore AHEAD while another mover is running.
+                boolean differs = router.state() == ConnectedRouters.State.DIFFERENT
                         || (router.state() == ConnectedRouters.State.AHEAD
                                 && current.next().isEmpty());
                 if (nodeCount == 0 ? !sourceRouters.contains(router.name()) : differs) {

@@ -66,7 +66,7 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public boolean requiresEmptyPipeline(RoutingMode routingMode) {
-        return false;
+        return planner.requiresIsolation(routingMode);
     }
 
     @Override

@@ -34,6 +34,9 @@ final class CommandDispatcher {
      * the request.
      */
     void dispatch(RedisClient client, Command command, Backend backend) {
+        if (backend.planner().requiresIsolation(command.routingMode())) {
+            command.session().pauseUntilReplied();
+        }
         switch (command.routingMode()) {
             case KEYED, SPLIT, ANY, CHANNEL -> backend.send(command, ReplyMerger::join);
             case EVERY -> broadcast(command, backend);

@@ -86,7 +86,7 @@ public final class FleetLog implements FleetEvents {
             if (other != null) {
                 LOG.warn(
                         "{} gives nodes {} and {} the same address, {}: that server gets both shares,"
-                                + " and SCAN and DBSIZE count its keys twice; use a separate server for each node",
+                                + " and both nodes fail together; check that this is intended",
                         subject,
                         other.quotedId(),
                         node.quotedId(),

@@ -37,6 +37,9 @@ public final class RoutingTable {
     private final boolean overdue;
     private final ResolvedRevision resolved;
 
+    /** Built on first use, because it parses every address and most tables never need it. */
+    private volatile @Nullable SharedServers sharedServers;
+
     private RoutingTable(
             ResolvedRevision resolved,
             Placement placement,
@@ -167,6 +170,27 @@ public final class RoutingTable {
     /** Returns the active nodes, excluding those whose replicas are serving in their place. */
     public List<Node> serving() {
         return serving;
+    }
+
+    /** Returns one of the {@link #serving} nodes for each server address. */
+    public List<Node> servers() {
+        return sharedServers().representativesIn(serving);
+    }
+
+    /**
+     * Returns the nodes that share servers. Active nodes take precedence as representatives.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    public SharedServers sharedServers() {
+        SharedServers shared = sharedServers;
+        if (shared == null) {
+            Stream<Node> nodes = Stream.of(active, joining(), topology.nodes()).flatMap(List::stream);
+            shared = new SharedServers(isCluster() ? List.of() : nodes.toList());
+            sharedServers = shared;
+        }
+        return shared;
     }
 
     /** Returns a value that differs between two tables if they may route a key to different connections. */

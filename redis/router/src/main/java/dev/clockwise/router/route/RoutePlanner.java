@@ -171,11 +171,12 @@ public class RoutePlanner {
     public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {}
 
     /**
-     * Returns whether SCAN, KEYS and RANDOMKEY should return a key found on a node. Keys that the node does not serve
-     * are hidden.
+     * Returns whether SCAN, KEYS and RANDOMKEY should return a key found on a node. Keys that its server does not
+     * serve are hidden.
      */
     public boolean isListed(Node node, byte[] key) {
-        return serves(node, key, KeyPolicy.Use.READ);
+        Node serving = table.sharedServers().representativeOf(selectReadNode(key));
+        return !ReservedKeys.contains(key) && Endpoint.of(serving).equals(Endpoint.of(node));
     }
 
     /** Returns a number that changes when scans must restart although the servers are the same. All routers agree on it. */
@@ -271,13 +272,22 @@ public class RoutePlanner {
         return requireOwner(loop.anyNode());
     }
 
-    /** Returns all nodes that serve keys, or throws if there is none. */
+    /** Returns one node for each server that serves keys, or throws if there is none. */
     public List<Node> allNodes() {
         if (table.active().isEmpty()) {
             throw new RefusedException(NO_OWNER_ERROR);
         }
 
-        return table.serving();
+        return table.servers();
+    }
+
+    /**
+     * Returns whether a command must run apart from the rest of its pipeline. Each node has its own connection, so a
+     * command sent once to a shared server is not ordered with the commands for that server's other nodes.
+     */
+    public final boolean requiresIsolation(RoutingMode mode) {
+        return (mode == RoutingMode.EVERY || mode == RoutingMode.SCAN)
+                && table.servers().size() < table.serving().size();
     }
 
     /** Like {@link #allNodes}, for a command that must reach every key. */

@@ -53,7 +53,7 @@ final class KeyCountCommands {
                         i -> ValueParser.parse(replies[nodes + i]) instanceof Value.Number found ? found.number() : 0)
                 .sum();
         // Assume that nodes which were not queried have as many keys as the others.
-        int active = table.active().size();
+        int active = table.sharedServers().representativesIn(table.active()).size();
         double scale =
                 (double) active / nodes / Math.min(active, table.revision().storedReplicas());
         ByteBuf merged = joiner.join(command.spec(), plan, Arrays.copyOf(replies, nodes), client);

@@ -31,7 +31,7 @@ public class StandaloneBackend extends AbstractBackend {
         }
         if (command.spec().aggregation() == ReplyAggregation.FIRST
                 && name.matches("script\\|(load|flush)|function\\|.*")) {
-            table.joining().forEach(node -> sendToJoiningNode(command, node));
+            table.sharedServers().representativesIn(table.joining()).forEach(node -> sendToJoiningNode(command, node));
         }
         super.broadcast(command, joiner);
     }

@@ -125,6 +125,7 @@ final class FleetEndpoint implements AdminEndpoint {
                     .number("storedShare", row.storedShare())
                     .number("commandsPerSecond", Math.round(traffic.rate()))
                     .number("errorsPerSecond", Math.ceil(10 * traffic.errorRate()) / 10)
+                    .text("countedUnder", fleet.countedUnder(row))
                     .numberOrNull("keys", usage == null ? null : usage.keys())
                     .numberOrNull("bytes", usage == null ? null : usage.bytes())
                     .numberOrNull("limit", usage == null || usage.maxBytes() == 0 ? null : usage.maxBytes())

@@ -92,8 +92,9 @@ final class FleetProbe implements AutoCloseable {
         if (isFirstRefresh || now - lastUsageNanos > USAGE_INTERVAL_NANOS) {
             lastUsageNanos = now;
             connections.keepOnly(upNodes);
-            usageByNode.keySet().retainAll(upNodes.stream().map(Node::id).collect(Collectors.toSet()));
-            usageRequests = CompletableFuture.allOf(upNodes.stream()
+            List<Node> servers = table.sharedServers().representativesIn(upNodes);
+            usageByNode.keySet().retainAll(servers.stream().map(Node::id).collect(Collectors.toSet()));
+            usageRequests = CompletableFuture.allOf(servers.stream()
                     .map(node -> fetchUsage(connections, table, node))
                     .toArray(CompletableFuture<?>[]::new));
         }

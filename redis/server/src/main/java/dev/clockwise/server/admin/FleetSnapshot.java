@@ -91,6 +91,13 @@ record FleetSnapshot(
                 .orElse(row.snapshot().stateName());
     }
 
+    /** Returns the id of another node whose row has the key count and memory of this node's server, or null. */
+    @Nullable
+    String countedUnder(NodeRow row) {
+        String id = table.sharedServers().representativeOf(row.node()).id();
+        return id.equals(row.node().id()) ? null : id;
+    }
+
     long totalCommands() {
         return rows.stream().mapToLong(row -> row.traffic().commands()).sum();
     }

@@ -64,6 +64,7 @@ final class StatusEndpoint implements AdminEndpoint {
                 .text("zone", row.node().zone())
                 .number("share", row.share())
                 .number("storedShare", row.storedShare())
+                .text("countedUnder", fleet.countedUnder(row))
                 .numberOrNull("keys", usage == null ? null : usage.keys())
                 .numberOrNull("usedBytes", usage == null ? null : usage.bytes())
                 .numberOrNull("maxBytes", usage == null || usage.maxBytes() == 0 ? null : usage.maxBytes());

@@ -1,0 +1,249 @@
+package dev.clockwise.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.clockwise.Node;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** An imported twemproxy pool with 16 names on 4 servers, and 1,000 keys. Nodes a0 to a3 share the first server. */
+class SharedServersTest {
+
+    private static final List<String> KEYS =
+            IntStream.range(0, 1000).mapToObj(i -> "k" + i + ":key").toList();
+    private static final String WRITE_ALL = KEYS.stream().collect(Collectors.joining(" v ", "MSET ", " v"));
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    private final List<RedisServer> servers = new ArrayList<>();
+    private final RoutedFile fleet;
+    private final TestClient client;
+
+    SharedServersTest(@TempDir Path folder) throws Exception {
+        StringBuilder pool = new StringBuilder(
+                "pool:\n  listen: 127.0.0.1:22121\n  redis: true\n  hash: md5\n  distribution: ketama\n  servers:\n");
+        for (char name = 'a'; name <= 'd'; name++) {
+            RedisServer server = resources.add(RedisServer.start(FreePorts.take()));
+            servers.add(server);
+            for (int i = 0; i < 4; i++) {
+                pool.append("    - 127.0.0.1:" + server.port() + ":1 " + name + i + "\n");
+            }
+        }
+        Path source = Files.writeString(folder.resolve("nutcracker.yml"), pool);
+        CommandRun imported = CommandRun.of("import", source.toString());
+        assertThat(imported.text()).as(imported.err()).isNotEmpty();
+        fleet = RoutedFile.start(Files.write(folder.resolve("t.yaml"), imported.out()), resources);
+        client = resources.add(fleet.connect());
+        assertThat(client.call(WRITE_ALL)).startsWith("+OK");
+    }
+
+    @Test
+    void keyCountsIncludeEachServerOnce() throws IOException {
+        assertThat(client.call("DBSIZE")).isEqualTo(":1000\r\n");
+        assertThat(client.call("INFO keyspace")).contains("db0:keys=1000,");
+    }
+
+    @Test
+    void keyListingsReadEachServerOnce() throws IOException {
+        List<String> scanned = new ArrayList<>();
+        String cursor = "0";
+        do {
+            List<String> reply =
+                    client.call("SCAN " + cursor + " COUNT 5000").lines().toList();
+            cursor = reply.get(2);
+            reply.stream().filter(line -> line.startsWith("k")).forEach(scanned::add);
+        } while (!cursor.equals("0"));
+        assertThat(scanned).containsExactlyInAnyOrderElementsOf(KEYS);
+        assertThat(client.call("KEYS *")).startsWith("*1000\r\n");
+        assertThat(client.call("RANDOMKEY")).contains(":key");
+        assertThat(callFirstServer("INFO commandstats")).contains("cmdstat_scan:calls=1,", "cmdstat_keys:calls=1,");
+    }
+
+    @Test
+    void aPipelinedFlushDeletesEarlierWritesAndKeepsLaterOnes() throws IOException {
+        for (int round = 0; round < 20; round++) {
+            client.send((WRITE_ALL.replace("key", "old") + "\r\nFLUSHALL\r\n" + WRITE_ALL + "\r\nKEYS *\r\n")
+                    .getBytes(UTF_8));
+            assertThat(read() + read() + read()).isEqualTo("+OK\r\n".repeat(3));
+            assertThat(read().lines().findFirst()).contains("*1000");
+            assertAllKeysExist();
+        }
+    }
+
+    @Test
+    void aPipelineContinuesAfterBroadcastsThatTheRouterAnswersItself() throws IOException {
+        client.send("CONFIG GET databases\r\nSCAN x\r\nDBSIZE\r\nPING\r\n".getBytes(UTF_8));
+        assertThat(read() + read() + read() + read())
+                .containsSubsequence("databases", "invalid cursor", ":1000", "PONG");
+    }
+
+    @Test
+    void functionsAreLoadedAndDeletedOncePerServer() throws IOException {
+        assertThat(loadLibrary("")).isEqualTo("$3\r\nlib\r\n");
+        assertThat(client.call("FUNCTION DELETE lib")).startsWith("+OK");
+    }
+
+    @Test
+    void functionsAreLoadedOnceWhileANodeJoinsOnAServerInUse() throws IOException {
+        Revision current = TopologyDocument.readRevision(fleet.file());
+        Revision copying =
+                current.thenCopying(current.topology().plus(Node.of("new").withAddress(address(0))));
+        Files.writeString(fleet.file(), TopologyDocument.write(copying, DocumentFormat.YAML));
+        await().until(() -> fleet.json("/page/fleet").get("version").asLong() == copying.version());
+        assertThat(loadLibrary("")).isEqualTo("$3\r\nlib\r\n");
+        assertThat(client.call("FUNCTION DELETE lib")).startsWith("+OK");
+        assertThat(callFirstServer("INFO commandstats")).contains("cmdstat_function|delete:calls=1,");
+    }
+
+    @Test
+    void aRestartedServerGetsItsFunctionsFromAnotherServer() throws Exception {
+        loadLibrary("REPLACE");
+        servers.get(0).close();
+        servers.set(0, resources.add(RedisServer.start(servers.get(0).port())));
+        await().until(() -> callFirstServer("FUNCTION LIST").contains("library_name"));
+    }
+
+    @Test
+    void aPatternSubscriberIsCountedOnceAndGetsEachMessageOnce() throws IOException {
+        TestClient publisher = resources.add(fleet.connect());
+        client.call("PSUBSCRIBE news*");
+        assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":1\r\n");
+        for (String message : List.of("first", "second")) {
+            assertThat(publisher.call("PUBLISH news " + message)).isEqualTo(":1\r\n");
+            assertThat(read()).contains(message);
+        }
+    }
+
+    @Test
+    void statusAndThePageCountEachServerOnce() {
+        for (String path : List.of("/status", "/page/fleet")) {
+            await().untilAsserted(() -> assertThat(fleet.json(path).findValues("keys").stream()
+                            .filter(JsonNode::isNumber)
+                            .mapToLong(JsonNode::asLong)
+                            .sum())
+                    .isEqualTo(1000));
+        }
+        assertThat(CommandRun.expecting(0, "status --admin " + fleet.admin().url())
+                        .text())
+                .containsPattern("\na1 .* see a0");
+    }
+
+    @Test
+    void theRouterIsReportedAsCurrent() {
+        awaitAnnouncements();
+        assertThat(fleet.run(0, "topology routers --json").text())
+                .contains("current")
+                .doesNotContain("different");
+    }
+
+    @Test
+    void moveDetectsThatTheRouterServesAnotherTopology() throws IOException {
+        awaitAnnouncements();
+        Path other = Files.writeString(
+                fleet.file().resolveSibling("other.yaml"),
+                Files.readString(fleet.file()).replace("d3", "d4"));
+        assertThat(CommandRun.expecting(1, "move --remove a0 -t " + other).text())
+                .contains("another topology is served");
+    }
+
+    @Test
+    void auditRemovesOnlyKeysOfOtherServers() throws IOException {
+        awaitAnnouncements();
+        assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
+        callFirstServer(WRITE_ALL);
+        fleet.run(0, "audit --remove --yes");
+        assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
+        assertAllKeysExist();
+    }
+
+    @Test
+    @Tag("long")
+    void movesKeepAllKeys() throws IOException {
+        for (String change : List.of(
+                "--remove a0",
+                "--add new --address new=" + address(1),
+                "--replace c0=" + address(3),
+                "--reverse",
+                "--weight b0=0")) {
+            fleet.run(0, "move --yes " + change);
+            assertAllKeysExist();
+            assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
+        }
+    }
+
+    @Test
+    void replicationAndASecondAddressForAServerAreRefused() throws IOException {
+        for (String change :
+                List.of("--replicas=2", "--replace=a0=" + address(0).replace("127.0.0.1", "localhost"))) {
+            CommandRun move = CommandRun.of(
+                    "move", change, "--yes", "--force", "-t", fleet.file().toString());
+            assertThat(move.code()).isNotZero();
+            assertThat(move.text() + move.err()).containsPattern("the same (server|address)");
+        }
+        assertAllKeysExist();
+    }
+
+    private void awaitAnnouncements() {
+        for (RedisServer server : servers) {
+            await().until(() -> call(server, "CLIENT LIST")
+                            .lines()
+                            .filter(line -> line.contains(",serves:"))
+                            .count()
+                    == 4);
+        }
+    }
+
+    private void assertAllKeysExist() throws IOException {
+        assertThat(client.call("EXISTS " + String.join(" ", KEYS))).isEqualTo(":1000\r\n");
+    }
+
+    private String loadLibrary(String option) throws IOException {
+        assumeFalse(callFirstServer("FUNCTION LIST").startsWith("-"), "functions need Redis 7");
+        String code = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
+        if (option.isEmpty()) {
+            client.send("FUNCTION", "LOAD", code);
+        } else {
+            client.send("FUNCTION", "LOAD", option, code);
+        }
+        return read();
+    }
+
+    private String read() throws IOException {
+        return new String(client.read(), UTF_8);
+    }
+
+    private String callFirstServer(String command) throws IOException {
+        return call(servers.get(0), command);
+    }
+
+    private static String call(RedisServer server, String command) throws IOException {
+        try (TestClient direct = server.connect()) {
+            return direct.call(command);
+        }
+    }
+
+    private String address(int server) {
+        return "redis://127.0.0.1:" + servers.get(server).port();
+    }
+}
