@@ -23,8 +23,10 @@ record BalanceReport(
 
     void write(Json json) {
         json.objects("nodes", shares.nodes(), nodeShare -> writeNode(nodeShare, json))
-                .balance(shares)
-                .objectOrNull("storedCopies", copies, stored -> json.balance(stored.balance()));
+                .balance(shares);
+        if (copies != null) {
+            json.object("storedCopies", () -> json.balance(copies.balance()));
+        }
         if (keyCounts != null) {
             json.object("counted", () -> json.number("keys", keyCounts.keys()).balance(keyCounts.balance()));
         }
@@ -35,7 +37,9 @@ record BalanceReport(
         json.text("id", node.id())
                 .weight("weight", node.weight())
                 .share(nodeShare.share())
-                .numberOrNull("keys", keyCounts == null ? null : keyCounts.keysOf(node.id()))
-                .objectOrNull("stored", copies, stored -> json.share(stored.storedBy(nodeShare)));
+                .numberOrNull("keys", keyCounts == null ? null : keyCounts.keysOf(node.id()));
+        if (copies != null) {
+            json.share("stored", copies.storedBy(nodeShare));
+        }
     }
 }

@@ -94,14 +94,6 @@ final class RedundancyCheck implements Check {
             }
         }
         int nodesWithoutZone = idsWithoutZone.size();
-        if (copies > 1 && nodesWithoutZone > 0 && !zoneSizes.isEmpty()) {
-            findings.add(new CheckFinding(
-                    FindingName.MISSING_ZONE,
-                    "no zone is set for " + Formatting.list(idsWithoutZone, 5) + ": copies of a key may share a zone",
-                    nodesWithoutZone,
-                    "all nodes have a zone, or none",
-                    "set each node's zone"));
-        }
         boolean singleZone = zoneSizes.size() == 1 && nodesWithoutZone == 0;
         boolean noZones = zoneSizes.isEmpty() && nodesWithoutZone > 0 && copies > 1;
         int failureDomains = zoneSizes.size() + nodesWithoutZone;
@@ -127,6 +119,14 @@ final class RedundancyCheck implements Check {
                     failureDomains,
                     "at least " + Formatting.plural(placedCopies, "zone"),
                     "spread nodes over more zones, or lower the replication factor"));
+        }
+        if (copies > 1 && nodesWithoutZone > 0 && !zoneSizes.isEmpty()) {
+            findings.add(new CheckFinding(
+                    FindingName.MISSING_ZONE,
+                    "no zone is set for " + Formatting.list(idsWithoutZone, 5) + ": copies of a key may share a zone",
+                    nodesWithoutZone,
+                    "all nodes have a zone, or none",
+                    "set each node's zone"));
         }
     }
 

@@ -25,7 +25,7 @@ class RedundancyCheckTest {
             2, a@x b@y,         []
             2, a b,             [one-zone]
             2, a@x b@x,         [one-zone]
-            2, a@x b,           []
+            2, a@x b,           [missing-zone]
             2, a@x b@x c@y=0,   [one-zone]
             3, a@x b@y c@y,     [copies-over-zones]
             3, a@x b@y c@z,     []
