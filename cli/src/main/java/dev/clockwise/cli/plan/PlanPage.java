@@ -112,6 +112,10 @@ final class PlanPage {
                     "max/mean of stored copies",
                     Formatting.ratio(oldCopies.balance().maxOverMean()),
                     Formatting.ratio(newCopies.balance().maxOverMean()));
+            table.addRow(
+                    "min/mean of stored copies",
+                    Formatting.ratio(oldCopies.balance().minOverMean()),
+                    Formatting.ratio(newCopies.balance().minOverMean()));
         }
         return table;
     }
