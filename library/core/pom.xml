@@ -114,6 +114,9 @@
               <signaturesFiles>
                 <signaturesFile>${maven.multiModuleProjectDirectory}/config/forbidden-core.txt</signaturesFile>
               </signaturesFiles>
+              <suppressAnnotations>
+                <suppressAnnotation>dev.clockwise.hash.AsciiFastPath$AllowDeprecatedApi</suppressAnnotation>
+              </suppressAnnotations>
             </configuration>
           </plugin>
         </plugins>

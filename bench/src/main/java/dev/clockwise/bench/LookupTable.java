@@ -18,7 +18,7 @@ public final class LookupTable {
     private static final String BENCHMARK = "TextLookupBenchmark.owner";
     private static final List<Integer> NODE_COUNTS = List.of(10, 100, 1000);
     private static final int ROUNDS = 7;
-    private static final BenchmarkResults.RunSettings ONE_FORK = new BenchmarkResults.RunSettings(1, 20, 12, 50);
+    private static final BenchmarkResults.RunSettings ONE_FORK = new BenchmarkResults.RunSettings(1, 14, 12, 50);
     private static final ContenderType[] CONTENDERS = {
         ContenderType.RING,
         ContenderType.SLOTS,

@@ -4,12 +4,17 @@ import dev.clockwise.bench.contender.Contender;
 import dev.clockwise.bench.contender.ContenderType;
 import java.util.Arrays;
 import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** Measures the owner lookup for string keys. */
+/**
+ * Measures the owner lookup for string keys. The heap is touched in advance, as in a long-running process. Otherwise,
+ * page faults would dominate a short run of any implementation that allocates.
+ */
+@Fork(jvmArgsAppend = {"-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch"})
 public class TextLookupBenchmark extends LookupState {
 
     /** The implementation under test. */

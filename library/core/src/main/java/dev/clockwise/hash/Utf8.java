@@ -1,5 +1,7 @@
 package dev.clockwise.hash;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.UUID;
 
@@ -19,6 +21,7 @@ public final class Utf8 {
     private static final ThreadLocal<Utf8> THREAD_LOCAL = ThreadLocal.withInitial(Utf8::new);
 
     private byte[] bytes = new byte[256];
+    private ByteBuffer view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     private char[] characters = new char[bytes.length / 3];
     private int length;
 
@@ -81,16 +84,23 @@ public final class Utf8 {
         return Arrays.copyOf(bytes, length);
     }
 
-    /**
-     * Encodes the text into the buffer. It assumes ASCII and checks that assumption afterward, which is faster than
-     * branching on each character.
-     */
     private void encode(String text) {
         int chars = text.length();
         if (bytes.length < 3L * chars) {
             bytes = new byte[Math.multiplyExact(3, chars)];
+            view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
             characters = new char[chars];
         }
+        if (AsciiFastPath.tryEncode(text, view)) {
+            length = chars;
+        } else {
+            encodeCharacters(text);
+        }
+    }
+
+    /** Assumes ASCII and checks that assumption afterward, which is faster than branching on each character. */
+    private void encodeCharacters(String text) {
+        int chars = text.length();
         byte[] out = bytes;
         // Bulk-copy the characters first: a charAt loop made lookups up to 50% slower, depending on inlining.
         char[] in = characters;
