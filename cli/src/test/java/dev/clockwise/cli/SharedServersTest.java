@@ -92,6 +92,22 @@ class SharedServersTest {
     }
 
     @Test
+    void aPipelinedFlushKeepsLaterWritesIfAServerHasTwoAddresses(@TempDir Path folder) throws Exception {
+        int port = resources.add(RedisServer.start(FreePorts.take())).port();
+        Path file = Files.writeString(
+                folder.resolve("aliases.yaml"),
+                "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + port
+                        + "' }, { id: b, address: 'redis://localhost:" + port + "' }]\n");
+        TestClient aliased = resources.add(RoutedFile.start(file, resources).connect());
+        for (int round = 0; round < 20; round++) {
+            String flush = round % 2 == 0 ? "FLUSHALL" : "FLUSHDB";
+            aliased.send((flush + "\r\n" + WRITE_ALL + "\r\n").getBytes(UTF_8));
+            assertThat(aliased.read()).isEqualTo(aliased.read()).asString(UTF_8).isEqualTo("+OK\r\n");
+            assertThat(aliased.call("EXISTS " + String.join(" ", KEYS))).isEqualTo(":1000\r\n");
+        }
+    }
+
+    @Test
     void aPipelineContinuesAfterBroadcastsThatTheRouterAnswersItself() throws IOException {
         client.send("CONFIG GET databases\r\nSCAN x\r\nDBSIZE\r\nPING\r\n".getBytes(UTF_8));
         assertThat(read() + read() + read() + read())

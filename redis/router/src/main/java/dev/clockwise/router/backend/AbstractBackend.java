@@ -66,7 +66,7 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public boolean requiresEmptyPipeline(RoutingMode routingMode) {
-        return planner.requiresIsolation(routingMode);
+        return false;
     }
 
     @Override

@@ -34,7 +34,7 @@ final class CommandDispatcher {
      * the request.
      */
     void dispatch(RedisClient client, Command command, Backend backend) {
-        if (backend.planner().requiresIsolation(command.routingMode())) {
+        if (backend.planner().requiresIsolation(command.spec(), command.routingMode())) {
             command.session().pauseUntilReplied();
         }
         switch (command.routingMode()) {

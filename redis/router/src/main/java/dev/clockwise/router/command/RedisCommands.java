@@ -145,7 +145,8 @@ public final class RedisCommands {
             case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
             case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
             case REFUSED -> spec.name().equals("wait");
-            default -> backend.requiresEmptyPipeline(routingMode);
+            default ->
+                backend.requiresEmptyPipeline(routingMode) || backend.planner().requiresIsolation(spec, routingMode);
         };
     }
 

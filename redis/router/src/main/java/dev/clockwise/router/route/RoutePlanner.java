@@ -283,11 +283,13 @@ public class RoutePlanner {
 
     /**
      * Returns whether a command must run apart from the rest of its pipeline. Each node has its own connection, so a
-     * command sent once to a shared server is not ordered with the commands for that server's other nodes.
+     * command sent once to a shared server is not ordered with the commands for that server's other nodes. A flush is
+     * always isolated: if two different addresses reach one server, the second flush would delete later writes.
      */
-    public final boolean requiresIsolation(RoutingMode mode) {
+    public final boolean requiresIsolation(CommandSpec spec, RoutingMode mode) {
         return (mode == RoutingMode.EVERY || mode == RoutingMode.SCAN)
-                && table.servers().size() < table.serving().size();
+                && (spec.name().startsWith("flush")
+                        || table.servers().size() < table.serving().size());
     }
 
     /** Like {@link #allNodes}, for a command that must reach every key. */
