@@ -233,8 +233,8 @@ class ReadmeTest {
 
     @Test
     void boundedLoadCompilesAndRuns() throws Exception {
-        String ring = "import dev.clockwise.Placement;\nPlacement ring = Placement.ring(\"a\", \"b\");\n";
-        Object[] values = run(ring + guideBlocks("java").get(5), "ring, load, node");
+        String ring = "import dev.clockwise.Placement;\nPlacement placement = Placement.ring(\"a\", \"b\");\n";
+        Object[] values = run(ring + guideBlocks("java").get(5), "placement, load, node");
         assertThat(((Placement) values[0]).topology().nodes()).contains((Node) values[2]);
         BoundedLoad load = (BoundedLoad) values[1];
         assertThat(load.factor()).isEqualTo("1.25");

@@ -2,6 +2,8 @@ package dev.clockwise;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.clockwise.placement.JumpRule;
+import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.RingRule;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * and atomic; a change that throws has no effect. Each change of the nodes builds a new {@link Placement}, so use
  * {@link #replaceAll(Map)} to change many members.
  *
+ * <p>A change throws {@link IllegalArgumentException} if the rule cannot place the nodes. The nodes of a
+ * {@linkplain PlacementRule#isPlanned planned rule} can change only through {@link #replaceAll(Topology, Function)}.
+ *
  * @param <T> the type of the values, which must not be null
  */
 public final class HashRing<T> {
@@ -45,6 +50,7 @@ public final class HashRing<T> {
     /** Like {@link #of(Map)}, but with another rule, such as {@link dev.clockwise.placement.SlotsRule#NATIVE}. */
     public static <T> HashRing<T> of(PlacementRule rule, Map<String, ? extends T> members) {
         List<Node> nodes = members.keySet().stream().map(Node::of).toList();
+        requireOrderForJump(rule, nodes);
         return new HashRing<>(
                 new RingSnapshot<T>(Placement.of(Topology.of(rule, nodes)), node -> members.get(node.id())));
     }
@@ -73,7 +79,7 @@ public final class HashRing<T> {
         return locate(key.getBytes(UTF_8));
     }
 
-    /** Like {@link #locate(String)}, for the decimal text of a number. */
+    /** Like {@link #locate(String)}, for the decimal text of a number. A {@code char} counts as a number. */
     public T locate(long key) {
         return locate(Long.toString(key));
     }
@@ -145,7 +151,6 @@ public final class HashRing<T> {
      * Adds or replaces a member, with the node's weight and zone.
      *
      * @return the previous value, or null if the member is new
-     * @throws IllegalArgumentException if the rule cannot place the node
      */
     public synchronized @Nullable T put(Node node, T value) {
         Map<String, T> before = members();
@@ -188,13 +193,27 @@ public final class HashRing<T> {
 
     private void changeNodes(Topology after, Function<Node, @Nullable T> valueOf) {
         Placement before = placement();
-        boolean unchanged = after.nodes().equals(before.nodes());
+        if (after.nodes().equals(before.nodes())) {
+            snapshot = new RingSnapshot<T>(before, valueOf);
+            return;
+        }
         // A planner's result depends on the order of changes, so planning here could make processes disagree.
-        if (!unchanged && after.rule().isPlanned()) {
+        if (after.rule().isPlanned()) {
             throw new IllegalArgumentException("the nodes of a " + after.rule().type() + " placement must be planned: "
                     + "pass the result of Planner.plan to replaceAll(topology, valueOf); the ring is unchanged");
         }
-        snapshot = new RingSnapshot<T>(unchanged ? before : before.changedTo(after), valueOf);
+        requireOrderForJump(after.rule(), after.nodes());
+        snapshot = new RingSnapshot<T>(before.changedTo(after), valueOf);
+    }
+
+    /** Without an order, jump sorts nodes by id, so adding n10 after n9 would move most keys. */
+    private static void requireOrderForJump(PlacementRule rule, List<Node> nodes) {
+        for (Node node : nodes) {
+            if (rule instanceof JumpRule && node.attribute(Listing.ORDER) == null) {
+                throw new IllegalArgumentException("node " + node.quotedId() + " needs an order in a jump placement: "
+                        + "number the nodes with Node.withAttribute(\"order\", …), or use another rule");
+            }
+        }
     }
 
     /** Returns an immutable snapshot of the values by node id, in id order. */

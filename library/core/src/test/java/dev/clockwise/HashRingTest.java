@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
@@ -106,6 +107,19 @@ class HashRingTest {
                 .withMessage("count must be at least 1 (was 0)");
         assertThat(ring.members()).isEqualTo(Map.of("a", "A"));
         assertThat(ring.placement().nodes()).containsExactly(Node.of("a"));
+    }
+
+    @Test
+    void jumpRejectsANodeWithoutAnOrder() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> HashRing.of(JumpRule.NATIVE, Map.of("n9", 9)))
+                .withMessageContaining("\"n9\" needs an order");
+        HashRing<Integer> ring = HashRing.of(JumpRule.NATIVE, Map.of());
+        ring.put(Node.of("n9").withAttribute("order", "0"), 9);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ring.put("n10", 10))
+                .withMessageContaining("\"n10\" needs an order");
+        assertThat(ring.members()).containsOnlyKeys("n9");
     }
 
     @Test

@@ -49,7 +49,8 @@ class NumericKeysTest {
             assertThat(placement.owner(text))
                     .isEqualTo(placement.owner(key))
                     .isEqualTo(ring.locate(key))
-                    .isEqualTo(ring.locateFirst(key, node -> true).orElseThrow());
+                    .isEqualTo(ring.locateFirst(key, node -> true).orElseThrow())
+                    .isEqualTo(BoundedLoad.of(placement, 1.25).acquire(key));
             assertThat(placement.owners(text, 3))
                     .isEqualTo(placement.owners(key, 3))
                     .isEqualTo(ring.locate(key, 3));

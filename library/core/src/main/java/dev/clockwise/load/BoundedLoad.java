@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -27,13 +27,13 @@ import java.util.stream.Collectors;
  * above its capacity; it then receives no new keys until it is below again.
  *
  * <pre>{@code
- * BoundedLoad load = BoundedLoad.of(ring, 1.25);
+ * BoundedLoad load = BoundedLoad.of(placement, 1.25);
  * Node node = load.acquire("user:42");
  * // … use the node …
  * load.release(node);
  * }</pre>
  *
- * <p>Thread-safe and lock-free. If the owner has spare capacity, nothing is allocated beyond the lookup.
+ * <p>Thread-safe and lock-free. Without a health predicate, acquiring a key's owner allocates only if the lookup does.
  *
  * <p>See Mirrokni, Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, SODA 2018, DOI
  * 10.1137/1.9781611975031.39, arXiv 1608.01350.
@@ -134,20 +134,23 @@ public final class BoundedLoad {
         return acquire(bytes.bytes(), 0, bytes.length());
     }
 
+    /** Acquires a node for a {@linkplain Placement#owner(UUID) UUID key}; see {@link #acquire(String)}. */
+    public Node acquire(UUID key) {
+        Utf8 bytes = Utf8.of(key);
+        return acquire(bytes.bytes(), 0, bytes.length());
+    }
+
     /**
-     * Like {@link #acquire(String)}, but skips unhealthy nodes and divides the total load among the healthy ones. If
-     * the owner is unhealthy or full, the predicate is called for every node, so it should be cheap.
+     * Like {@link #acquire(String)}, but skips unhealthy nodes, and lets the healthy ones share the total load. If the
+     * lookup meets an unhealthy node, it calls the predicate for every node, so the predicate should be cheap.
      *
      * @return the acquired node, or {@link Node#NONE} if no active node is healthy
      */
     public Node acquire(String key, Predicate<? super Node> isHealthy) {
-        Snapshot snapshot = current;
-        Node owner = snapshot.placement().owner(key);
         Node acquired = Node.NONE;
-        long totalLoad = total.incrementAndGet();
+        total.incrementAndGet();
         try {
-            boolean ownerAcquired = !owner.isNone() && isHealthy.test(owner) && snapshot.tryAcquire(owner, totalLoad);
-            acquired = ownerAcquired ? owner : acquireHealthy(key, isHealthy);
+            acquired = acquireHealthy(key, isHealthy);
             return acquired;
         } finally {
             if (acquired.isNone()) {
@@ -156,25 +159,32 @@ public final class BoundedLoad {
         }
     }
 
-    /** Acquires the first healthy node with spare capacity. The total has already been incremented. */
+    /** Acquires a healthy node with spare capacity. The total has already been incremented. */
     private Node acquireHealthy(String key, Predicate<? super Node> isHealthy) {
-        int copies = 4;
         while (true) {
             Snapshot snapshot = current;
-            Set<Node> healthy = snapshot.placement().ownership().nodes().stream()
-                    .filter(isHealthy)
-                    .collect(Collectors.toSet());
-            if (healthy.isEmpty()) {
-                return Node.NONE;
-            }
-            BigDecimal healthyWeight = healthy.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
-            PreferenceList list = snapshot.placement().owners(key, copies);
-            for (Node node : list) {
-                if (healthy.contains(node) && snapshot.tryAcquire(node, total.get(), factor, healthyWeight)) {
+            // The normal capacities are never too high, and suffice as long as all visited nodes are healthy.
+            List<Node> candidates = new LazyPreferenceList(snapshot.placement(), key);
+            for (Node node : candidates) {
+                if (!isHealthy.test(node)) {
+                    break;
+                }
+                if (snapshot.tryAcquire(node, total.get())) {
                     return node;
                 }
             }
-            copies = 2 * list.size();
+            Map<String, BigDecimal> healthy = snapshot.placement().ownership().nodes().stream()
+                    .filter(isHealthy)
+                    .collect(Collectors.toMap(Node::id, Node::weight));
+            if (healthy.isEmpty()) {
+                return Node.NONE;
+            }
+            BigDecimal healthyWeight = healthy.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
+            for (Node node : candidates) {
+                if (healthy.containsKey(node.id()) && snapshot.tryAcquire(node, total.get(), factor, healthyWeight)) {
+                    return node;
+                }
+            }
         }
     }
 

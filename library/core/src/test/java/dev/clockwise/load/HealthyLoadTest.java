@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.testkit.Property;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,21 +15,38 @@ import org.junit.jupiter.api.Test;
 class HealthyLoadTest {
 
     @Test
-    void unhealthyNodesAreTreatedAsRemoved() {
-        Property.check("unhealthy nodes are treated as removed", 30, random -> {
+    void healthyNodesShareTheWholeLoadWithinTheBound() {
+        Property.check("healthy nodes share the load", 30, random -> {
             List<Node> nodes = IntStream.range(0, 12)
                     .mapToObj(i -> Node.of("n" + i).withWeight(1 + random.nextInt(3)))
                     .toList();
             List<Node> healthy = nodes.subList(0, 1 + random.nextInt(nodes.size()));
             double factor = random.nextBoolean() ? 1 : 1.25;
             BoundedLoad load = BoundedLoad.of(Placement.ring(nodes), factor);
-            BoundedLoad expected = BoundedLoad.of(Placement.ring(healthy), factor);
+            BoundedLoad onlyHealthy = BoundedLoad.of(Placement.ring(healthy), factor);
             for (int i = 0; i < 200; i++) {
                 String key = "key:" + random.nextInt(20);
-                assertThat(load.acquire(key, healthy::contains)).isEqualTo(expected.acquire(key));
+                Node owner = onlyHealthy.placement().owner(key);
+                boolean ownerHasCapacity = load.load(owner) < load.capacity(owner, i + 1);
+                Node node = load.acquire(key, healthy::contains);
+                assertThat(node).isIn(ownerHasCapacity ? List.of(owner) : healthy);
+                assertThat(load.load(node)).isLessThanOrEqualTo(onlyHealthy.capacity(node, i + 1));
             }
             assertThat(load.total()).isEqualTo(200);
         });
+    }
+
+    @Test
+    void healthyFleetGivesTheSameNodesWithFewHealthChecks() {
+        Placement ring =
+                Placement.ring(IntStream.range(0, 500).mapToObj(i -> "n" + i).toList());
+        BoundedLoad load = BoundedLoad.of(ring, 1.25);
+        BoundedLoad expected = BoundedLoad.of(ring, 1.25);
+        List<Node> checked = new ArrayList<>();
+        for (int i = 0; i < 5_000; i++) {
+            assertThat(load.acquire("key:" + i, checked::add)).isEqualTo(expected.acquire("key:" + i));
+        }
+        assertThat(checked.size()).isLessThan(3 * 5_000);
     }
 
     @Test
