@@ -12,7 +12,6 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -136,15 +136,9 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
         Presence.parseAll(clients).forEach(presence -> byRouter.put(presence.router(), presence));
         Instant now = Instant.ofEpochSecond(Instant.now().getEpochSecond());
         String role = Presence.roleOf(revision.topology(), node);
-        // A router announces one role for each node of a shared server.
         boolean hasOtherRoles = Presence.parseAll(clients).stream()
                 .anyMatch(presence -> !presence.role().equals(role));
-        Set<String> roles = new HashSet<>(Set.of(role));
-        String server = NodeClientFactory.hostAndPort(node);
-        revision.topology().nodes().stream()
-                .filter(other ->
-                        hasOtherRoles && NodeClientFactory.hostAndPort(other).equalsIgnoreCase(server))
-                .forEach(other -> roles.add(Presence.roleOf(revision.topology(), other)));
+        Set<String> roles = hasOtherRoles ? rolesAtServerOf(node, revision) : Set.of(role);
         Map<String, RouterEntry> routers = new HashMap<>();
         for (ClientEntry client : clients) {
             for (Presence parsed : Presence.parseAll(List.of(client))) {
@@ -166,6 +160,15 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
             }
         }
         return routers;
+    }
+
+    /** Returns the roles that a router announces at a node's server: one for each node that shares it. */
+    private static Set<String> rolesAtServerOf(Node node, Revision revision) {
+        String server = NodeClientFactory.hostAndPort(node);
+        return Stream.concat(Stream.of(node), revision.topology().nodes().stream())
+                .filter(other -> NodeClientFactory.hostAndPort(other).equalsIgnoreCase(server))
+                .map(other -> Presence.roleOf(revision.topology(), other))
+                .collect(Collectors.toSet());
     }
 
     private static State classify(Presence presence, long version, Set<String> roles) {

@@ -143,6 +143,11 @@ public final class Json implements AutoCloseable {
         return this;
     }
 
+    /** Writes a decimal field, which may be null. */
+    public Json numberOrNull(String name, @Nullable Double value) {
+        return value == null ? nullField(name) : number(name, value.doubleValue());
+    }
+
     /** Writes an integer field, which may be null. */
     public Json numberOrNull(String name, @Nullable Long value) {
         return value == null ? nullField(name) : number(name, value.longValue());

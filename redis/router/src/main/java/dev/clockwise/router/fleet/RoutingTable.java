@@ -173,7 +173,7 @@ public final class RoutingTable {
     }
 
     /** Returns one of the {@link #serving} nodes for each server address. */
-    public List<Node> servers() {
+    public List<Node> oneNodePerServer() {
         return sharedServers().representativesIn(serving);
     }
 

@@ -278,7 +278,7 @@ public class RoutePlanner {
             throw new RefusedException(NO_OWNER_ERROR);
         }
 
-        return table.servers();
+        return table.oneNodePerServer();
     }
 
     /**
@@ -289,7 +289,7 @@ public class RoutePlanner {
     public final boolean requiresIsolation(CommandSpec spec, RoutingMode mode) {
         return (mode == RoutingMode.EVERY || mode == RoutingMode.SCAN)
                 && (spec.name().startsWith("flush")
-                        || table.servers().size() < table.serving().size());
+                        || table.oneNodePerServer().size() < table.serving().size());
     }
 
     /** Like {@link #allNodes}, for a command that must reach every key. */

@@ -6,7 +6,6 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.HistoryEntry;
-import dev.clockwise.topology.document.KeyShares;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +23,9 @@ final class FleetCollector implements AutoCloseable {
     private final ServedCluster cluster;
     private final NodeHistory nodeHistory;
     private final FleetProbe probe;
+    private final StoredShares storedShares = new StoredShares(FleetProbe::runOnNewThread);
     private @Nullable Placement targetPlacement;
     private @Nullable KeyFlows flows;
-    private @Nullable Placement storedPlacement;
-    private Map<String, Double> storedShares = Map.of();
 
     FleetCollector(ServedCluster cluster) {
         this.cluster = cluster;
@@ -42,13 +40,15 @@ final class FleetCollector implements AutoCloseable {
     }
 
     /**
-     * Starts refreshing the nodes' key counts, memory use and client list, if they are out of date. The returned future
-     * completes when those requests have finished.
+     * Starts refreshing the nodes' key counts, memory use, client list and stored shares, if they are out of date. The
+     * returned future completes when that has finished.
      */
     CompletableFuture<?> refresh() {
         RoutingTable table = cluster.fleet().table();
         probe.refresh(table, NodeSnapshot.fromHealthChecks(cluster, table));
-        return probe.pendingRefresh();
+        return table.revision().storedReplicas() > 1
+                ? CompletableFuture.allOf(probe.pendingRefresh(), storedShares(table))
+                : probe.pendingRefresh();
     }
 
     /** Returns the current state, using the most recent responses from the nodes. */
@@ -64,12 +64,15 @@ final class FleetCollector implements AutoCloseable {
                         table.isCluster()
                                 ? (double) nodeShare.node().points().size() / ClusterView.SLOTS
                                 : nodeShare.share().toDouble()));
-        Map<String, Double> stored = table.revision().storedReplicas() > 1 ? storedShares(table) : shares;
+        Map<String, Double> stored =
+                table.revision().storedReplicas() > 1 ? storedShares(table).getNow(Map.of()) : shares;
         List<FleetSnapshot.NodeRow> rows = NodeSnapshot.fromHealthChecks(cluster, table).stream()
                 .map(node -> new FleetSnapshot.NodeRow(
                         node,
                         shares.getOrDefault(node.node().id(), 0.0),
-                        stored.getOrDefault(node.node().id(), 0.0),
+                        stored.isEmpty()
+                                ? null
+                                : stored.getOrDefault(node.node().id(), 0.0),
                         nodeHistory.statsOf(node.status()),
                         probe.usageOf(node.node())))
                 .toList();
@@ -84,14 +87,8 @@ final class FleetCollector implements AutoCloseable {
                 BusyKeySnapshot.of(cluster, MAX_HOT_KEYS));
     }
 
-    private synchronized Map<String, Double> storedShares(RoutingTable table) {
-        if (table.placement() != storedPlacement) {
-            storedPlacement = table.placement();
-            storedShares = new HashMap<>();
-            KeyShares.storedByNode(storedPlacement, table.revision().storedReplicas())
-                    .forEach((id, share) -> storedShares.put(id, share.toDouble()));
-        }
-        return storedShares;
+    private CompletableFuture<Map<String, Double>> storedShares(RoutingTable table) {
+        return storedShares.of(table.placement(), table.revision().storedReplicas());
     }
 
     /** Returns the most recent topology versions, oldest first. */

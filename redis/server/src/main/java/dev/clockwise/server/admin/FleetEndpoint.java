@@ -122,7 +122,7 @@ final class FleetEndpoint implements AdminEndpoint {
                                     MAX_TEXT_LENGTH))
                     .number("trouble", FleetSnapshot.severity(row, totalCommands))
                     .number("share", row.share())
-                    .number("storedShare", row.storedShare())
+                    .numberOrNull("storedShare", row.storedShare())
                     .number("commandsPerSecond", Math.round(traffic.rate()))
                     .number("errorsPerSecond", Math.ceil(10 * traffic.errorRate()) / 10)
                     .text("countedUnder", fleet.countedUnder(row))

@@ -122,8 +122,8 @@ final class FleetProbe implements AutoCloseable {
         return CompletableFuture.allOf(usageRequests, clientListRequest);
     }
 
-    private static void runOnNewThread(Runnable task) {
-        Thread thread = new Thread(task, "clockwise-history");
+    static void runOnNewThread(Runnable task) {
+        Thread thread = new Thread(task, "clockwise-admin-background");
         thread.setDaemon(true);
         thread.start();
     }

@@ -38,13 +38,18 @@ record FleetSnapshot(
      */
     private static final double ERROR_RATE_THRESHOLD = 0.1;
 
-    /** One node, with the shares of the keys that it owns and that it stores. */
+    /** One node, with the shares of the keys that it owns and that it stores (null until computed). */
     record NodeRow(
             NodeSnapshot snapshot,
             double share,
-            double storedShare,
+            @Nullable Double storedShare,
             NodeHistory.TrafficStats traffic,
             FleetProbe.@Nullable NodeUsage usage) {
+
+        /** Returns the best available measure of this node's data, for comparison with other rows. */
+        double relativeSize() {
+            return storedShare == null ? share : storedShare;
+        }
 
         Node node() {
             return snapshot.node();
@@ -161,11 +166,11 @@ record FleetSnapshot(
         }
         double share = inSyncRows.stream()
                 .filter(row -> row.usage() != null)
-                .mapToDouble(NodeRow::storedShare)
+                .mapToDouble(NodeRow::relativeSize)
                 .sum();
         long storedKeys = inSyncRows.stream()
                 .mapToLong(row -> row.usage() == null ? 0 : row.usage().keys())
                 .sum();
-        return share == 0 ? 0 : Math.round(storedKeys / share * resyncing.storedShare());
+        return share == 0 ? 0 : Math.round(storedKeys / share * resyncing.relativeSize());
     }
 }

@@ -63,7 +63,7 @@ final class StatusEndpoint implements AdminEndpoint {
                 .text("sync", replica == null ? null : replica.member().state().word())
                 .text("zone", row.node().zone())
                 .number("share", row.share())
-                .number("storedShare", row.storedShare())
+                .numberOrNull("storedShare", row.storedShare())
                 .text("countedUnder", fleet.countedUnder(row))
                 .numberOrNull("keys", usage == null ? null : usage.keys())
                 .numberOrNull("usedBytes", usage == null ? null : usage.bytes())

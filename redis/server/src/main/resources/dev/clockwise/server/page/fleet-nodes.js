@@ -30,7 +30,7 @@ function row(node, style, scale) {
         <span class="who"><bdi title=${style.name}>${style.name}</bdi>
           ${state ? html`<small title=${node.cause}><em>${state}</em> ${node.state === 'drained' ? '' : node.cause}</small>` : nothing}</span>
       </div></th>
-      <td class="right">${percent(node.share)} %${node.storedShare > node.share ? html`<small>stores ${percent(node.storedShare)} %</small>` : nothing}</td>
+      <td class="right">${percent(node.share)} %${node.storedShare > node.share ? html`<small class="stored">stores ${percent(node.storedShare)} %</small>` : nothing}</td>
       <td><div class="load">
         <span class="bar ${style.colour}"><i .style=${width(down ? 0 : node.times ?? 0)}></i><i class="line" .style=${width(1)}></i></span>
         <b>${down || node.times === null ? NONE : `${node.times.toFixed(node.times < 9.95 ? 1 : 0)}×`}</b>

@@ -90,11 +90,12 @@ public final class KeyListing {
         if (nodeCursor >>> CURSOR_BITS != 0) {
             return cursorTooLarge(client, nodeCursor);
         }
-        boolean scanComplete =
-                nodeCursor == 0 && index + 1 == planner.table().servers().size();
+        boolean scanComplete = nodeCursor == 0
+                && index + 1 == planner.table().oneNodePerServer().size();
         long nextIndex = nodeCursor == 0 ? index + 1L : index;
         long next = scanComplete ? 0 : (nodeCursor << NODE_BITS) | (nodeNumberBase(planner) + nextIndex);
-        List<ByteBuf> keys = filterVisible(planner, planner.table().servers().get(index), elements.get(1));
+        List<ByteBuf> keys =
+                filterVisible(planner, planner.table().oneNodePerServer().get(index), elements.get(1));
         return client.encode(out -> {
             out.array(2)
                     .bulkString(Long.toUnsignedString(command.failedOver() ? RESTART_CURSOR : next))
@@ -116,11 +117,15 @@ public final class KeyListing {
         if (!planner.table().revision().equals(cachedRevision)) {
             cachedRevision = planner.table().revision();
             String servers = planner.cursorEpoch() + " "
-                    + planner.table().servers().stream().map(MovingKeys::server).toList();
+                    + planner.table().oneNodePerServer().stream()
+                            .map(MovingKeys::server)
+                            .toList();
             long digest = Revision.digest(RespConversions.toArgument(servers));
             nodeNumberBase = 1
                     + Math.floorMod(
-                            digest, (1 << NODE_BITS) - planner.table().servers().size());
+                            digest,
+                            (1 << NODE_BITS)
+                                    - planner.table().oneNodePerServer().size());
         }
         return nodeNumberBase;
     }
@@ -145,7 +150,8 @@ public final class KeyListing {
             if (RedisProtocol.isError(replies[i])) {
                 return replies[i].retainedDuplicate();
             }
-            keys.addAll(filterVisible(planner, planner.table().servers().get(i), replies[i]));
+            keys.addAll(
+                    filterVisible(planner, planner.table().oneNodePerServer().get(i), replies[i]));
         }
         return ReplyMerger.array(keys, client);
     }
