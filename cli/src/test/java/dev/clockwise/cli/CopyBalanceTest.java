@@ -109,6 +109,20 @@ class CopyBalanceTest {
     }
 
     @Test
+    void enablingReplicationWarnsAboutAnExistingNodeWithoutAZone() throws IOException {
+        write("slots", 1, "aabb-");
+        Path before = Files.move(file, file.resolveSibling("before.yaml"));
+        write("slots", 2, "aabb-");
+        assertThat(CommandRun.expecting(1, "plan " + before + " " + file).err()).contains("\"n4\" has no zone");
+    }
+
+    @Test
+    void remedyDoesNotMentionZonesIfThereAreNone() throws IOException {
+        Files.writeString(file, "clockwise: 1\nreplicas: 3\nnodes: [{ id: a }, { id: b }, { id: c, weight: 2 }]\n");
+        assertThat(run(1, "check --json").text()).contains("uneven-copies").doesNotContain("the same total weight");
+    }
+
+    @Test
     void zonesDoNotMatterWithOneCopy() throws IOException {
         write("slots", 1, "aaaabbbbc-");
         assertThat(run(0, "balance").text() + run(0, "plan --add new").text()).doesNotContain("stored copies");

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.testkit.SavedForm;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -169,6 +170,19 @@ class KeyFileFormatsTest {
                 .isEqualTo(run(CHECK, KEYS).text());
         assertThat(CommandRun.onScreen(liveLog(), OWNER.split(" ", -1)).text())
                 .isEqualTo(run(OWNER, "OK\n" + KEYS).text());
+    }
+
+    @Test
+    void theRoutersOwnKeysInAMonitorLogAreSkipped() {
+        String internal = Stream.concat(ReservedKeys.ALL.stream(), Stream.of("clockwise:probe:0"))
+                .map(key -> PREFIX + "\"GET\" \"" + key + "\"\n")
+                .collect(Collectors.joining());
+        assertReadsAs(OWNER, (LOG + internal).getBytes(UTF_8), KEYS);
+    }
+
+    @Test
+    void monitorLogWithoutCommandsGetsAWarning() {
+        assertThat(run(CHECK, "OK\n").err()).contains("an empty MONITOR log");
     }
 
     @Test

@@ -30,9 +30,15 @@ final class BalanceText {
     }
 
     private static TextTable table(BalanceReport report) {
-        String headings = "NODE,>WEIGHT,>SHARE,>TARGET,>RATIO," + (report.keyCounts() == null ? "" : ">KEYS,")
-                + (report.copies() == null ? "" : ">STORED,");
-        TextTable table = new TextTable(headings.split(",", -1));
+        List<String> headings = new ArrayList<>(List.of("NODE", ">WEIGHT", ">SHARE", ">TARGET", ">RATIO"));
+        if (report.keyCounts() != null) {
+            headings.add(">KEYS");
+        }
+        if (report.copies() != null) {
+            headings.add(">STORED");
+        }
+        headings.add("");
+        TextTable table = new TextTable(headings.toArray(String[]::new));
         double largest = report.shares().nodes().stream()
                 .mapToDouble(nodeShare -> nodeShare.share().toDouble())
                 .reduce(1e-9, Math::max);

@@ -33,7 +33,7 @@ final class RedundancyCheck implements Check {
                             stored.describe(node),
                             node.ratio().toDouble(),
                             input.balanceLimit(),
-                            StoredCopies.REMEDY)));
+                            stored.remedy())));
         }
         int servers = ServerGroups.of(input.balance()).size();
         if (copies > 1 && servers < active.size()) {

@@ -34,6 +34,7 @@ final class FormatDetector {
                     "quoted or prefixed MONITOR output",
                     "(?s).*\\d\\.\\d{6} \\[\\d+ \\S+] \\\\?\"",
                     "save the plain output of redis-cli monitor"),
+            new Format("an empty MONITOR log", "OK\\s*\\z", "record while clients send commands"),
             new Format("a redis-cli session", "\\S+:\\d+(\\[\\d+])?> ", SCAN),
             new Format("the output of INFO", "# \\w+\\s+(redis_version:|db\\d+:keys=)", SCAN),
             new Format("a Redis error", "(\\(error\\)|ERR|NOAUTH|NOPERM|WRONGPASS) \\w+ ", "fix it and " + SCAN),

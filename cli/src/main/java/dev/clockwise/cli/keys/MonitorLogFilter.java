@@ -9,6 +9,9 @@ import java.util.List;
 /** Passes the keys of each command in a MONITOR log to another sink. Each thread uses its own instance. */
 final class MonitorLogFilter implements KeyReader.BatchSink {
 
+    /** The prefix of the keys that routers use for fencing, replication and probes. */
+    private static final String INTERNAL_KEY_PREFIX = "clockwise:";
+
     private final KeyReader.BatchSink sink;
     private final InputWarnings warnings;
     private final KeyBatch output = new KeyBatch();
@@ -30,16 +33,20 @@ final class MonitorLogFilter implements KeyReader.BatchSink {
             MonitorLine line = MonitorLine.parse(text);
             List<byte[]> keys = line == null ? null : line.keys();
             if (keys != null) {
-                for (byte[] key : keys) {
-                    warnings.countKey();
-                    output.fill(key, batch.blockNumber());
-                    sink.acceptBatch(output);
-                }
+                keys.forEach(key -> acceptKey(key, batch.blockNumber()));
             } else if (line == null || batch.isUnterminated(i)) {
                 invalidLines += text.isEmpty() || text.equals("OK") || text.equals("+OK") ? 0 : 1;
             } else if (unknownCommands++ == 0) {
                 firstUnknownCommand = line.command();
             }
+        }
+    }
+
+    private void acceptKey(byte[] key, long blockNumber) {
+        if (!new String(key, ISO_8859_1).startsWith(INTERNAL_KEY_PREFIX)) {
+            warnings.countKey();
+            output.fill(key, blockNumber);
+            sink.acceptBatch(output);
         }
     }
 

@@ -19,8 +19,6 @@ import java.util.stream.Stream;
  */
 public record StoredCopies(Map<String, Share> sharesById, Balance balance) {
 
-    public static final String REMEDY = "give all zones the same total weight, and their nodes similar weights";
-
     public static StoredCopies of(Placement placement, int replicas) {
         Map<String, Share> stored = KeyShares.storedByNode(placement, replicas);
         Share total = stored.values().stream().reduce(Share.ZERO, Share::plus);
@@ -46,6 +44,12 @@ public record StoredCopies(Map<String, Share> sharesById, Balance balance) {
         return balance.method() == Method.EXACT || share == 0
                 ? 0
                 : 4 * Math.sqrt((1 - share) / share / KeyShares.SAMPLE);
+    }
+
+    public String remedy() {
+        return balance.nodes().stream().anyMatch(node -> node.node().zone() != null)
+                ? "add or replace nodes so that all zones have the same total weight, and their nodes similar weights"
+                : "give the nodes similar weights, or use more nodes or points";
     }
 
     public String describe(Balance.NodeShare node) {

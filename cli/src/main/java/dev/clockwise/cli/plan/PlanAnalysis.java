@@ -63,12 +63,12 @@ final class PlanAnalysis {
                 staleValues,
                 warning(),
                 factors.after() > 1 && oldCopies != null && newCopies != null
-                        ? copyWarning(oldCopies, newCopies)
+                        ? copyWarning(oldCopies, newCopies, factors.before() > 1)
                         : null);
     }
 
     /** Warns only about problems that the change introduces or worsens, so that they can be repaired in steps. */
-    private @Nullable String copyWarning(StoredCopies before, StoredCopies after) {
+    private @Nullable String copyWarning(StoredCopies before, StoredCopies after, boolean wasReplicated) {
         Topology old = movement.before().topology();
         List<Node> nodes = movement.after().topology().nodes();
         boolean zoned = nodes.stream().anyMatch(node -> node.isActive() && node.zone() != null);
@@ -76,7 +76,7 @@ final class PlanAnalysis {
         for (Node node : nodes) {
             if (zoned
                     && lacksZone.test(node)
-                    && old.node(node.id()).filter(lacksZone).isEmpty()) {
+                    && (!wasReplicated || old.node(node.id()).filter(lacksZone).isEmpty())) {
                 return "warning: node " + node.quotedId() + " has no zone, but other nodes do, so copies of a key may"
                         + " share a zone: set one with --zone " + Formatting.shellQuote(node.id() + "=ZONE");
             }
@@ -85,7 +85,7 @@ final class PlanAnalysis {
                 .filter(node -> node.ratio().compareTo(before.balance().maxOverMean()) > 0)
                 .filter(node -> after.storedBy(node).compareTo(before.storedBy(node)) > 0)
                 .map(node -> "warning: after the change, " + after.describe(node) + ", and the limit is "
-                        + Formatting.ratio(MAX_COPY_RATIO) + ": " + StoredCopies.REMEDY)
+                        + Formatting.ratio(MAX_COPY_RATIO) + ": " + after.remedy())
                 .findFirst()
                 .orElse(null);
     }

@@ -61,7 +61,8 @@ import picocli.CommandLine.Spec;
             "  clockwise plan -t examples/tokens.yaml --add cache-5 --save next.yaml",
             "  clockwise plan -t examples/modulo.yaml --placement rendezvous --save next.yaml",
             "",
-            "Exits with 1 if keys would move between unchanged nodes (applying such a change requires"
+            "Exits with 1 if keys would move between unchanged nodes, or replicas would be concentrated on a node"
+                    + " or placed on one without a zone (applying such a change requires"
                     + " --force) or if no node would own keys (such a change cannot be applied). With --apply,"
                     + " exit code 0 means that the new topology is stored."
         })
