@@ -63,7 +63,10 @@ final class PlanAnalysis {
                 staleValues,
                 warning(),
                 factors.after() > 1 && oldCopies != null && newCopies != null
-                        ? copyWarning(oldCopies, newCopies, factors.before() > 1)
+                        ? copyWarning(
+                                oldCopies,
+                                newCopies,
+                                Math.min(factors.before(), before.topology().replicas()) > 1)
                         : null);
     }
 

@@ -38,7 +38,10 @@ final class AsciiFastPath {
      * @param target wraps an array with at least 16 bytes after the text; non-ASCII bytes there can also cause a failure
      */
     @AllowDeprecatedApi
-    @SuppressWarnings("deprecation") // getBytes drops each character's upper byte, which is 0 here
+    @SuppressWarnings({
+        "deprecation", // getBytes drops each character's upper byte, which is 0 here
+        "ByteBufferBackingArray" // the buffer wraps a whole array
+    })
     static boolean copy(String text, ByteBuffer target) {
         int length = text.length();
         for (int end = 1; end <= length; end++) {
