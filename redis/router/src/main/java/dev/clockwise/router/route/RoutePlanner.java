@@ -283,11 +283,12 @@ public class RoutePlanner {
 
     /**
      * Returns whether a command must run apart from the rest of its pipeline. Each node has its own connection, so a
-     * command sent once to a shared server is not ordered with the commands for that server's other nodes. A flush is
-     * always isolated: if two different addresses reach one server, the second flush would delete later writes.
+     * command sent once to a shared server is not ordered with the commands for that server's other nodes. A flush of
+     * several nodes is always isolated: if two addresses reach one server, the second flush would delete later writes.
      */
     public final boolean requiresIsolation(CommandSpec spec, RoutingMode mode) {
         return (mode == RoutingMode.EVERY || mode == RoutingMode.SCAN)
+                && table.serving().size() > 1
                 && (spec.name().startsWith("flush")
                         || table.oneNodePerServer().size() < table.serving().size());
     }
