@@ -15,7 +15,7 @@ class LibraryTest {
     @Test
     void theReadmeRuns() {
         assertEquals(Boolean.getBoolean("named"), Placement.class.getModule().isNamed());
-        assertEquals("cache-2", Readme.run());
+        assertEquals("db-2", Readme.run());
     }
 
     @Test
