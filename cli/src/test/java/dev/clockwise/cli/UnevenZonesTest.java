@@ -27,8 +27,9 @@ class UnevenZonesTest {
 
         assertThat(fleet.run(0, "move --replicas 2 --yes").text()).contains("\"n0\" stores 100.0 % of the keys");
         await().until(() ->
-                fleet.json("/status").at("/clusters/0/nodes/0/storedShare").asDouble() == 1);
-        assertThat(fleet.json("/page/fleet").findValues("storedShare")).anyMatch(share -> share.asDouble() == 1);
+                fleet.json("/status").at("/clusters/0/nodes/0/storedShare").asDouble(0) == 1);
+        await().untilAsserted(() -> assertThat(fleet.json("/page/fleet").findValues("storedShare"))
+                .anyMatch(share -> share.asDouble(0) == 1));
         assertThat(fleet.json("/page/whatif?change=add&node=new").get("command").asString())
                 .contains("--zone new=ZONE");
         assertThat(fleet.run(1, "move --add new --address new=" + startServer()).text())
