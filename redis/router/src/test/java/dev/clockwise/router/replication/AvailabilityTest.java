@@ -5,8 +5,10 @@ import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
@@ -106,6 +108,11 @@ class AvailabilityTest {
     void routerThatReachesOnlyAMinorityStartsNoFailover() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
             long version = fleet.router.revision().version();
+            // A handshake times out sooner than a command, so a node that is still connecting would fail over alone.
+            fleet.fill(30, "v");
+            FleetLoop loop = fleet.router.router().fleet().controlLoop();
+            await(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
+                    .allMatch(ConnectionStatus::isReady));
             fleet.server("a").signal("STOP");
             fleet.server("b").signal("STOP");
             try {
