@@ -3,7 +3,7 @@ package dev.clockwise.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.Node;
 import dev.clockwise.testkit.FreePorts;
@@ -235,7 +235,7 @@ class SharedServersTest {
     }
 
     private String loadLibrary(String option) throws IOException {
-        assumeFalse(callFirstServer("FUNCTION LIST").startsWith("-"), "functions need Redis 7");
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "functions need Redis 7");
         String code = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
         if (option.isEmpty()) {
             client.send("FUNCTION", "LOAD", code);
