@@ -31,7 +31,11 @@ public enum HealthCause {
     /** A Sentinel cannot be queried. */
     SENTINEL_UNREACHABLE,
     /** The Sentinels of a node name different primaries. */
-    SENTINEL_DISAGREEMENT;
+    SENTINEL_DISAGREEMENT,
+    /** The router cannot rule out that it has missed a failover, so it refuses reads that could be stale. */
+    ISOLATED,
+    /** The topology store of a replicated fleet rejects this router's writes, so it cannot publish a failover. */
+    STORE_UNWRITABLE;
 
     /** Returns the name in metrics and JSON, such as {@code node-down}. */
     public String label() {

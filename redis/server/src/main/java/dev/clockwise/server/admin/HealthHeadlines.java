@@ -96,6 +96,15 @@ final class HealthHeadlines {
                         "Restore this router's access to the topology store, or cancel the move.",
                         commandLine("move") + " --cancel");
             case STALE_TOPOLOGY -> staleTopology();
+            case ISOLATED ->
+                headline(
+                        "isolated",
+                        "This router is isolated.",
+                        "It reaches neither the topology store nor a majority of the nodes, so it refuses reads that"
+                                + " could be stale. Repair its network, or send clients to another router.",
+                        "");
+            case STORE_UNWRITABLE ->
+                headline("store", "No failover is possible.", describeCause() + "Repair the topology store.", "");
             case UNCOVERED_SLOTS ->
                 headline(
                         "uncovered",
