@@ -3,6 +3,7 @@ package dev.clockwise.mover.simulation;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.testkit.KeyHistory;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Outage;
 import dev.clockwise.topology.document.Replication;

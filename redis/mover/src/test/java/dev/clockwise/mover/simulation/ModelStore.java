@@ -12,7 +12,9 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -27,6 +29,7 @@ final class ModelStore {
     private final World world;
     private final Tampering sabotage;
     private final List<HistoryEntry> history = new ArrayList<>();
+    private final NavigableMap<Long, Long> publishedAtNanos = new TreeMap<>();
     private final List<View> views = new ArrayList<>();
 
     ModelStore(World world, Tampering sabotage, Topology first) {
@@ -41,6 +44,11 @@ final class ModelStore {
 
     Revision first() {
         return history.get(0).revision();
+    }
+
+    /** Returns whether a version was replaced before the given time. */
+    boolean wasReplacedBefore(long version, long nanos) {
+        return publishedAtNanos.tailMap(version, false).values().stream().anyMatch(time -> time < nanos);
     }
 
     String lastPublisher() {
@@ -70,6 +78,7 @@ final class ModelStore {
                         world.report("#  ", command, "- replicas", section.replicas(), shown(section.notInSync())));
         HistoryEntry entry = new HistoryEntry(Optional.empty(), who, command, next);
         history.add(entry);
+        publishedAtNanos.put(next.version(), world.nanoTime());
         observers.forEach(observer -> observer.accept(entry));
         views.forEach(View::notifyLater);
     }

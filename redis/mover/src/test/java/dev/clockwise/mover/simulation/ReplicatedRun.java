@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,10 @@ final class ReplicatedRun {
     private ReplicatedRun(World world, ReplicationPlot plot, boolean replicaReads, @Nullable ReplicationRule without) {
         this.world = world;
         this.plot = plot;
-        boolean quorum = world.chance(65) && !replicaReads;
+        boolean quorum = world.chance(65)
+                && !replicaReads
+                && plot != ReplicationPlot.ISOLATED_ROUTER
+                && plot != ReplicationPlot.STORE_OUTAGE;
         this.cast = new Cast(
                 world,
                 Cast.HOSTS.size(),
@@ -131,6 +135,10 @@ final class ReplicatedRun {
     void loseZone() {
         List<String> errors = scenes(AvailabilityScenes::new).lostZone();
         require(errors.isEmpty(), "errors after the failover of a zone: " + errors);
+    }
+
+    void partition(Function<PartitionScenes, List<String>> scenario) {
+        scenario.apply(scenes(PartitionScenes::new)).forEach(problem -> fail(Harm.BAD_SERVICE, problem));
     }
 
     /** It must succeed, whatever the faults have left behind. No client may notice it. */

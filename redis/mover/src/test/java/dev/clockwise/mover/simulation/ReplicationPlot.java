@@ -32,7 +32,12 @@ enum ReplicationPlot {
     LOST_ZONE(ReplicatedRun::loseZone),
     ALL_HOLDERS_DOWN(scene(AvailabilityScenes::new, AvailabilityScenes::allHoldersDown)),
     ALL_HOLDERS_OF_A_CACHE_DOWN(scene(AvailabilityScenes::new, AvailabilityScenes::allHoldersDown)),
-    EVICTION(scene(AvailabilityScenes::new, AvailabilityScenes::eviction));
+    EVICTION(scene(AvailabilityScenes::new, AvailabilityScenes::eviction)),
+    ISOLATED_ROUTER(run -> run.partition(PartitionScenes::isolatedRouter)),
+    STORE_OUTAGE(run -> run.partition(PartitionScenes::storeOutage)),
+    TWO_CUT_LINKS(run -> run.partition(PartitionScenes::twoCutLinks)),
+    HEALED_PARTITION(run -> run.partition(PartitionScenes::healedPartition)),
+    MAJORITY_GOES_SILENT(run -> run.partition(PartitionScenes::majorityGoesSilent));
 
     @SuppressWarnings("ImmutableEnumChecker") // these are methods without state
     final Consumer<ReplicatedRun> round;

@@ -1,7 +1,9 @@
 package dev.clockwise.mover.simulation;
 
-import dev.clockwise.mover.simulation.KeyHistory.Call;
-import dev.clockwise.mover.simulation.KeyHistory.Kind;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.testkit.KeyHistory;
+import dev.clockwise.testkit.KeyHistory.Call;
+import dev.clockwise.testkit.KeyHistory.Kind;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class Traffic {
     /** No key with an expiry lives longer. */
     static final long LONGEST_LIFE = 2 * World.SECONDS;
+
+    /** A router that has missed a failover must still return each write that was acknowledged this long before a read. */
+    static final long MAX_STALENESS = 5 * World.SECONDS;
 
     /** So many clients of one router use one key at a time. With more, the check of a history takes too long. */
     private static final int CROWD = 2;
@@ -59,6 +64,7 @@ final class Traffic {
     private final Promise promise;
     private final List<String> hot = new ArrayList<>();
     private final Map<String, KeyHistory> histories = new TreeMap<>();
+    private final Map<String, Long> historyStarts = new TreeMap<>();
     private final List<String> visits = new ArrayList<>();
     private int tokens;
 
@@ -131,6 +137,7 @@ final class Traffic {
     /** Deletes a key, and forgets its history. */
     void beginAnew(String key) {
         histories.remove(key);
+        historyStarts.put(key, world.nanoTime());
         delete(world.oneOf(routers), key);
     }
 
@@ -336,8 +343,14 @@ final class Traffic {
                 if (readsAfterWrites && !routers.isEmpty()) {
                     visit(world.oneOf(routers), key, Visit::read);
                 }
-            } else if (version == store.newest().version() && !unreliable.test(key)) {
-                history(key).glimpse("at " + router, text, start, world.nanoTime());
+            } else if (!unreliable.test(key)) {
+                if (version == store.newest().version()) {
+                    history(key).glimpse("at " + router, text, start, world.nanoTime());
+                } else if (running.fleet().options().replication().lostKeys() == LostKeys.FAIL
+                        && store.wasReplacedBefore(version, start - MAX_STALENESS)
+                        && start - MAX_STALENESS > historyStarts.getOrDefault(key, 0L)) {
+                    history(key).glimpse("at the outdated " + router, text, start - MAX_STALENESS, world.nanoTime());
+                }
             }
         }
 

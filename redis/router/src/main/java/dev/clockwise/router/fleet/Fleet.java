@@ -7,6 +7,7 @@ import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.InDoubtConnections;
+import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.sentinel.Sentinels;
@@ -87,7 +88,7 @@ public final class Fleet implements AutoCloseable {
                 RoutingTable.of(withSourceCluster(resolver.current())),
                 options,
                 node -> readmission.readmit(this, node).whenComplete((result, error) -> onReadmissionDone(node, error)),
-                new LoopScheduler());
+                new LoopScheduler(environment.loops().get(0)));
         // Only a local source can be an outdated copy.
         List<Node> nodesToCheck = source.isRemote() ? List.of() : table().activeOrJoining();
         fences = new ObservedFences(nodesToCheck.stream().map(NodeAddress::of).toList());
@@ -189,6 +190,16 @@ public final class Fleet implements AutoCloseable {
     }
 
     private final class LoopScheduler implements FleetState.Scheduler {
+        private final EventLoop controlLoop;
+
+        LoopScheduler(EventLoop controlLoop) {
+            this.controlLoop = controlLoop;
+        }
+
+        @Override
+        public long nanoTime() {
+            return LoopClock.nanoTime(controlLoop);
+        }
 
         @Override
         public void wake() {

@@ -151,7 +151,7 @@ public final class FleetLoop {
 
     /** Adopts the published table if it has changed, and notifies the watchers. */
     void adoptLatestTable() {
-        RoutingTable latest = state.table();
+        RoutingTable latest = state.tableForRouting();
         if (latest != table) {
             boolean newTopology = latest.isNewerThan(table);
             table = latest;
@@ -290,6 +290,19 @@ public final class FleetLoop {
     /** Returns why some event loop cannot connect to a node; null if all can. Thread-safe. */
     public @Nullable String connectFailure(Node node) {
         return state.connectFailure(node);
+    }
+
+    /**
+     * Records that a server, or the store if {@code server} is null, knew no newer topology version than this router
+     * when it was asked. Thread-safe.
+     */
+    public void confirmVersion(@Nullable String server, long requestedAtNanos) {
+        state.confirmVersion(server, requestedAtNanos);
+    }
+
+    /** Returns whether some keys could be stale within the given time unless the version is confirmed. Thread-safe. */
+    public boolean readLeaseExpiresWithin(long nanos) {
+        return state.readLeaseExpiresWithin(nanos);
     }
 
     /** Returns the status of each shared connection. */

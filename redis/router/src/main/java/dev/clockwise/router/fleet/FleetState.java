@@ -29,13 +29,20 @@ final class FleetState {
     private final ReachabilityTracker reachability = new ReachabilityTracker();
     private final CrossSlotCommands crossSlotCommands = new CrossSlotCommands();
     private final Scheduler scheduler;
+    private final ReadLease lease;
     private volatile RoutingTable table;
+
+    /** When a confirmation of the {@link #lease} expires, which may change the table. */
+    private volatile long leaseCheckNanos;
 
     /** Identifies the latest failover wait, so that timers of earlier waits are ignored. */
     private long failoverWaitId;
 
     /** Access to the router's event loops. */
     interface Scheduler {
+
+        /** Returns the monotonic time of the event loops. */
+        long nanoTime();
 
         /** Makes every event loop adopt the latest table. */
         void wake();
@@ -54,6 +61,8 @@ final class FleetState {
         this.options = options;
         this.onRecovering = onRecovering;
         this.table = initial;
+        this.lease = new ReadLease(options.replication());
+        this.leaseCheckNanos = scheduler.nanoTime();
         initial.topology().nodes().forEach(node -> healthById.put(node.id(), newHealth(node)));
     }
 
@@ -67,6 +76,43 @@ final class FleetState {
 
     RoutingTable table() {
         return table;
+    }
+
+    /**
+     * Returns the table for routing a command. An expired lease takes effect here rather than in a timer, because a
+     * process that was suspended may read its clients' commands before any timer fires.
+     */
+    RoutingTable tableForRouting() {
+        if (table.membership() != null && scheduler.nanoTime() - leaseCheckNanos >= 0) {
+            checkLease();
+        }
+        return table;
+    }
+
+    /** See {@link FleetLoop#confirmVersion}. */
+    synchronized void confirmVersion(@Nullable String server, long requestedAtNanos) {
+        lease.confirm(server, requestedAtNanos);
+        Membership membership = table.membership();
+        if (membership != null && membership.isIsolated()) {
+            checkLease();
+        } else if (requestedAtNanos + ReadLease.DURATION_NANOS - leaseCheckNanos < 0) {
+            leaseCheckNanos = requestedAtNanos + ReadLease.DURATION_NANOS;
+        }
+    }
+
+    synchronized boolean readLeaseExpiresWithin(long nanos) {
+        Membership membership = table.membership();
+        return membership != null
+                && !lease.unconfirmedAt(membership, scheduler.nanoTime() + nanos)
+                        .isEmpty();
+    }
+
+    private synchronized void checkLease() {
+        Membership membership = table.membership();
+        long nowNanos = scheduler.nanoTime();
+        updateReachability(tracker -> membership != null
+                && !lease.unconfirmedAt(membership, nowNanos).equals(membership.unconfirmedServers()));
+        leaseCheckNanos = nowNanos + lease.nanosUntilExpiry(nowNanos);
     }
 
     private NodeHealth newHealth(Node node) {
@@ -114,6 +160,7 @@ final class FleetState {
         for (Node node : table.activeOrJoining()) {
             if (!next.has(Endpoint.of(node))) {
                 reachability.remove(MovingKeys.server(node));
+                lease.remove(MovingKeys.server(node));
             }
         }
         if (next.membership() != null) {
@@ -145,9 +192,11 @@ final class FleetState {
                 }
             });
         }
-        table = next.membership() == null
+        Membership membership = next.membership();
+        table = membership == null
                 ? next.withNodeHealth(ejected, recovering)
-                : next.withReachability(reachability.nextSnapshot());
+                : next.withReachability(
+                        reachability.nextSnapshot(lease.unconfirmedAt(membership, scheduler.nanoTime())));
     }
 
     private void startFailoverWait() {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,7 @@ public final class Membership {
         this.hintsSinceVersion = original.hintsSinceVersion;
         this.maxCopiesOutOfSync = original.maxCopiesOutOfSync;
         this.healthy = !isBehind()
+                && !isIsolated()
                 && replicationState.notInSync().isEmpty()
                 && replicationState.outages().isEmpty()
                 && holders().stream().allMatch(this::isReachable);
@@ -195,6 +197,15 @@ public final class Membership {
     /** Returns whether a server has reported a version that this router cannot read from the store. */
     public boolean isBehind() {
         return reachability.newestSeenVersion() > version();
+    }
+
+    /** Returns whether this router cannot rule out a missed failover, so that the values of some keys could be stale. */
+    public boolean isIsolated() {
+        return !reachability.unconfirmed().isEmpty();
+    }
+
+    Set<String> unconfirmedServers() {
+        return reachability.unconfirmed();
     }
 
     /** Returns whether the last failure is recent enough that commands should wait for a failover or promotion. */

@@ -59,7 +59,8 @@ final class ReachabilityTracker {
     }
 
     /** Returns a snapshot with an incremented change count. */
-    ReachabilitySnapshot nextSnapshot() {
-        return new ReachabilitySnapshot(Map.copyOf(causes), newestSeenVersion, awaitingFailover, ++changes);
+    ReachabilitySnapshot nextSnapshot(Set<String> unconfirmed) {
+        return new ReachabilitySnapshot(
+                Map.copyOf(causes), unconfirmed, newestSeenVersion, awaitingFailover, ++changes);
     }
 }

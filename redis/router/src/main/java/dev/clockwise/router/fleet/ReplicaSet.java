@@ -206,6 +206,16 @@ public final class ReplicaSet {
         return null;
     }
 
+    /** Returns whether the key may have been written after a failover that this router has missed. */
+    public boolean mayBeStale(Membership membership) {
+        for (int i = 0; i < currentCount; i++) {
+            if (membership.unconfirmedServers().contains(holders[i].server())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the first holder other than {@code excluded} that is in sync and reachable, or null if there is none. */
     public @Nullable Holder selectReadNode(Membership membership, Node excluded) {
         for (int i = primaryIndex; i < currentCount; i++) {

@@ -1,5 +1,7 @@
 package dev.clockwise.router.fleet;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Consistency settings for a replicated topology. They have no effect without replication.
  *
@@ -9,9 +11,16 @@ package dev.clockwise.router.fleet;
  * @param reads the read consistency
  * @param largestKey the size in bytes above which a key may not grow, because every write replicates the whole value
  * @param lostKeys how to handle keys that have lost every in-sync copy
+ * @param staleReads what an isolated router does with reads that could be stale; null selects {@link StaleReads#ALLOW}
+ *     with {@link LostKeys#MISS}, and otherwise {@link StaleReads#REFUSE}
  */
 public record ReplicationOptions(
-        Acknowledge acknowledge, int minInSync, Reads reads, int largestKey, LostKeys lostKeys) {
+        Acknowledge acknowledge,
+        int minInSync,
+        Reads reads,
+        int largestKey,
+        LostKeys lostKeys,
+        @Nullable StaleReads staleReads) {
 
     /** Writes wait for all in-sync replicas, reads go to the primary, and keys are limited to 1 MiB. */
     public static final ReplicationOptions DEFAULT = new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20);
@@ -43,6 +52,23 @@ public record ReplicationOptions(
         MISS
     }
 
+    /**
+     * What a router does while it can confirm its topology version neither with the store nor with a majority of the
+     * nodes. Other routers may then have failed over the nodes that it reaches.
+     */
+    public enum StaleReads {
+        /** Commands fail for the keys that could be stale, so no value is outdated by more than 5 s. */
+        REFUSE,
+
+        /** Reads continue, and may return outdated values until the partition heals. */
+        ALLOW
+    }
+
+    /** Creates options with the default handling of stale reads. */
+    public ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads reads, int largestKey, LostKeys lostKeys) {
+        this(acknowledge, minInSync, reads, largestKey, lostKeys, null);
+    }
+
     /** Creates options with {@link LostKeys#FAIL}. */
     public ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads reads, int largestKey) {
         this(acknowledge, minInSync, reads, largestKey, LostKeys.FAIL);
@@ -50,7 +76,17 @@ public record ReplicationOptions(
 
     /** Returns a copy with the given handling of lost keys. */
     public ReplicationOptions withLostKeys(LostKeys newLostKeys) {
-        return new ReplicationOptions(acknowledge, minInSync, reads, largestKey, newLostKeys);
+        return new ReplicationOptions(acknowledge, minInSync, reads, largestKey, newLostKeys, staleReads);
+    }
+
+    /** Returns a copy with the given handling of reads that could be stale. */
+    public ReplicationOptions withStaleReads(StaleReads newStaleReads) {
+        return new ReplicationOptions(acknowledge, minInSync, reads, largestKey, lostKeys, newStaleReads);
+    }
+
+    /** Returns whether an isolated router refuses the reads that could be stale. */
+    public boolean refusesStaleReads() {
+        return staleReads == null ? lostKeys == LostKeys.FAIL : staleReads == StaleReads.REFUSE;
     }
 
     /** Validates the options. */

@@ -14,9 +14,11 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -40,19 +42,25 @@ final class Failover {
     /** Delay before logging which routers are blocking a failover, which gives them time to detect the failure. */
     private static final long REPORT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long CONFIRM_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CONFIRM_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int MAX_LISTED = 3;
 
     private final Fleet fleet;
     private final FleetLoop loop;
+    private final FailureVerifier verifier;
     private final MembershipPublisher publisher;
     private final ReplicationMeter meter;
     private final Map<String, Long> unreachableSinceNanos = new HashMap<>();
+
+    /** The servers that have answered a poll since the latest failure was detected. The others may have failed too. */
+    private final Set<String> responding = new HashSet<>();
+
     private boolean confirming;
 
-    Failover(Fleet fleet, MembershipPublisher publisher, ReplicationMeter meter) {
+    Failover(Fleet fleet, FailureVerifier verifier, MembershipPublisher publisher, ReplicationMeter meter) {
         this.fleet = fleet;
         this.loop = fleet.controlLoop();
+        this.verifier = verifier;
         this.publisher = publisher;
         this.meter = meter;
     }
@@ -64,11 +72,24 @@ final class Failover {
         unreachableSinceNanos
                 .keySet()
                 .retainAll(failing.stream().map(Holder::server).toList());
-        failing.forEach(holder -> unreachableSinceNanos.putIfAbsent(holder.server(), loop.nanoTime()));
+        for (Holder holder : failing) {
+            if (unreachableSinceNanos.putIfAbsent(holder.server(), loop.nanoTime()) == null) {
+                responding.clear();
+            }
+        }
+        verifier.verify(failing);
         List<Holder> down = failing.stream().filter(this::isDown).toList();
         if (!down.isEmpty() && publisher.canPropose(membership)) {
             failOver(membership, down);
         }
+    }
+
+    void onPollAnswered(Holder holder) {
+        responding.add(holder.server());
+    }
+
+    private boolean isResponding(Membership membership, Holder holder) {
+        return membership.isReachable(holder) && responding.contains(holder.server());
     }
 
     private boolean isDown(Holder holder) {
@@ -100,7 +121,7 @@ final class Failover {
      * proves that it does.
      */
     private boolean isMachineReachable(Membership membership, Holder holder) {
-        return membership.isReachable(holder)
+        return isResponding(membership, holder)
                 || hasRestarted(holder)
                 || status(holder)
                         .filter(status -> status.why().contains("Connection refused"))
@@ -115,16 +136,27 @@ final class Failover {
                 >= nodes.size();
     }
 
-    private void failOver(Membership membership, List<Holder> down) {
+    private void failOver(Membership membership, List<Holder> suspects) {
         List<Holder> inSync =
                 membership.holders().stream().filter(Holder::isInSync).toList();
-        long reachableCount = inSync.stream().filter(membership::isReachable).count();
+        long reachableCount = inSync.stream()
+                .filter(holder -> isResponding(membership, holder))
+                .count();
         boolean reachesAtLeastHalf = 2 * reachableCount >= inSync.size();
+        boolean hasWaited = suspects.stream().allMatch(holder -> isUnreachableFor(holder, MINORITY_DELAY_NANOS));
+        List<Holder> down = suspects.stream().filter(verifier::hasFailed).toList();
         // Nodes that are out of sync count too, or the last in-sync node could never be failed over.
         if (!isAtLeastHalfReachable(membership, inSync) && !isAtLeastHalfReachable(membership, membership.holders())) {
-            publisher.reportProblem("this router reaches " + reachableCount + " of " + inSync.size()
-                    + " in-sync nodes, so it may be in a minority partition and will not start a failover: check"
-                    + " its network, or start the nodes");
+            if (hasWaited) {
+                publisher.reportProblem("this router reaches " + reachableCount + " of " + inSync.size()
+                        + " in-sync nodes, so it may be in a minority partition and will not start a failover: check"
+                        + " its network, or start the nodes");
+            }
+        } else if (down.isEmpty()) {
+            String storeError = verifier.storeError();
+            if (storeError != null) {
+                publisher.reportPublishFailure(describe(membership, suspects, "out of sync"), storeError);
+            }
         } else if (membership.replicationState().replicas() == 1
                 || (reachesAtLeastHalf && !down.stream().allMatch(Holder::inCurrentTopology))) {
             publisher.propose(
@@ -137,8 +169,7 @@ final class Failover {
                     describe(membership, down, "down") + " during a recovery: run clockwise recover again");
         } else if (reachesAtLeastHalf && !startsOutage(membership, down)) {
             publish(membership, down);
-        } else if (reachesAtLeastHalf
-                || down.stream().allMatch(holder -> isUnreachableFor(holder, MINORITY_DELAY_NANOS))) {
+        } else if (reachesAtLeastHalf || hasWaited) {
             confirmWithRouters(membership, down, reachesAtLeastHalf);
         }
     }
@@ -149,9 +180,9 @@ final class Failover {
      * cannot be queried; only restarted nodes are then failed over, and only under {@code lostKeys: miss}.
      */
     private void confirmWithRouters(Membership membership, List<Holder> down, boolean reachesAtLeastHalf) {
-        Optional<Holder> witness =
-                membership.holders().stream().filter(membership::isReachable).findFirst();
-        if (witness.isEmpty()) {
+        List<Holder> witnesses =
+                membership.holders().stream().filter(membership::isReachable).toList();
+        if (witnesses.isEmpty()) {
             List<Holder> restarted = down.stream().filter(this::hasRestarted).toList();
             if (loop.options().replication().lostKeys() == LostKeys.MISS && !restarted.isEmpty()) {
                 publish(membership, restarted);
@@ -164,15 +195,16 @@ final class Failover {
             }
         } else if (!confirming) {
             confirming = true;
-            CompletableFuture<?> unused = RouterList.fetch(
-                            NodeClient.over(loop.connectionTo(witness.get().node())))
+            CompletableFuture<?> unused = RouterList.fetchFromAll(witnesses.stream()
+                            .map(witness -> NodeClient.over(loop.connectionTo(witness.node())))
+                            .toList())
                     .thenAccept(routers -> decide(membership, down, reachesAtLeastHalf, routers))
                     .whenComplete((done, error) -> {
                         loop.schedule(CONFIRM_INTERVAL_NANOS, () -> confirming = false);
                         if (error != null
                                 && ReplicationException.of(error).kind() == ReplicationException.Kind.REFUSED) {
                             publisher.reportProblem(describe(membership, down, "down")
-                                    + ", and the routers connected to " + witness.get() + " cannot be listed ("
+                                    + ", and the routers connected to " + witnesses.get(0) + " cannot be listed ("
                                     + ReplicationException.of(error).text() + "): allow CLIENT LIST on that node");
                         }
                     });
@@ -184,16 +216,18 @@ final class Failover {
         // stopped serving and can be ignored.
         List<String> outdated = membership.replicationState().outages().isEmpty() ? routers.outdated() : List.of();
         List<Holder> agreed = down.stream()
+                .filter(verifier::hasFailed)
                 .filter(holder -> routers.routersThatReach(holder.server()).isEmpty())
                 .toList();
         Optional<Holder> withoutOutage = down.stream()
+                .filter(verifier::hasFailed)
                 .filter(holder -> reachesAtLeastHalf && !startsOutage(membership, List.of(holder)))
                 .findFirst();
         if (!agreed.isEmpty() && outdated.isEmpty()) {
             publish(membership, agreed);
         } else if (withoutOutage.isPresent()) {
             publish(membership, List.of(withoutOutage.get()));
-        } else if (isUnreachableFor(down.get(0), REPORT_DELAY_NANOS)) {
+        } else if (verifier.hasFailed(down.get(0)) && isUnreachableFor(down.get(0), REPORT_DELAY_NANOS)) {
             publisher.reportProblem(describe(membership, down, "down")
                     + ", but a failover could make keys unavailable and is blocked by router "
                     + (outdated.isEmpty()

@@ -65,12 +65,15 @@ final class MembershipPublisher {
     }
 
     private void onPublishFailed(Membership membership, String description, Throwable error) {
-        reportProblem("this router cannot publish that " + description + " ("
-                + ReplicationException.of(error).text() + "): check its connection and write access to "
-                + source.name());
+        reportPublishFailure(description, ReplicationException.of(error).text());
         loop.schedule(
                 RETRY_DELAY_NANOS,
                 () -> proposedVersion = proposedVersion == membership.version() ? -1 : proposedVersion);
+    }
+
+    void reportPublishFailure(String description, String cause) {
+        reportProblem("this router cannot publish that " + description + " (" + cause
+                + "): check its connection and write access to " + source.name());
     }
 
     /** Logs a problem unless it repeats the previous one. */

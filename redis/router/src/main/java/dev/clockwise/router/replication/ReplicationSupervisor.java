@@ -1,9 +1,11 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.NodeClient;
@@ -35,6 +37,7 @@ public final class ReplicationSupervisor implements TableWatcher {
     private final TopologySource source;
     private final ReplicationMeter meter;
     private final Failover failover;
+    private final LeaseRenewal leaseRenewal;
     private final RejoinDetector rejoin;
     private final Promotion promotion;
     private final EvictionRepair evictionRepair;
@@ -60,7 +63,8 @@ public final class ReplicationSupervisor implements TableWatcher {
         this.source = source;
         this.meter = meter;
         MembershipPublisher publisher = new MembershipPublisher(source, loop, meter);
-        this.failover = new Failover(fleet, publisher, meter);
+        this.failover = new Failover(fleet, new FailureVerifier(fleet, source, this::runChecks), publisher, meter);
+        this.leaseRenewal = new LeaseRenewal(loop, source);
         this.evictionRepair = new EvictionRepair(loop, publisher);
         this.promotion = new Promotion(loop, publisher, meter);
         this.rejoin = new RejoinDetector(fleet, publisher, () -> {
@@ -83,6 +87,17 @@ public final class ReplicationSupervisor implements TableWatcher {
             loop.eventLoop().execute(ticking ? this::runChecks : this::tick);
             ticking = true;
         }
+    }
+
+    @Override
+    public void onConnected(Node node) {
+        loop.eventLoop().execute(() -> {
+            Membership membership = loop.isClosed() ? null : loop.table().membership();
+            Holder holder = membership == null ? null : membership.holderAt(MovingKeys.server(node));
+            if (membership != null && holder != null) {
+                poll(membership, holder);
+            }
+        });
     }
 
     private void tick() {
@@ -109,6 +124,9 @@ public final class ReplicationSupervisor implements TableWatcher {
         if (membership.version() != version || membership.isHealthy()) {
             meter.problem = null;
         }
+        // Routers that cannot reach the store learn of a failover from the servers.
+        boolean announcesFailover = membership.version() != version
+                && !membership.replicationState().notInSync().isEmpty();
         if (membership.version() != version) {
             version = membership.version();
             meter.reports
@@ -118,9 +136,10 @@ public final class ReplicationSupervisor implements TableWatcher {
             meter.conditions.onNewVersion(
                     membership.holders().stream().map(Holder::server).collect(Collectors.toSet()));
         }
-        if (!membership.unreachableServers().equals(polledUnreachable)) {
+        if (announcesFailover || !membership.unreachableServers().equals(polledUnreachable)) {
             pollAll(membership); // another router may be waiting for this one to agree to a failover
         }
+        leaseRenewal.check(membership);
         failover.check(membership);
         evictionRepair.check(membership);
         rejoin.check(membership);
@@ -141,6 +160,7 @@ public final class ReplicationSupervisor implements TableWatcher {
         if (!connection.isReady() || !pollsInFlight.add(holder.server())) {
             return;
         }
+        long requestedAtNanos = loop.nanoTime();
         CompletableFuture<?> unused = ReplicationScript.poll(
                         NodeClient.over(connection),
                         membership,
@@ -148,7 +168,12 @@ public final class ReplicationSupervisor implements TableWatcher {
                         loop.options().nodes().name())
                 .whenComplete((report, error) -> {
                     pollsInFlight.remove(holder.server());
+                    if (error == null
+                            || ReplicationException.of(error).kind() != ReplicationException.Kind.UNANSWERED) {
+                        failover.onPollAnswered(holder);
+                    }
                     if (error == null) {
+                        loop.confirmVersion(holder.server(), requestedAtNanos);
                         meter.reports.put(holder.node().id(), report);
                         meter.conditions.setFull(holder, report.full());
                         recordNewerVersion(holder, 0);

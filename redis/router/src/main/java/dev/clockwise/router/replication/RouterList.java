@@ -1,5 +1,6 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The live routers that are connected to one server. Immutable.
@@ -48,6 +50,39 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
         });
     }
 
+    /**
+     * Fetches and merges the lists of several servers, because a router may reach only some of them. Fails only if no
+     * server returns its list.
+     */
+    static CompletableFuture<RouterList> fetchFromAll(List<NodeClient> clients) {
+        List<CompletableFuture<RouterList>> lists =
+                clients.stream().map(RouterList::fetch).toList();
+        return Futures.allOf(lists)
+                .handle((done, error) -> lists.stream()
+                        .filter(list -> !list.isCompletedExceptionally())
+                        .map(CompletableFuture::join)
+                        .reduce(RouterList::merge)
+                        .orElseGet(lists.get(0)::join));
+    }
+
+    /** Combines two lists. If a router's reports differ, a server is unreachable only if both say so. */
+    private RouterList merge(RouterList other) {
+        Map<String, Long> allVersions = new TreeMap<>(versions);
+        other.versions.forEach((router, version) -> allVersions.merge(router, version, Math::max));
+        Map<String, List<String>> reports = new HashMap<>(unreachable);
+        other.unreachable.forEach((router, servers) -> reports.merge(
+                router,
+                servers,
+                (first, second) -> first.stream().filter(second::contains).toList()));
+        return new RouterList(
+                allVersions,
+                reports,
+                Stream.concat(outdated.stream(), other.outdated.stream())
+                        .filter(router -> !reports.containsKey(router))
+                        .distinct()
+                        .toList());
+    }
+
     /** Reads only {@link #versions}. */
     static CompletableFuture<Map<String, Long>> fetchVersions(NodeClient client) {
         return connections(client).thenApply(RouterList::versions);
@@ -68,11 +103,11 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
                 .collect(Collectors.toMap(ClientName::owner, ClientName::version, Math::max, TreeMap::new));
     }
 
-    /** Returns the routers that have reported being able to reach a server. */
+    /** Returns the routers that have reported being able to reach a server, or have just connected and will report. */
     List<String> routersThatReach(String server) {
         return versions.keySet().stream()
-                .filter(router ->
-                        !unreachable.getOrDefault(router, List.of(server)).contains(server))
+                .filter(router -> !outdated.contains(router)
+                        && !unreachable.getOrDefault(router, List.of()).contains(server))
                 .toList();
     }
 }

@@ -52,7 +52,7 @@ final class ClusterSettingsReader {
     static final List<String> LIMITS_FIELDS =
             List.of("clients", "request", "output", "unread", "rate", "idle", "handshake", "frame");
     static final List<String> REPLICATION_FIELDS =
-            List.of("acknowledge", "minInSync", "reads", "largestKey", "lostKeys");
+            List.of("acknowledge", "minInSync", "reads", "largestKey", "lostKeys", "staleReads");
 
     private static final String DEFAULT_LISTEN_ADDRESS = "127.0.0.1:7379";
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
@@ -148,7 +148,10 @@ final class ClusterSettingsReader {
                 section.positiveInt("minInSync", defaults.minInSync(), Topology.MAX_REPLICAS),
                 section.enumValue("reads", defaults.reads()),
                 (int) section.sizeInBytes("largestKey", defaults.largestKey(), 1 << 10, 512L << 20),
-                section.enumValue("lostKeys", defaults.lostKeys()));
+                section.enumValue("lostKeys", defaults.lostKeys()),
+                section.has("staleReads")
+                        ? section.enumValue("staleReads", ReplicationOptions.StaleReads.REFUSE)
+                        : null);
     }
 
     private static ReadPolicy readReadPolicy(

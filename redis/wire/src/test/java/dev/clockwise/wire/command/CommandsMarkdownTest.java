@@ -45,7 +45,7 @@ class CommandsMarkdownTest {
             | --- | --- | --- | --- |
             | `NODEDOWN` | The key's node is unavailable. | No | After a delay |
             | `OVERLOADED` | A queue or memory [limit](limits.md) was reached. | No | After a delay |
-            | `TRYAGAIN` | A move held the command too long, or the router learned of the move too late. | No | After a delay |
+            | `TRYAGAIN` | A move held the command too long, or the router's topology is or may be outdated. | No | After a delay |
             | `OUTCOMEUNKNOWN` | The connection was lost or timed out after the command was sent. After a lost connection, the router first retries a read once. | Unknown | Only if idempotent: `SET`, but not `INCR` |
             | `TOOLARGE` | The reply exceeds a [memory limit](limits.md#large-replies). | Yes | Read in smaller parts |
             | `CROSSNODE` | The keys are not guaranteed to be on one node. | No | With a common hash tag; see [Frameworks](frameworks.md) |

@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.router.route.RefusedException;
@@ -111,6 +112,11 @@ public final class ReplicaPlanner extends RoutePlanner {
             throw new RefusedException(
                     "TRYAGAIN some keys may have no in-sync copy, and this command needs all keys: it was not"
                             + " executed; see clockwise topology show");
+        }
+        if (membership.isIsolated()) {
+            throw membership.isAwaitingFailover()
+                    ? new HeldException()
+                    : new RefusedException(ReplicaPolicy.ISOLATED_ERROR);
         }
         return allNodes();
     }

@@ -19,6 +19,10 @@ public final class ReplicaPolicy implements KeyPolicy {
 
     private static final Route HELD = new Route.Held(null);
 
+    static final String ISOLATED_ERROR =
+            "TRYAGAIN this router reaches neither the topology store nor a majority of the nodes, so its data could be"
+                    + " stale: the command was not executed; use another router, or check this router's network";
+
     private final ReplicationOptions options;
     private final KeyPolicy delegate;
 
@@ -40,6 +44,7 @@ public final class ReplicaPolicy implements KeyPolicy {
         ReplicaSet replicaSet = ReplicaSet.threadLocal().load(membership, key, length);
         return replicaSet.inSyncCount() == replicaSet.copyCount()
                 && replicaSet.firstUnreachable(membership) == null
+                && !replicaSet.mayBeStale(membership)
                 && !membership.isBehind();
     }
 
@@ -63,9 +68,16 @@ public final class ReplicaPolicy implements KeyPolicy {
         if (primary == null) {
             return new Route.Refused(HealthCause.NO_IN_SYNC_COPY, Node.NONE, noInSyncCopyError(membership, replicaSet));
         }
-        if (use != Use.READ) {
-            return routeWrite(membership, replicaSet, primary);
-        }
+        Route route = use == Use.READ
+                ? routeRead(membership, replicaSet, primary)
+                : routeWrite(membership, replicaSet, primary);
+        // Writes are refused too, because transactions and blocking commands may only read.
+        return route instanceof Route.To && replicaSet.mayBeStale(membership)
+                ? heldOrRefused(membership, HealthCause.ISOLATED, Node.NONE, ISOLATED_ERROR)
+                : route;
+    }
+
+    private static Route routeRead(Membership membership, ReplicaSet replicaSet, Holder primary) {
         Holder readHolder = replicaSet.selectReadNode(membership, Node.NONE);
         return readHolder != null
                 ? new Route.To(readHolder.node(), null)

@@ -1,9 +1,9 @@
-package dev.clockwise.mover.simulation;
+package dev.clockwise.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.mover.simulation.KeyHistory.Call;
-import dev.clockwise.mover.simulation.KeyHistory.Kind;
+import dev.clockwise.testkit.KeyHistory.Call;
+import dev.clockwise.testkit.KeyHistory.Kind;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

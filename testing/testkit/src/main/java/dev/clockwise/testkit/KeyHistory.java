@@ -1,4 +1,4 @@
-package dev.clockwise.mover.simulation;
+package dev.clockwise.testkit;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,12 +17,13 @@ import org.jspecify.annotations.Nullable;
  * running each call once between its start and its end. The search is that of Wing and Gong, with Lowe's memory of states.
  *
  * <p>A value is a row of tokens such as {@code (7)(12)}, and empty if the key is absent. Each write has its own token.
+ * Times are in nanoseconds. Not thread-safe.
  */
-final class KeyHistory {
+public final class KeyHistory {
     /** The end of a call whose outcome is unknown. It may run at any later time, or never. */
-    static final long UNKNOWN = Long.MAX_VALUE;
+    public static final long UNKNOWN = Long.MAX_VALUE;
 
-    enum Kind {
+    public enum Kind {
         READ,
         APPEND,
         /** Appends the last token of its text, to just the value before that token. */
@@ -38,13 +39,13 @@ final class KeyHistory {
     }
 
     /** The text is the token of a write, or the reply of READ and POP. In a pipeline a call runs {@code behind} another. */
-    record Call(
+    public record Call(
             Kind kind,
             String text,
             long start,
             long end,
             @Nullable Call behind) {
-        Call(Kind kind, String text, long start, long end) {
+        public Call(Kind kind, String text, long start, long end) {
             this(kind, text, start, end, null);
         }
 
@@ -76,22 +77,22 @@ final class KeyHistory {
     private long cutAt = UNKNOWN;
 
     /** Whether a holder has lost data since the key last had a good copy. */
-    boolean hasDamagedCopy;
+    public boolean hasDamagedCopy;
 
     /** The epoch in which the key has no in-sync copy; 0 while it has one. */
-    long unavailableInEpoch;
+    public long unavailableInEpoch;
 
     private long lastOutage;
 
     /** A cache may delete the key once for each outage. */
-    void mayBeDeleted(long outage, long time) {
+    public void mayBeDeleted(long outage, long time) {
         if (outage != lastOutage) {
             lastOutage = outage;
             add(new Call(Kind.DELETE, "", time, UNKNOWN));
         }
     }
 
-    void add(Call call) {
+    public void add(Call call) {
         calls.add(call);
     }
 
@@ -99,21 +100,21 @@ final class KeyHistory {
      * Notes a value that must have all writes that were acknowledged before its start. Unlike a read it binds no later call,
      * because it may hold a write with an unknown outcome.
      */
-    void glimpse(String where, String value, long start, long end) {
+    public void glimpse(String where, String value, long start, long end) {
         glimpses.add(new Glimpse(where, new Call(Kind.READ, value, start, end)));
     }
 
     /** Nothing is promised from this time on. */
-    void cut(long time) {
+    public void cut(long time) {
         cutAt = Math.min(cutAt, time);
     }
 
-    boolean isCut() {
+    public boolean isCut() {
         return cutAt != UNKNOWN;
     }
 
     /** The first reply or glimpse that no order explains. */
-    Optional<String> violation() {
+    public Optional<String> violation() {
         Optional<String> found = violation(isCut() ? known(cutAt, cutAt) : calls);
         Set<String> checked = new HashSet<>();
         for (Glimpse glimpse : glimpses) {
@@ -171,7 +172,7 @@ final class KeyHistory {
                 "%s gave \"%s\" at %.3f ms, but the value was \"%s\"",
                 wrong.kind(),
                 wrong.text(),
-                (double) wrong.end() / World.MILLIS,
+                (double) wrong.end() / 1_000_000,
                 best.value()));
     }
 

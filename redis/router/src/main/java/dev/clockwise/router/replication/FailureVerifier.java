@@ -1,0 +1,112 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.topology.TopologySource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects fresh evidence that servers are unreachable: it reads the topology store, and then tries to connect to them.
+ * A router that was cut off from the store and the servers together therefore starts no failover when the partition
+ * heals. Confined to one event loop.
+ */
+final class FailureVerifier {
+    private static final long MAX_EVIDENCE_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long ROUND_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final Fleet fleet;
+    private final FleetLoop loop;
+    private final TopologySource source;
+    private final Runnable onVerified;
+
+    /** When each server last failed a verification. Replaced to discard the results of a running round, too. */
+    private Map<String, Long> failedAtNanos = new HashMap<>();
+
+    private long lastCallNanos;
+    private boolean running;
+    private @Nullable String storeError;
+
+    /** Creates a verifier. {@code onVerified} runs when a failure has been verified. */
+    FailureVerifier(Fleet fleet, TopologySource source, Runnable onVerified) {
+        this.fleet = fleet;
+        this.loop = fleet.controlLoop();
+        this.source = source;
+        this.onVerified = onVerified;
+    }
+
+    /** Starts a round of verification if none is running. Must be called several times a second. */
+    void verify(List<Holder> failing) {
+        // After the process was suspended, connection attempts time out although their servers may be fine.
+        if (failing.isEmpty() || loop.nanoTime() - lastCallNanos > MAX_EVIDENCE_AGE_NANOS) {
+            failedAtNanos = new HashMap<>();
+            storeError = null;
+        }
+        lastCallNanos = loop.nanoTime();
+        if (running || failing.isEmpty()) {
+            return;
+        }
+        running = true;
+        Map<String, Long> results = failedAtNanos;
+        CompletionStage<?> unused = source.read()
+                .whenCompleteAsync(
+                        (revision, error) -> storeError = error == null
+                                ? null
+                                : ReplicationException.of(error).text(),
+                        loop.eventLoop())
+                .thenCompose(revision -> Futures.allOf(
+                        failing.stream().map(holder -> probe(holder, results)).toList()))
+                .whenComplete((done, error) -> loop.schedule(ROUND_INTERVAL_NANOS, () -> running = false));
+    }
+
+    private CompletableFuture<Void> probe(Holder holder, Map<String, Long> results) {
+        if (loop.isClosed()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        NodeConnection connection = loop.openExclusive(holder.node(), RedisProtocol.RESP2);
+        return connection
+                .connectNow()
+                .thenCompose(settled -> connection.isReady()
+                        ? fleet.inEachLoop(each -> reconnect(each, holder))
+                        : CompletableFuture.<Void>completedFuture(null))
+                .thenRunAsync(
+                        () -> {
+                            connection.close();
+                            if (loop.connectFailure(holder.node()) == null) {
+                                results.remove(holder.server());
+                            } else {
+                                results.put(holder.server(), loop.nanoTime());
+                                onVerified.run();
+                            }
+                        },
+                        loop.eventLoop());
+    }
+
+    /** Retries the shared connections. The first call may only join an attempt that started before the probe. */
+    private static CompletableFuture<Void> reconnect(FleetLoop loop, Holder holder) {
+        return Futures.allOf(loop.sharedConnections(holder.node()).stream()
+                .map(shared -> shared.connectNow().thenComposeAsync(settled -> shared.connectNow(), loop.eventLoop()))
+                .toList());
+    }
+
+    /** Returns whether the server has just failed a connection attempt that started after the store had responded. */
+    boolean hasFailed(Holder holder) {
+        Long atNanos = failedAtNanos.get(holder.server());
+        return atNanos != null && loop.nanoTime() - atNanos <= MAX_EVIDENCE_AGE_NANOS;
+    }
+
+    /** Returns why the last round could not read the store; null if it could. */
+    @Nullable
+    String storeError() {
+        return storeError;
+    }
+}

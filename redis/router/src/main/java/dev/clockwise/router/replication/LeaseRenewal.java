@@ -1,0 +1,61 @@
+package dev.clockwise.router.replication;
+
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.topology.TopologySource;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Confirms the router's topology version with the store when the servers' confirmations are about to become
+ * insufficient (rule K19 in docs/design/replication.md), and logs when the router is isolated. Confined to one event
+ * loop.
+ */
+final class LeaseRenewal {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationSupervisor.class);
+
+    /** How long before the lease expires the store is asked. Polls renew the lease earlier, so they normally suffice. */
+    private static final long RENEWAL_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2500);
+
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final FleetLoop loop;
+    private final TopologySource source;
+    private boolean reading;
+    private boolean isolated;
+
+    LeaseRenewal(FleetLoop loop, TopologySource source) {
+        this.loop = loop;
+        this.source = source;
+    }
+
+    void check(Membership membership) {
+        if (!reading && loop.readLeaseExpiresWithin(RENEWAL_MARGIN_NANOS)) {
+            reading = true;
+            long requestedAtNanos = loop.nanoTime();
+            CompletionStage<?> unused = source.readNewest()
+                    .whenCompleteAsync(
+                            (newest, error) -> {
+                                if (error == null
+                                        && newest.version() <= loop.table().version()) {
+                                    loop.confirmVersion(null, requestedAtNanos);
+                                }
+                                loop.schedule(RETRY_DELAY_NANOS, () -> reading = false);
+                            },
+                            loop.eventLoop());
+        }
+        if (!isolated && membership.isIsolated() && !membership.isAwaitingFailover()) {
+            isolated = true;
+            LOG.warn(
+                    "this router can confirm topology version {} neither with {} nor with a majority of the nodes, so"
+                            + " it refuses reads that could be stale: check its network",
+                    membership.version(),
+                    source.name());
+        } else if (isolated && !membership.isIsolated()) {
+            isolated = false;
+            LOG.info("topology version {} is confirmed, so this router is no longer isolated", membership.version());
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.clockwise.router.replication;
+
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.router.fleet.ReplicationOptions.StaleReads;
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.monitor.HealthMonitor;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.testkit.TestClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A router that loses the topology store and half of its nodes. The simulation and the chaos test check the staleness. */
+class IsolationTest {
+    private static final String ISOLATED = "-TRYAGAIN this router reaches neither the topology store nor a majority";
+
+    @TempDir
+    Path folder;
+
+    @Test
+    @Tag("long")
+    void routerRefusesOnlyTheKeysThatCouldBeStaleUntilTheStoreReturns() throws Exception {
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
+                TestClient client = fleet.router.talk()) {
+            String exposed = fleet.keyAt("k", "a", "c");
+            String confirmed = fleet.keyAt("k", "a", "b");
+            assertThat(client.call("MSET " + exposed + " 1 " + confirmed + " 2"))
+                    .isEqualTo("+OK\r\n");
+            Path store = fleet.router.file();
+            Path hidden = Files.move(store, folder.resolve("hidden"));
+            fleet.killTogether("c", "d");
+
+            await(() -> client.call("GET " + exposed).startsWith(ISOLATED));
+            assertThat(client.call("MGET " + confirmed + " " + exposed)).startsWith(ISOLATED);
+            assertThat(client.call("KEYS *")).startsWith(ISOLATED);
+            assertThat(client.call("SCAN 0")).startsWith(ISOLATED);
+            assertThat(client.call("INCR " + confirmed)).isEqualTo(":3\r\n");
+            assertThat(client.call("GET " + confirmed)).isEqualTo(bulk("3"));
+            Health health = HealthMonitor.startFor(fleet.router.router()).health();
+            assertThat(health.share(HealthCause.ISOLATED, problem -> problem.unreadable()))
+                    .isBetween(0.5, 0.8);
+            assertThat(health.readableShare()).isBetween(0.05, 0.3);
+
+            Files.move(hidden, store);
+            await(() -> client.call("GET " + exposed).equals(bulk("1")));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void routerKeepsReadingIfStaleReadsAreAllowed() throws Exception {
+        try (ReplicatedFleet fleet =
+                        ReplicatedFleet.of(folder, 2, 2, ReplicationOptions.DEFAULT.withStaleReads(StaleReads.ALLOW));
+                TestClient client = fleet.router.talk()) {
+            assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
+            Files.delete(fleet.router.file());
+            fleet.kill("b");
+
+            Awaitility.await()
+                    .during(Duration.ofSeconds(5))
+                    .atMost(ReplicatedFleet.PATIENCE)
+                    .until(() -> client.call("GET k").equals(bulk("1")));
+        }
+    }
+
+    @Test
+    void cachesAllowStaleReadsUnlessConfiguredOtherwise() {
+        ReplicationOptions options = ReplicationOptions.DEFAULT;
+
+        assertThat(options.refusesStaleReads()).isTrue();
+        assertThat(options.withLostKeys(LostKeys.MISS).refusesStaleReads()).isFalse();
+        assertThat(options.withStaleReads(StaleReads.REFUSE)
+                        .withLostKeys(LostKeys.MISS)
+                        .refusesStaleReads())
+                .isTrue();
+    }
+}
