@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Past releases, which {@code .ci/build-baseline} builds from the git history. A missing commit fails the test. */
-final class BaselineRelease {
+public final class BaselineRelease {
 
     private static final String RELEASE_1_0_COMMIT = "d7a391f3";
 
     private BaselineRelease() {}
 
     /** Returns the command that runs the last release. */
-    static List<String> command() throws IOException, InterruptedException {
+    public static List<String> command() throws IOException, InterruptedException {
         return build();
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Clients that write counters, hashes, lists and transactions through several routers, and keep what was acknowledged. All
  * clients share the keys. Thread-safe.
  */
-final class Ledger implements AutoCloseable {
+public final class Ledger implements AutoCloseable {
 
     private static final int KEYS = 40;
 
@@ -54,7 +54,23 @@ final class Ledger implements AutoCloseable {
 
     private volatile @Nullable Duration maxStaleness;
 
+    private final Connector connector;
+    private final Duration roundInterval;
+
+    /** Connects to the router with a number, such as its port. */
+    public interface Connector {
+        TestClient connect(int router) throws IOException;
+    }
+
+    /** Creates the workload for routers on loopback. */
     Ledger(List<Integer> ports) {
+        this(ports, Replies::connect, Duration.ofMillis(10));
+    }
+
+    /** Creates the workload for any routers. Each client pauses for {@code roundInterval} after every few commands. */
+    public Ledger(List<Integer> ports, Connector connector, Duration roundInterval) {
+        this.connector = connector;
+        this.roundInterval = roundInterval;
         ports.forEach(port -> goodRounds.put(port, new AtomicLong()));
     }
 
@@ -71,7 +87,7 @@ final class Ledger implements AutoCloseable {
     }
 
     /** Starts two clients at each router. They run until {@link #close}, and can then be started again. */
-    void start() {
+    public void start() {
         over = false;
         for (int port : goodRounds.keySet()) {
             for (int i = 0; i < 2; i++) {
@@ -109,12 +125,12 @@ final class Ledger implements AutoCloseable {
 
         void run() {
             while (!over) {
-                try (TestClient talk = Replies.connect(port)) {
+                try (TestClient talk = connector.connect(port)) {
                     while (!over) {
                         good = true;
                         round(talk);
                         requireNonNull(goodRounds.get(port)).addAndGet(good ? 1 : 0);
-                        LockSupport.parkNanos(10_000_000);
+                        LockSupport.parkNanos(roundInterval.toNanos());
                     }
                 } catch (IOException routerIsGone) {
                     LockSupport.parkNanos(100_000_000);
@@ -142,7 +158,7 @@ final class Ledger implements AutoCloseable {
             Map<String, Boolean> pushed = tokens.computeIfAbsent("list" + n, none -> new ConcurrentHashMap<>());
             pushed.put("t" + id, false);
             String reply = ask(talk, List.of("RPUSH list" + n + " t" + id));
-            pushed.compute("t" + id, (token, before) -> isRefusal(reply) ? null : isAcknowledged(reply));
+            pushed.compute("t" + id, (token, before) -> Replies.isRefusal(reply) ? null : isAcknowledged(reply));
 
             if (isAcknowledged(ask(talk, List.of("SET deleted" + id + " v")))
                     && isAcknowledged(ask(talk, List.of("DEL deleted" + id)))) {
@@ -162,7 +178,7 @@ final class Ledger implements AutoCloseable {
                     .toList();
             some.forEach(counter -> counter.unknown.incrementAndGet());
             String reply = ask(talk, lines);
-            for (int i = 0; i < some.size() && (isRefusal(reply) || isAcknowledged(reply)); i++) {
+            for (int i = 0; i < some.size() && (Replies.isRefusal(reply) || isAcknowledged(reply)); i++) {
                 some.get(i).unknown.decrementAndGet();
                 if (isAcknowledged(reply)
                         && !some.get(i)
@@ -204,7 +220,7 @@ final class Ledger implements AutoCloseable {
             for (int i = 0; i < lines.size(); i++) {
                 reply = Replies.next(talk);
             }
-            if (!isAcknowledged(reply) && !isRefusal(reply) && !reply.startsWith("-OUTCOMEUNKNOWN ")) {
+            if (!isAcknowledged(reply) && !Replies.isRefusal(reply) && !reply.startsWith("-OUTCOMEUNKNOWN ")) {
                 wrongs.add(lines + " gave " + reply);
             }
             good &= isAcknowledged(reply);
@@ -217,11 +233,6 @@ final class Ledger implements AutoCloseable {
         return !reply.startsWith("-");
     }
 
-    /** Whether the reply says that nothing was done. */
-    private static boolean isRefusal(String reply) {
-        return reply.matches("(?s)-(NODEDOWN|NOREPLICAS|TRYAGAIN|EXECABORT) .*");
-    }
-
     /** Ends the clients, and waits for their last replies. */
     @Override
     public void close() {
@@ -230,9 +241,9 @@ final class Ledger implements AutoCloseable {
     }
 
     /** No acknowledged write is lost or doubled at this router. Call it after {@link #close}. */
-    void verify(int port) throws IOException {
+    public void verify(int port) throws IOException {
         assertThat(wrongs).isEmpty();
-        try (TestClient talk = Replies.connect(port)) {
+        try (TestClient talk = connector.connect(port)) {
             for (Map.Entry<String, Counter> entry : counters.entrySet()) {
                 Set<Long> acknowledged = entry.getValue().acknowledged;
                 long value = Replies.flat(talk.call(entry.getKey())).stream()

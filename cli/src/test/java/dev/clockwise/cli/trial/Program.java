@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A process that can be started again. Its output and its errors come as one stream of lines. */
-final class Program implements AutoCloseable {
+public final class Program implements AutoCloseable {
 
     /** Only what hangs takes so long.  */
     static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -44,7 +44,7 @@ final class Program implements AutoCloseable {
     }
 
     /** The command for a class of this JVM's class path. Many share the machine, so it starts cheaply. */
-    static List<String> java(Class<?> main, String... options) {
+    public static List<String> java(Class<?> main, String... options) {
         return java(System.getProperty("java.class.path"), main, options);
     }
 
@@ -64,11 +64,11 @@ final class Program implements AutoCloseable {
         return command;
     }
 
-    static List<String> with(List<String> command, String... arguments) {
+    public static List<String> with(List<String> command, String... arguments) {
         return Stream.concat(command.stream(), Stream.of(arguments)).toList();
     }
 
-    static void until(String what, Callable<Boolean> condition) {
+    public static void until(String what, Callable<Boolean> condition) {
         await(what)
                 .atMost(PATIENCE)
                 .pollInSameThread()

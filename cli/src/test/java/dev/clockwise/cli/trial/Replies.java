@@ -7,10 +7,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Talks to Redis in pipelines, where no value holds a line break or begins like a reply. */
-final class Replies {
+public final class Replies {
 
     private Replies() {}
 
@@ -32,8 +33,23 @@ final class Replies {
         return new String(talk.read(), UTF_8);
     }
 
+    /** Sends the commands as one pipeline, and returns their replies. */
+    public static List<String> callAll(TestClient client, List<String> commands) throws IOException {
+        request(client, commands);
+        List<String> replies = new ArrayList<>();
+        while (replies.size() < commands.size()) {
+            replies.add(next(client));
+        }
+        return replies;
+    }
+
+    /** Returns whether the reply is an error of the router or a server that guarantees that nothing was executed. */
+    public static boolean isRefusal(String reply) {
+        return reply.matches("(?s)-(NODEDOWN|NOREPLICAS|TRYAGAIN|EXECABORT|CLUSTERDOWN|LOADING) .*");
+    }
+
     /** The strings and numbers of a reply, without arrays and nulls. */
-    static List<String> flat(String reply) {
+    public static List<String> flat(String reply) {
         return reply.lines()
                 .filter(line -> !line.startsWith("*") && !line.startsWith("$"))
                 .map(line -> line.startsWith(":") ? line.substring(1) : line)

@@ -1,0 +1,170 @@
+package dev.clockwise.cli.chaos;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.trial.Program;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.topology.document.Revision;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The servers behind the routers: how they are set up and resharded, and what they guarantee under faults. */
+abstract class Backend {
+    /** The id of the node that moves add and remove in turn. */
+    private static final String EXTRA_NODE = "extra";
+
+    final Testbed testbed;
+
+    /** The servers that store data, including spare ones. */
+    final List<Machine> servers = new ArrayList<>();
+
+    /** Which data an episode's faults may have destroyed, according to the manual. */
+    interface Guarantees {
+        /** Returns whether a key that was stored everywhere before the faults may be missing. */
+        boolean mayLoseKey(String key);
+
+        /** Returns whether writes that were acknowledged during the faults may be missing. */
+        default boolean mayLoseWrites(String key) {
+            return mayLoseKey(key);
+        }
+    }
+
+    Backend(Testbed testbed) {
+        this.testbed = testbed;
+    }
+
+    /** Starts the servers, and returns their topology. */
+    abstract Topology start() throws Exception;
+
+    /** Returns the guarantees for an episode, given all revisions that were current during it. */
+    abstract Guarantees guaranteesSince(Instant start, List<Revision> revisions);
+
+    /** Returns further fields for the routers' listener, each preceded by a comma. */
+    String routerSettings() {
+        return "";
+    }
+
+    void onRoutersStarted() throws Exception {}
+
+    /** Returns how old a value that a read returns may be. Zero means that reads are linearizable. */
+    Duration maxStaleness() {
+        return Duration.ZERO;
+    }
+
+    /** Returns whether the servers have recovered in the ways that the routers' health does not show. */
+    boolean isSettled() throws IOException {
+        return true;
+    }
+
+    /** Returns whether the manual requires an operator after the faults since the given time. */
+    boolean mayNeedOperator(Instant start) {
+        return false;
+    }
+
+    /** Returns the options for a move that adds a spare server, or removes the one that an earlier move has added. */
+    List<String> moveOptions(Revision current) throws IOException {
+        if (current.topology().node(EXTRA_NODE).isPresent()) {
+            return List.of("--remove", EXTRA_NODE);
+        }
+        Machine spare = spares(current).get(0);
+        return List.of(
+                "--add",
+                EXTRA_NODE,
+                "--address",
+                EXTRA_NODE + "=" + uriOf(spare),
+                "--zone",
+                EXTRA_NODE + "=" + spare.zone());
+    }
+
+    /** Returns the servers that the topology does not use. */
+    List<Machine> spares(Revision current) {
+        List<Machine> spares = new ArrayList<>(servers);
+        topologiesOf(current)
+                .flatMap(topology -> topology.nodes().stream())
+                .forEach(node -> spares.removeAll(serversOf(node)));
+        return spares;
+    }
+
+    /** Returns the servers that store a node's keys. */
+    List<Machine> serversOf(Node node) {
+        return servers.stream()
+                .filter(server -> uriOf(server).equals(node.address()))
+                .toList();
+    }
+
+    static Stream<Topology> topologiesOf(Revision revision) {
+        return Stream.concat(Stream.of(revision.topology()), revision.next().stream());
+    }
+
+    static List<Placement> placementsOf(List<Revision> revisions) {
+        return revisions.stream()
+                .flatMap(Backend::topologiesOf)
+                .distinct()
+                .map(Placement::of)
+                .toList();
+    }
+
+    static Topology topologyOf(List<Node> nodes) {
+        return Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes);
+    }
+
+    final String uriOf(Machine server) {
+        return (testbed.options.usesTls() ? "rediss://" : "redis://") + endpointOf(server);
+    }
+
+    static String endpointOf(Machine server) {
+        return server.address() + ":" + Testbed.REDIS_PORT;
+    }
+
+    /** Starts a server in the next zone. Its append-only file has every acknowledged write when the process is killed. */
+    final Machine startServer(String settings) throws IOException, InterruptedException {
+        Machine server = testbed.addMachine(
+                "server-" + servers.size(), Testbed.ZONES.get(servers.size() % Testbed.ZONES.size()));
+        servers.add(server);
+        startRedis(server, "appendonly yes\nappendfsync no\nsave \"\"\nrepl-diskless-sync-delay 0\n" + settings);
+        return server;
+    }
+
+    final void startRedis(Machine machine, String settings, String... arguments) throws IOException {
+        String listener = testbed.options.usesTls()
+                ? """
+                port 0
+                tls-port %d
+                tls-cert-file %s
+                tls-ca-cert-file %2$s
+                tls-key-file %s
+                tls-replication yes
+                tls-cluster yes
+                """.formatted(Testbed.REDIS_PORT, testbed.certificate.certificate(), testbed.certificate.key())
+                : "port " + Testbed.REDIS_PORT + "\n";
+        Path configuration = Files.writeString(machine.file("redis.conf"), "protected-mode no\n" + listener + settings);
+        machine.start(Program.with(List.of(System.getProperty("chaos.server"), configuration.toString()), arguments));
+        Testbed.awaitStartup(
+                machine.toString(), () -> testbed.callServer(machine, "PING").startsWith("+"));
+    }
+
+    /** Returns whether each Redis replica has its primary's data, in memory and on disk. */
+    final boolean areRedisReplicasInSync() throws IOException {
+        for (Machine server : servers) {
+            if (testbed.callServer(server, "INFO")
+                    .matches("(?s).*(master_link_status:down|aof_rewrite_(in_progress|scheduled):1|loading:1).*")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public String toString() {
+        return servers.size() + " servers";
+    }
+}

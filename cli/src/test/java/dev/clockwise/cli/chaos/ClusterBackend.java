@@ -1,0 +1,109 @@
+package dev.clockwise.cli.chaos;
+
+import dev.clockwise.Topology;
+import dev.clockwise.cli.trial.Replies;
+import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.topology.document.Revision;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A Redis Cluster of three primaries with one replica each, which the topology document refers to. A promotion may lose
+ * recent writes, and the keys of a slot that is being moved.
+ */
+final class ClusterBackend extends Backend {
+    private static final int SHARDS = 3;
+    private static final int SLOTS = 16_384;
+
+    private long promotions;
+
+    ClusterBackend(Testbed testbed) {
+        super(testbed);
+    }
+
+    @Override
+    Topology start() throws Exception {
+        for (int i = 0; i <= 2 * SHARDS; i++) {
+            startServer("cluster-enabled yes\ncluster-node-timeout 3000\ncluster-replica-validity-factor 0\n");
+        }
+        for (int i = 0; i < 2 * SHARDS; i++) {
+            Machine server = servers.get(i);
+            testbed.callServer(server, "CLUSTER SET-CONFIG-EPOCH " + (i + 1));
+            if (i < SHARDS) {
+                testbed.callServer(
+                        server,
+                        IntStream.range(i * SLOTS / SHARDS, (i + 1) * SLOTS / SHARDS)
+                                .mapToObj(Integer::toString)
+                                .collect(Collectors.joining(" ", "CLUSTER ADDSLOTS ", "")));
+            }
+            testbed.callServer(server, "CLUSTER MEET " + servers.get(0).address() + " " + Testbed.REDIS_PORT);
+        }
+        for (int i = 0; i < SHARDS; i++) {
+            Machine replica = servers.get(SHARDS + (i + 1) % SHARDS); // in another zone than its primary
+            String id = Replies.flat(testbed.callServer(servers.get(i), "CLUSTER MYID"))
+                    .get(0);
+            Testbed.awaitStartup(
+                    replica.toString(),
+                    () -> testbed.callServer(replica, "CLUSTER REPLICATE " + id).startsWith("+"));
+        }
+        Testbed.awaitStartup("the cluster", this::isSettled);
+        String seeds = servers.stream().limit(SHARDS).map(Backend::endpointOf).collect(Collectors.joining(","));
+        return ClusterReference.topology("cluster://" + seeds + (testbed.options.usesTls() ? "?tls=true" : ""));
+    }
+
+    private Machine spare() {
+        return servers.get(2 * SHARDS);
+    }
+
+    /** Returns no server, because the spare one is reset by the move that removes it. */
+    @Override
+    List<Machine> spares(Revision current) {
+        return List.of();
+    }
+
+    @Override
+    List<String> moveOptions(Revision current) throws IOException {
+        return testbed.callServer(spare(), "CLUSTER INFO").contains("cluster_known_nodes:1\r")
+                ? List.of("--add", endpointOf(spare()) + "=0.1")
+                : List.of("--remove", endpointOf(spare()));
+    }
+
+    @Override
+    boolean isSettled() throws IOException {
+        for (Machine server : servers.subList(0, 2 * SHARDS)) {
+            String nodes = testbed.callServer(server, "CLUSTER NODES");
+            if (!testbed.callServer(server, "CLUSTER INFO").contains("cluster_state:ok")
+                    || nodes.matches("(?s).*(fail|handshake).*")
+                    || nodes.split("slave", -1).length <= SHARDS) {
+                return false;
+            }
+        }
+        return areRedisReplicasInSync();
+    }
+
+    @Override
+    Guarantees guaranteesSince(Instant start, List<Revision> revisions) {
+        long before = promotions;
+        promotions = servers.stream()
+                .flatMap(server -> server.log().lines())
+                .filter(line -> line.contains("Failover election won"))
+                .count();
+        boolean promoted = promotions > before;
+        boolean mayLoseKeys = servers.stream().anyMatch(server -> server.hasLostDiskSince(start))
+                || (promoted && testbed.mover.hasStartedSince(start));
+        return new Guarantees() {
+            @Override
+            public boolean mayLoseKey(String key) {
+                return mayLoseKeys;
+            }
+
+            @Override
+            public boolean mayLoseWrites(String key) {
+                return mayLoseKeys || promoted;
+            }
+        };
+    }
+}

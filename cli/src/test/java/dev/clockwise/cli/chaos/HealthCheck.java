@@ -1,0 +1,92 @@
+package dev.clockwise.cli.chaos;
+
+import dev.clockwise.cli.trial.Replies;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Compares the health that a router reports with the share of probe commands that it actually serves. */
+final class HealthCheck {
+    private static final int PROBES = 256;
+
+    /** Four standard deviations of a share that is counted on {@link #PROBES} random keys. */
+    private static final double TOLERANCE = 0.125;
+
+    private final Testbed testbed;
+
+    private record Report(String state, double readable, double writable, String problems, boolean ready) {}
+
+    HealthCheck(Testbed testbed) {
+        this.testbed = testbed;
+    }
+
+    /** Returns how the router's health contradicts the probes or the conditions. */
+    Optional<String> findMismatch(Machine router, Conditions conditions) {
+        try {
+            return findMismatch(router, conditions, fetchReport(router));
+        } catch (IOException e) {
+            return Optional.of(router + " does not respond: " + e);
+        }
+    }
+
+    /** Returns why the router is not healthy, or fails commands although it is. */
+    Optional<String> findProblem(Machine router, Conditions conditions) {
+        try {
+            Report report = fetchReport(router);
+            return report.state().equals("healthy")
+                    ? findMismatch(router, conditions, report)
+                    : Optional.of(router + " reports " + report);
+        } catch (IOException e) {
+            return Optional.of(router + " does not respond: " + e);
+        }
+    }
+
+    private Optional<String> findMismatch(Machine router, Conditions conditions, Report report) throws IOException {
+        boolean needsStore = testbed.backend instanceof ReplicatedBackend;
+        if (report.state().equals("healthy")
+                && !(needsStore ? conditions.mayPublish(router) : conditions.reachesStore(router))) {
+            return Optional.of(router + " is healthy, although it cannot use the store");
+        }
+        double readable = probe(router, "GET probe:%d");
+        double writable = probe(router, "SET probe:%d value PX 500");
+        return matches(report.readable(), readable)
+                        && matches(report.writable(), writable)
+                        && report.ready() == (readable > 0)
+                ? Optional.empty()
+                : Optional.of(router + " serves " + readable + " of the reads and " + writable
+                        + " of the writes, but reports " + report);
+    }
+
+    private static boolean matches(double reported, double counted) {
+        return reported == 0 || reported == 1 ? counted == reported : Math.abs(reported - counted) <= TOLERANCE;
+    }
+
+    private Report fetchReport(Machine router) throws IOException {
+        JsonNode health = JsonMapper.shared()
+                .readTree(testbed.queryAdmin(router, "/ready").body())
+                .at("/health/0");
+        return new Report(
+                health.path("state").asString(),
+                health.path("readableShare").asDouble(),
+                health.path("writableShare").asDouble(),
+                health.path("problems").toString(),
+                testbed.queryAdmin(router, "/readyz").status() == 200);
+    }
+
+    private static double probe(Machine router, String command) throws IOException {
+        List<String> commands = ThreadLocalRandom.current()
+                .ints(PROBES)
+                .mapToObj(command::formatted)
+                .toList();
+        try (TestClient client = Testbed.connect(router)) {
+            return (double) Replies.callAll(client, commands).stream()
+                            .filter(reply -> !reply.startsWith("-"))
+                            .count()
+                    / PROBES;
+        }
+    }
+}

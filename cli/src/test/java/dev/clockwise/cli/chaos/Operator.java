@@ -1,0 +1,129 @@
+package dev.clockwise.cli.chaos;
+
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.text.Formatting;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * An operator who does whatever {@code status} and {@code recover} suggest, and confirms every prompt. The data that
+ * this destroys is not excused, so {@link Canaries} reports it as lost.
+ */
+final class Operator {
+    private static final Pattern COMMAND = Pattern.compile("(?m)^next: (clockwise .*)$");
+    private static final Pattern ASKS_FOR_CONFIRMATION = Pattern.compile("clockwise (recover|move(?!.*--cancel)) .*");
+
+    /** An instruction without a condition. It empties a server that has no persistence. */
+    private static final Pattern RESTART = Pattern.compile("\\. Restart (or replace )?(the|its?) ");
+
+    private static final Pattern DOWN_NODE = Pattern.compile("(?m)^\\s*(\\w+)\\s+down\\b");
+    private static final Pattern RESTART_EMPTY = Pattern.compile("restart .* without its data");
+    private static final Pattern OUTDATED_NODE = Pattern.compile("(\\w+) +data from before version (\\d+)");
+
+    /** Failures that no network fault explains. */
+    private static final Pattern INVALID_COMMAND =
+            Pattern.compile("(?i)unknown option|--help|PKIX|certificate|HOST:PORT");
+
+    private final Testbed testbed;
+    private final TopologySource source;
+    private final List<String> violations;
+
+    Operator(Testbed testbed, TopologySource source, List<String> violations) {
+        this.testbed = testbed;
+        this.source = source;
+        this.violations = violations;
+    }
+
+    void followAdvice() throws Exception {
+        String status = testbed.runShell("clockwise status --admin-ca "
+                        + Formatting.shellQuote(
+                                testbed.certificate.certificate().toString())
+                        + testbed.routers.stream()
+                                .map(Testbed::adminUrl)
+                                .collect(Collectors.joining(",", " --admin ", "")))
+                .output();
+        if (RESTART.matcher(status).find()) {
+            for (String id : DOWN_NODE
+                    .matcher(status)
+                    .results()
+                    .map(node -> node.group(1))
+                    .distinct()
+                    .toList()) {
+                restartEmpty(id);
+            }
+        }
+        for (String command : COMMAND.matcher(status)
+                .results()
+                .map(next -> next.group(1))
+                .distinct()
+                .toList()) {
+            if (command.startsWith("clockwise recover")) {
+                followRecoveryAdvice(testbed.runShell(command).output());
+            }
+            run(command);
+        }
+    }
+
+    private void followRecoveryAdvice(String preview) throws IOException {
+        Optional<MatchResult> oldest = OUTDATED_NODE
+                .matcher(preview)
+                .results()
+                .min(Comparator.comparingLong(node -> Long.parseLong(node.group(2))));
+        if (RESTART_EMPTY.matcher(preview).find() && oldest.isPresent()) {
+            restartEmpty(oldest.get().group(1));
+        }
+    }
+
+    private void restartEmpty(String id) throws IOException {
+        List<Machine> servers = source.current()
+                .topology()
+                .node(id)
+                .map(testbed.backend::serversOf)
+                .orElse(List.of());
+        if (servers.size() == 1 && servers.get(0).isAlive()) {
+            Machine server = servers.get(0);
+            testbed.timeline.add("the operator restarts " + server + " without its data, as advised");
+            server.kill();
+            server.deleteData();
+            server.start();
+            Testbed.awaitStartup(
+                    server.toString(), () -> testbed.callServer(server, "PING").startsWith("+"));
+        }
+    }
+
+    private void run(String printed) throws Exception {
+        String command = printed + (ASKS_FOR_CONFIRMATION.matcher(printed).matches() ? " --yes" : "");
+        if (command.contains("HOST:PORT")) {
+            // A running move may be about to use the first spare server.
+            List<Machine> spares = testbed.backend.spares(source.current());
+            if (spares.size() < (testbed.mover.isAlive() ? 2 : 1)
+                    || !spares.get(spares.size() - 1).isRunning()) {
+                return;
+            }
+            Machine spare = spares.get(spares.size() - 1);
+            testbed.callServer(spare, "FLUSHALL");
+            command = command.replace("HOST:PORT", Backend.endpointOf(spare));
+        }
+        Conditions conditions = testbed.recordConditions();
+        Testbed.CommandResult result = testbed.runShell(command);
+        testbed.timeline.add("advice followed with exit code " + result.exitCode() + ": " + command);
+        if (result.exitCode() > 1 && !isExcused(result, conditions)) {
+            List<String> lines = result.output().strip().lines().toList();
+            violations.add("the suggested command " + command + " failed: " + lines.get(lines.size() - 1));
+        }
+    }
+
+    /** Returns whether a command may have failed because of a fault that no router could have told the operator about. */
+    private boolean isExcused(Testbed.CommandResult result, Conditions conditions) {
+        boolean hasHiddenFault =
+                !conditions.dropped().isEmpty() || !conditions.running().containsAll(testbed.routers);
+        return hasHiddenFault
+                && conditions.isStoreWritable()
+                && !INVALID_COMMAND.matcher(result.output()).find();
+    }
+}

@@ -1,0 +1,20 @@
+/**
+ * A seeded chaos test in the manner of Jepsen, with real routers, servers and topology stores on a virtual network.
+ * {@code testing/chaos} runs one seed.
+ *
+ * <p>{@code Sandbox} starts {@code ChaosRun} in its own network and process namespaces. There, {@code Testbed} starts each
+ * process on its own {@code Machine}. A run is a series of {@code Episode}s. Each injects overlapping faults under load,
+ * heals them, and checks five invariants:
+ *
+ * <ol>
+ *   <li>Histories meet the guarantees of the {@code Backend} ({@code AppendWorkload}, {@code Ledger}).
+ *   <li>Service returns without an operator, unless the manual requires one ({@code Episode}).
+ *   <li>Each failover rests on current evidence ({@code FailoverCheck}).
+ *   <li>Health matches probes ({@code HealthCheck}).
+ *   <li>Advice runs as printed ({@code Operator}) and loses no key ({@code Canaries}).
+ * </ol>
+ *
+ * <p>To add a fault, implement {@code Fault} and list it in {@code RandomSchedule}. A seed determines the setup and the
+ * faults, but not the timing of the processes, so a replay may take another course.
+ */
+package dev.clockwise.cli.chaos;
