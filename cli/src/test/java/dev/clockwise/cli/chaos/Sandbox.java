@@ -60,7 +60,17 @@ final class Sandbox {
             });
             return process.waitFor() == 0 ? "" : "the chaos run failed:\n" + output;
         } finally {
-            process.destroyForcibly();
+            process.destroyForcibly().waitFor();
+            deleteEtcdFiles(directory);
+        }
+    }
+
+    /** Each etcd member preallocates more than 100 MB. The logs and the servers' data stay for a diagnosis. */
+    private static void deleteEtcdFiles(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(each -> each.toString().contains(".etcd/member/wal/")).toList()) {
+                Files.deleteIfExists(file);
+            }
         }
     }
 

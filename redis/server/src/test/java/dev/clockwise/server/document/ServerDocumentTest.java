@@ -192,6 +192,22 @@ class ServerDocumentTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "lostKeys: fail | true",
+                "lostKeys: miss | false",
+                "staleReads: allow | false",
+                "lostKeys: miss, staleReads: refuse | true"
+            })
+    void staleReadsDefaultsToAllowOnlyForCaches(String settings, boolean refuses) {
+        String text = "clockwise: 1\nclusters: [{ name: a, topology: t, replication: { " + settings + " } }]\n";
+
+        assertThat(ServerDocument.parse(text, FILE).clusters().get(0).replication().refusesStaleReads())
+                .isEqualTo(refuses);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
                 "{ from: zone } | CLOCKWISE_ZONE",
                 "{ serverZones: { a: 10.0.0.0/8 } } | not the reverse",
                 "{ from: any, zone: a } | remove the zone",
