@@ -2,9 +2,13 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,6 +55,32 @@ class RecoverCommandTest {
             assertThat(site.run(2, "recover --yes").err())
                     .contains("needs every node")
                     .hasLineCount(1);
+        }
+    }
+
+    @Test
+    void previewNeverAdvisesEmptyingANodeAndNamesTheSourceOfTheValues(@TempDir Path folder) throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1)) {
+            site.run(0, "move --replicas 2 --yes");
+            for (String id : List.of("a", "b")) {
+                site.stopWithSnapshot(id, Files.createDirectory(folder.resolve(id)));
+                site.restart(id, "--dir", folder.resolve(id).toString());
+            }
+            assertThat(site.run(1, "recover").text())
+                    .contains("failed together", "Do not empty or restart any node")
+                    .doesNotContain("without its data");
+
+            Revision current = site.revision();
+            Replication replication = current.replication().orElseThrow();
+            Revision failedOver = current.thenMembers(
+                    replication.withFailed(replication.member("a").orElseThrow(), current.version() + 1));
+            Files.writeString(site.file, TopologyDocument.write(failedOver, DocumentFormat.YAML));
+            assertThat(site.run(1, "recover").text())
+                    .contains("100.0 % revert to the data on disk of the node that was in sync last")
+                    .doesNotContain("without its data", "failed together");
+
+            site.run(0, "recover --yes");
+            site.assertCopies(2);
         }
     }
 

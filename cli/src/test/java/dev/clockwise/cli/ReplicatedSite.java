@@ -66,12 +66,22 @@ final class ReplicatedSite implements AutoCloseable {
         return "redis://127.0.0.1:" + server.port();
     }
 
-    /** Starts an empty server at a node's address. */
-    void restart(String id) throws Exception {
+    /** Starts a server at a node's address. Without options, it is empty. */
+    void restart(String id, String... options) throws Exception {
         servers.put(
                 id,
-                RedisServer.start(NodeAddress.of(revision().topology().node(id).orElseThrow())
-                        .port()));
+                RedisServer.start(
+                        NodeAddress.of(revision().topology().node(id).orElseThrow())
+                                .port(),
+                        options));
+    }
+
+    /** Stops a node's server after saving all its data in the given directory. */
+    void stopWithSnapshot(String id, Path directory) throws Exception {
+        at(id, "SAVE");
+        Path saved = Path.of(at(id, "CONFIG GET dir").lines().toList().get(4), "dump.rdb");
+        Files.copy(saved, directory.resolve("dump.rdb"));
+        kill(id);
     }
 
     void kill(String id) {

@@ -25,6 +25,7 @@ final class RecoverJson {
                 .number("gone", loss.gone())
                 .number("outdated", loss.outdated())
                 .number("restarted", loss.restarted())
+                .number("tied", loss.tied())
                 .text("method", Method.COUNTED.toString())
                 .array("members", loss.members(), member -> ReplicationStatus.write(member, json));
     }

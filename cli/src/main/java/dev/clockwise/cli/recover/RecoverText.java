@@ -42,18 +42,18 @@ final class RecoverText {
                     " (estimated from sample keys):");
             printShare(loss.gone(), "are lost: all their nodes are empty");
             printShare(loss.outdated(), "revert to the values that a node had when it fell out of sync");
+            printShare(loss.restarted() - loss.tied(), "revert to the data on disk of the node that was in sync last");
             printShare(
-                    loss.restarted(),
-                    "revert to the data on disk of the first non-empty node in their preference list,"
-                            + " even if another node's disk is newer");
-            if (loss.restarted() > 0) {
-                terminal.println("If one node has older data on disk than the others, first restart that node"
-                        + " without its data.");
-            }
+                    loss.tied(),
+                    "have nodes that failed together, and revert to the data on disk of the first of them in their"
+                            + " preference list, even if another node's disk is newer");
+            terminal.println("Recovery overwrites the other copies of these keys, and deletes a key if the chosen node"
+                    + " lacks it. To keep those copies, back up the servers' data files first.");
+            terminal.println("Do not empty or restart any node: each may have the only copy of some keys.");
         }
         if (loss.gone() > 0) {
-            terminal.println(
-                    "If an empty node has a snapshot or an append-only file, restart it from that file first.");
+            terminal.println("If an empty node has a snapshot or an append-only file that it did not load, do not"
+                    + " confirm yet: see docs/guides/failures.md#all-copies-of-some-keys-are-lost.");
         }
         if (current.next().isPresent()) {
             terminal.println("Recovery cancels the move in progress.");
@@ -63,7 +63,7 @@ final class RecoverText {
 
     private static String describeData(Member member, Revision current) {
         if (member.missing() == Member.Missing.ALL) {
-            return "none (restarted empty)";
+            return "none of the affected keys (restarted empty)";
         }
         return member.since() > current.version()
                 ? "data loaded from disk at restart"

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -89,8 +90,10 @@ final class Recovery {
         try (MoveConnections servers = new MoveConnections(job, current, allActive(current))) {
             servers.findUnreachable().values().stream().findFirst().ifPresent(failure -> {
                 throw new MoveException(
-                        failure.getMessage() + "; a recovery needs every node: start a server there, even an empty"
-                                + " one, or give the node another address with clockwise topology apply");
+                        failure.getMessage() + "; a recovery needs every node, and this one may have the last copy of"
+                                + " some keys: check the network and the TLS options, and start the server if it has"
+                                + " stopped, with its data files; do not restart or replace a running server; if it is"
+                                + " permanently lost, see docs/guides/failures.md#all-copies-of-some-keys-are-lost");
             });
             servers.requireDistinctPrimaries(Set.of());
             incarnations = new ReplicationSteps(job, servers).claimIncarnations(current);
@@ -132,6 +135,7 @@ final class Recovery {
         double restarted = 0;
         double outdated = 0;
         double gone = 0;
+        double tied = 0;
         for (int i = 0; i < KeyShares.SAMPLE && joining.mayLackCopies(); i++) {
             if (replicaSet
                             .load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
@@ -145,6 +149,7 @@ final class Recovery {
                 gone++;
             } else if (best.since() == (outage == null ? latest : outage.since())) {
                 restarted++;
+                tied += countCopiesAsRecentAs(best, replicaSet) > 1 ? 1 : 0;
             } else {
                 outdated++;
             }
@@ -153,7 +158,15 @@ final class Recovery {
                 List.copyOf(members.values()),
                 restarted / KeyShares.SAMPLE,
                 outdated / KeyShares.SAMPLE,
-                gone / KeyShares.SAMPLE);
+                gone / KeyShares.SAMPLE,
+                tied / KeyShares.SAMPLE);
+    }
+
+    private static long countCopiesAsRecentAs(Member best, ReplicaSet replicaSet) {
+        return IntStream.range(0, replicaSet.copyCount())
+                .mapToObj(i -> replicaSet.entryOf(replicaSet.holder(i)))
+                .filter(entry -> entry.missing() != Member.Missing.ALL && entry.since() == best.since())
+                .count();
     }
 
     void run(RecoveryLoss accepted) {

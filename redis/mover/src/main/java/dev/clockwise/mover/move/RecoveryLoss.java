@@ -10,8 +10,14 @@ import java.util.List;
  * @param restarted the fraction whose best copy was in sync until its server restarted, and so lacks unpersisted writes
  * @param outdated the fraction whose best copy was out of sync, and so lacks all later writes
  * @param gone the fraction whose servers have all lost their data
+ * @param tied the part of {@code restarted} that has several such copies, of which any may be the newest
  */
-public record RecoveryLoss(List<Member> members, double restarted, double outdated, double gone) {
+public record RecoveryLoss(List<Member> members, double restarted, double outdated, double gone, double tied) {
+
+    /** Creates a loss in which every key has a single best copy. */
+    public RecoveryLoss(List<Member> members, double restarted, double outdated, double gone) {
+        this(members, restarted, outdated, gone, 0);
+    }
 
     /** Returns whether all nodes are in sync. */
     public boolean isFullyInSync() {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +96,32 @@ class RecoveryTest {
 
             // The keys of a and b survive only on a, which was out of sync.
             assertThat(recoverAllKeys(fleet, disks).outdated()).isBetween(0.25, 0.4);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void pausedLastHolderBlocksTheRecoveryAndKeepsItsKeys() throws Exception {
+        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
+                TopologySource source = TopologySource.open(fleet.router.file())) {
+            fleet.fill(KEYS, "v");
+            fleet.kill("a");
+            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
+            fleet.server("b").signal("STOP");
+            fleet.start("a");
+
+            MoveOptions options =
+                    MoveOptions.of("test").withNodeOptions(nodes -> nodes.withReplyTimeout(Duration.ofSeconds(2)));
+            try (Mover mover = Mover.open(source, options)) {
+                assertThat(mover.recover(new RecoveryLoss(List.of(), 0, 0, 1)).problem())
+                        .contains("a recovery needs every node", "do not restart or replace a running server")
+                        .doesNotContain("even an empty", "topology apply");
+            } finally {
+                fleet.server("b").signal("CONT");
+            }
+
+            fleet.awaitCalm();
+            fleet.assertPlaced(KEYS, "v");
         }
     }
 
