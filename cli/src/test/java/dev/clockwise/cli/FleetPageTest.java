@@ -221,7 +221,9 @@ class FleetPageTest extends InBrowser {
         await(".state h1", owner + " is down. " + percent(balance.get(lost).get("share")) + " of keys fail.");
         await(".lookup", "Nobody serves it now.");
         await(".why", "Connection refused");
-        assertThat(text(".state.failing")).contains("Since ", "--address " + owner + "=redis://HOST:PORT --apply");
+        assertThat(text(".state.failing"))
+                .contains("Since ", "Start the server if it has stopped")
+                .doesNotContain("--apply");
         assertThat(texts("tbody th").get(0)).contains(owner, "down");
         assertThat(places()).as("nothing has jumped").isEqualTo(places);
         check("down");

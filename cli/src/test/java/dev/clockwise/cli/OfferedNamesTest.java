@@ -13,6 +13,7 @@ import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
@@ -180,7 +181,9 @@ class OfferedNamesTest {
             }
             addFields("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
             addJson("hot --admin " + admin.url());
-            addJson("status --admin " + admin.url());
+            // A router that cannot be queried always results in advice.
+            addJson("status --admin " + admin.url() + ",http://127.0.0.1:"
+                    + FreePorts.take(1).get(0));
             CompletableFuture<?> measured = CompletableFuture.runAsync(
                     () -> addJson("rebalance --seconds 1 -t " + file + " --admin " + admin.url()));
             while (!measured.isDone()) {

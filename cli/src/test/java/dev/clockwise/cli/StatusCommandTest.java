@@ -91,7 +91,8 @@ class StatusCommandTest {
         await().untilAsserted(() -> assertThat(CommandRun.expecting(1, "status").text())
                 .startsWith("DEGRADED: b is down.")
                 .containsPattern("\nb +down +west")
-                .containsPattern("next: clockwise plan -t /.*/shop.yaml --address b=redis://HOST:PORT --apply"));
+                .contains("Start the server if it has stopped")
+                .doesNotContain("next:", "Restart"));
         JsonNode report = CommandRun.expecting(1, "status --json").json();
         JsonNode cluster = report.at("/routers/0/status/clusters/0");
         assertThat(report.get("healthy").asBoolean()).isFalse();

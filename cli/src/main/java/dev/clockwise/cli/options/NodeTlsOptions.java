@@ -3,6 +3,7 @@ package dev.clockwise.cli.options;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.NodeTlsContexts;
+import dev.clockwise.server.document.ClusterSettings;
 import dev.clockwise.server.document.PemFiles;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
@@ -49,6 +50,20 @@ public final class NodeTlsOptions {
 
     /** Formats the specified options as command-line arguments, each with a leading space. */
     public String toArguments() {
+        return toArguments(caFile, certificate, key);
+    }
+
+    /** Formats the node TLS settings of a server document as command-line arguments, each with a leading space. */
+    public static String toArguments(ClusterSettings settings) {
+        Path ca = settings.nodesCa();
+        PemFiles identity = settings.nodesCertificate();
+        return toArguments(
+                ca == null ? null : ca.toAbsolutePath(),
+                identity == null ? null : identity.certificate().toAbsolutePath(),
+                identity == null ? null : identity.key().toAbsolutePath());
+    }
+
+    private static String toArguments(@Nullable Path caFile, @Nullable Path certificate, @Nullable Path key) {
         return toArgument("--nodes-ca", caFile)
                 + toArgument("--nodes-certificate", certificate)
                 + toArgument("--nodes-key", key);

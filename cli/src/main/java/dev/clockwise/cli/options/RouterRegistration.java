@@ -5,6 +5,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.server.admin.AdminServer;
+import dev.clockwise.server.admin.CommandTarget;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -63,6 +64,26 @@ public record RouterRegistration(String adminUrl, String topology) {
         String directory = URLEncoder.encode(Path.of("").toAbsolutePath() + "/", StandardCharsets.UTF_8)
                 .replace("+", "%20");
         return RELATIVE_FILE_OPTION.matcher(topology).replaceAll(directory);
+    }
+
+    /** Returns the arguments that suggested commands use for a topology, from any working directory. */
+    public static CommandTarget commandTarget(String topology, String nodeOptions) {
+        return new CommandTarget(withAbsolutePaths(topology), nodeOptions);
+    }
+
+    /**
+     * Replaces the login placeholder in the URI of a suggested command with the login of a local router. The rest of
+     * the URI must be identical, so that the password is sent only to the servers for which it was configured.
+     */
+    static String withLogin(String topology) {
+        return !topology.contains(CommandTarget.LOGIN_PLACEHOLDER)
+                ? topology
+                : findAll().stream()
+                        .map(RouterRegistration::topology)
+                        .filter(served ->
+                                new CommandTarget(served, "").topology().equals(topology))
+                        .findFirst()
+                        .orElse(topology);
     }
 
     private static List<RouterRegistration> findAll() {

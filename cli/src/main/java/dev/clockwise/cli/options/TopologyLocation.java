@@ -53,7 +53,7 @@ public final class TopologyLocation {
 
     /** Creates a location from a command-line argument, in which {@code -} means standard input. */
     public TopologyLocation(String text, @Nullable StandardInput stdin) {
-        this(text, stdin, null);
+        this(RouterRegistration.withLogin(text), stdin, null);
     }
 
     private TopologyLocation(String text, @Nullable StandardInput stdin, @Nullable String clusterUri) {

@@ -3,6 +3,7 @@ package dev.clockwise.cli.recover;
 import dev.clockwise.cli.move.MoveProgress;
 import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -14,10 +15,13 @@ import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.RecoveryLoss;
+import dev.clockwise.server.admin.CommandTarget;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +50,8 @@ import picocli.CommandLine.Spec;
                     + " impossible or failed. See docs/guides/failures.md."
         })
 public final class RecoverCommand implements Callable<Integer> {
+
+    private static final Pattern SUGGESTED_COMMAND = Pattern.compile("clockwise (recover|move --replicas 2)");
 
     private final Terminal terminal;
     private final RecoverText text;
@@ -107,11 +113,11 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private static RecoveryLoss assessLoss(TopologySource source, MoveOptions options) {
+    private RecoveryLoss assessLoss(TopologySource source, MoveOptions options) {
         try (Mover mover = Mover.open(source, options)) {
             return mover.assessLoss();
         } catch (IllegalStateException e) {
-            throw new CliException(e.getMessage() + "; nothing was changed", e);
+            throw new CliException(withConnectionOptions(e.getMessage()) + "; nothing was changed", e);
         }
     }
 
@@ -129,10 +135,18 @@ public final class RecoverCommand implements Callable<Integer> {
             if (recovered) {
                 printText(() -> text.printOutcome(outcome));
             } else {
-                terminal.printErr("clockwise recover: " + outcome.problem());
+                terminal.printErr("clockwise recover: " + withConnectionOptions(outcome.problem()));
             }
             return recovered ? ExitCodes.OK : ExitCodes.ERROR;
         }
+    }
+
+    /** Completes the commands in a mover's message with the topology and the TLS options of this command. */
+    private String withConnectionOptions(@Nullable String message) {
+        CommandTarget target = RouterRegistration.commandTarget(store.withSecrets(), tlsOptions.toArguments());
+        return SUGGESTED_COMMAND
+                .matcher(String.valueOf(message))
+                .replaceAll(command -> Matcher.quoteReplacement(target.commandLine(command.group(1))));
     }
 
     private void printText(Runnable printing) {

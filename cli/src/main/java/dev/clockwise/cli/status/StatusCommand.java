@@ -9,7 +9,6 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.json.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,7 +26,8 @@ import picocli.CommandLine.Option;
         description = {
             "Show the health of a running fleet and what to do next.",
             "Each router reports its nodes, the share of keys that it can read and write, and why any"
-                    + " other keys are unavailable."
+                    + " other keys are unavailable. The advice is based on all routers that are queried, so list"
+                    + " every router in --admin."
         },
         footer = {
             "  clockwise status",
@@ -55,7 +55,7 @@ public final class StatusCommand implements Callable<Integer> {
     /** One router's response, both parsed and as raw JSON, or the error if the request failed. */
     private record RouterStatus(
             String adminUrl,
-            List<Mapping> clusters,
+            List<FleetReport> clusters,
             String body,
             @Nullable String error) {
 
@@ -99,15 +99,30 @@ public final class StatusCommand implements Callable<Integer> {
             return adminOption.get(
                     adminUrl,
                     "/status",
-                    (response, body) -> new RouterStatus(adminUrl, items(response, "clusters"), body.strip(), null));
+                    (response, body) -> new RouterStatus(
+                            adminUrl,
+                            items(response, "clusters").stream()
+                                    .map(cluster -> FleetReport.parse(adminUrl, cluster))
+                                    .toList(),
+                            body.strip(),
+                            null));
         } catch (CliException e) {
             terminal.printErr("clockwise status: " + e.getMessage());
             return new RouterStatus(adminUrl, List.of(), "null", String.valueOf(e.getMessage()));
         }
     }
 
-    private static String stateOf(Mapping cluster) {
-        return text(object(cluster, "health"), "state");
+    private static String stateOf(FleetReport cluster) {
+        return text(object(cluster.fields(), "health"), "state");
+    }
+
+    private static List<Advice> adviceFor(List<RouterStatus> routers) {
+        return Advice.of(
+                routers.stream().flatMap(router -> router.clusters().stream()).toList(),
+                routers.stream()
+                        .filter(router -> router.error() != null)
+                        .map(RouterStatus::adminUrl)
+                        .toList());
     }
 
     /** Prints the least healthy fleets first. */
@@ -116,8 +131,9 @@ public final class StatusCommand implements Callable<Integer> {
         for (String state : List.of("unavailable", "degraded", "healthy")) {
             routers.forEach(router -> router.clusters().stream()
                     .filter(cluster -> stateOf(cluster).equals(state))
-                    .forEach(cluster -> text.print(router.adminUrl(), cluster)));
+                    .forEach(cluster -> text.print(router.adminUrl(), cluster.fields())));
         }
+        text.printAdvice(adviceFor(routers));
     }
 
     private static void write(List<RouterStatus> routers, int exitCode, Json out) {
@@ -127,6 +143,13 @@ public final class StatusCommand implements Callable<Integer> {
                         routers,
                         router -> out.text("admin", router.adminUrl())
                                 .text("error", router.error())
-                                .raw("status", router.body()));
+                                .raw("status", router.body()))
+                .objects(
+                        "advice",
+                        adviceFor(routers),
+                        advice -> out.text("cluster", advice.cluster())
+                                .text("title", advice.title())
+                                .text("text", advice.text())
+                                .text("command", advice.command()));
     }
 }

@@ -9,10 +9,13 @@ import static dev.clockwise.cli.load.JsonFields.text;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.server.admin.CommandTarget;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Renders the response of the {@code /status} admin endpoint as text. */
 final class StatusText {
@@ -21,17 +24,17 @@ final class StatusText {
     private static final int MAX_PROBLEMS = 20;
 
     private final Terminal terminal;
-    private boolean hasPrinted;
+    private final Set<String> clusterNames = new HashSet<>();
 
     StatusText(Terminal terminal) {
         this.terminal = terminal;
     }
 
     void print(String adminUrl, Mapping cluster) {
-        if (hasPrinted) {
+        if (!clusterNames.isEmpty()) {
             terminal.println();
         }
-        hasPrinted = true;
+        clusterNames.add(text(cluster, "cluster"));
         Mapping health = object(cluster, "health");
         List<Mapping> headlines = items(cluster, "headlines");
         String title = text(health, "state").toUpperCase(Locale.ROOT) + ": " + text(headlines.get(0), "title");
@@ -59,9 +62,6 @@ final class StatusText {
         items(cluster, "refills")
                 .forEach(resync ->
                         terminal.println("resync of " + text(resync, "node") + ": " + progress(resync) + " keys"));
-        headlines.stream()
-                .filter(headline -> !text(headline, "level").equals("well"))
-                .forEach(this::printRemedy);
     }
 
     private void printNodes(List<Mapping> nodes) {
@@ -103,15 +103,21 @@ final class StatusText {
         }
     }
 
-    private void printRemedy(Mapping headline) {
-        terminal.println();
-        terminal.println(Styled.bold(text(headline, "title")), " " + text(headline, "text"));
-        if (!text(headline, "command").isEmpty()) {
-            terminal.println("next: " + text(headline, "command"));
-            if (text(headline, "command").matches(".* -t \\S*://.*")) {
+    /** Prints the advice below the reports, if there are any. Names its fleet if the reports have several names. */
+    void printAdvice(List<Advice> advice) {
+        if (clusterNames.isEmpty()) {
+            return;
+        }
+        for (Advice item : advice) {
+            String prefix = clusterNames.size() > 1 && !item.cluster().isEmpty() ? item.cluster() + ": " : "";
+            terminal.println();
+            terminal.println(Styled.bold(prefix + item.title()), " " + item.text());
+            if (!item.command().isEmpty()) {
+                terminal.println("next: " + item.command());
+            }
+            if (item.command().contains(CommandTarget.LOGIN_PLACEHOLDER)) {
                 terminal.println(
-                        "      Add any credentials and TLS options, such as --nodes-ca. On the router's machine,"
-                                + " you can omit -t.");
+                        "      Replace USER:PASSWORD, unless you run this as the router's user on its machine.");
             }
         }
     }

@@ -3,6 +3,7 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
@@ -20,6 +21,7 @@ import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +80,13 @@ final class ServerDocumentRunner {
                             server.clusters().stream()
                                     .map(RouterServer.RunningCluster::listener)
                                     .toList(),
-                            Version.NUMBER),
+                            Version.NUMBER,
+                            server.clusters().stream()
+                                    .map(RouterServer.RunningCluster::settings)
+                                    .collect(Collectors.toMap(
+                                            ClusterSettings::name,
+                                            cluster -> RouterRegistration.commandTarget(
+                                                    cluster.topology(), NodeTlsOptions.toArguments(cluster))))),
                     server.clusters().stream()
                             .map(RouterServer.RunningCluster::source)
                             .anyMatch(EmbeddingSource::hasServers));

@@ -26,6 +26,7 @@ import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminOptions;
 import dev.clockwise.server.admin.AdminServer;
+import dev.clockwise.server.admin.CommandTarget;
 import dev.clockwise.server.front.ClientOptions;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.FixedTopologySource;
@@ -41,6 +42,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -297,14 +299,18 @@ public final class UpCommand implements Callable<Integer> {
         return location != null ? location.withSecrets() : topology.hasTopology() ? "" : source.name();
     }
 
-    private static @Nullable AdminServer startAdmin(
+    private @Nullable AdminServer startAdmin(
             @Nullable AdminOptions options, RedisListener listener, TopologySource source) {
         if (options == null) {
             return null;
         }
         try {
+            Map<String, CommandTarget> targets =
+                    Map.of(listener.clusterName(), RouterRegistration.commandTarget(servedLocation(source), ""));
             return AdminServer.start(
-                    options, AdminContext.of(List.of(listener), Version.NUMBER), EmbeddingSource.hasServers(source));
+                    options,
+                    AdminContext.of(List.of(listener), Version.NUMBER, targets),
+                    EmbeddingSource.hasServers(source));
         } catch (IOException e) {
             throw new CliException(
                     e.getMessage() + " (--admin-port 0), or use --admin-port off; nothing was started", e);

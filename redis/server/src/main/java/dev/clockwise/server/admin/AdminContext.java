@@ -2,6 +2,7 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.server.RedisListener;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The fleets that the admin server reports on. A fleet is the set of Redis nodes behind one listener, called a cluster
@@ -23,8 +24,18 @@ public final class AdminContext {
      * @param version the Clockwise version
      */
     public static AdminContext of(List<RedisListener> listeners, String version) {
+        return of(listeners, version, Map.of());
+    }
+
+    /** Creates a context whose suggested commands use the given targets, which are keyed by cluster name. */
+    public static AdminContext of(List<RedisListener> listeners, String version, Map<String, CommandTarget> targets) {
         return new AdminContext(
-                version, listeners.stream().map(ServedCluster::new).toList());
+                version,
+                listeners.stream()
+                        .map(listener -> new ServedCluster(
+                                listener,
+                                targets.getOrDefault(listener.clusterName(), CommandTarget.of(listener.source()))))
+                        .toList());
     }
 
     String version() {

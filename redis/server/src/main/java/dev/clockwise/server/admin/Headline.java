@@ -5,15 +5,15 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.server.admin.FleetSnapshot.NodeRow;
 import dev.clockwise.server.hot.KeyLoad;
-import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.text.Formatting;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param kind a machine-readable category
  * @param since when the condition started, or null if unknown
  * @param command a suggested command, or an empty string
+ * @hidden internal
  */
-record Headline(
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
+public record Headline(
         Level level,
         String kind,
         String title,
@@ -34,7 +36,8 @@ record Headline(
 
     private static final int MAX_ID_LENGTH = 28;
 
-    enum Level {
+    /** The urgency of a headline, highest first. */
+    public enum Level {
         /** Commands are failing. */
         FAILING,
         /** All keys are served, but something needs attention. */
@@ -47,10 +50,15 @@ record Headline(
 
     /** Returns all headlines that apply, most urgent first. Never empty. */
     static List<Headline> of(FleetSnapshot fleet) {
+        SuggestedCommands commands = new SuggestedCommands(List.of(RouterView.of(fleet)), true);
+        Map<String, Instant> failingSince = fleet.rows().stream()
+                .filter(row -> row.snapshot().status().state() != NodeState.UP)
+                .collect(Collectors.toMap(
+                        row -> row.node().id(), row -> row.traffic().since(), (first, next) -> first));
         List<Headline> headlines = Stream.concat(
-                        HealthHeadlines.of(fleet).stream(),
+                        HealthHeadlines.of(commands, failingSince).stream(),
                         Stream.of(
-                                        moveHeadline(fleet),
+                                        moveHeadline(fleet, commands),
                                         suspectNodeHeadline(fleet),
                                         errorRateHeadline(fleet),
                                         hotKeyHeadline(fleet))
@@ -58,16 +66,6 @@ record Headline(
                 .sorted(Comparator.comparing(Headline::level))
                 .toList();
         return headlines.isEmpty() ? List.of(healthyHeadline(fleet)) : headlines;
-    }
-
-    /** Returns a command line that runs the subcommand on this fleet's topology. */
-    static String commandLine(ServedCluster cluster, String subcommand) {
-        String name = cluster.source() instanceof FixedTopologySource
-                ? "TOPOLOGY"
-                : cluster.source().name();
-        boolean isFile = !(cluster.source() instanceof FixedTopologySource) && !name.contains("://");
-        return "clockwise " + subcommand + " -t "
-                + Formatting.shellQuote(isFile ? Path.of(name).toAbsolutePath().toString() : name);
     }
 
     /** Returns the matching active nodes, excluding those already covered by a health problem. */
@@ -97,7 +95,7 @@ record Headline(
         return "Cause: " + reason + ". ";
     }
 
-    private static Optional<Headline> moveHeadline(FleetSnapshot fleet) {
+    private static Optional<Headline> moveHeadline(FleetSnapshot fleet, SuggestedCommands commands) {
         if (!fleet.isMoving()) {
             return Optional.empty();
         }
@@ -120,10 +118,11 @@ record Headline(
                 "move",
                 title,
                 fleet.lacksMover()
-                        ? text + " No progress is reported. If the mover died, rerun or cancel the move."
+                        ? text + " No progress is reported. If the mover died, rerun or cancel the move"
+                                + " once the store and the nodes are reachable."
                         : text,
                 null,
-                fleet.lacksMover() ? commandLine(fleet.cluster(), "move") + " --cancel" : ""));
+                fleet.lacksMover() ? commands.cancelMove() : ""));
     }
 
     private static Optional<Headline> suspectNodeHeadline(FleetSnapshot fleet) {

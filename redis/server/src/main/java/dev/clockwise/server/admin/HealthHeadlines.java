@@ -1,71 +1,117 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ClusterReference;
-import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
-import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.server.admin.FleetSnapshot.NodeRow;
 import dev.clockwise.server.admin.Headline.Level;
+import dev.clockwise.server.admin.RouterView.NodeView;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns health problems into headlines that state what is wrong, which keys are affected, and the remedy. */
-final class HealthHeadlines {
+/**
+ * Turns the health problems of a fleet's routers into headlines that state what is wrong, which keys are affected, and
+ * the remedy. No remedy restarts a server, because one that is only paused or unreachable still has its data.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
+public final class HealthHeadlines {
 
     private static final int MAX_DETAIL_LENGTH = 160;
+    private static final int MAX_ROUTER_NAMES = 5;
+    private static final String GUIDE = "docs/guides/failures.md";
+    private static final String CLUSTER_REPAIRS = "docs/reference/redis-cluster.md#repairs";
 
-    private final FleetSnapshot fleet;
+    /** A problem, and the router that reports it. */
+    private record Report(RouterView view, HealthProblem problem) {}
+
+    /** What the reports of one headline have in common. */
+    private record Topic(HealthCause cause, boolean reachedByOtherRouter) {}
+
+    private final SuggestedCommands commands;
+    private final Map<String, Instant> failingSince;
+    private final Topic topic;
+
+    /** The reports on the topic, worst first. */
+    private final List<Report> reports;
+
+    private final RouterView view;
     private final Health health;
-
-    /** Problems that share one cause, worst first. */
-    private final List<HealthProblem> problems;
-
     private final HealthProblem worst;
 
-    private HealthHeadlines(FleetSnapshot fleet, List<HealthProblem> problems) {
-        this.fleet = fleet;
-        this.health = fleet.health();
-        this.problems = problems;
-        this.worst = problems.get(0);
+    private HealthHeadlines(
+            SuggestedCommands commands, Map<String, Instant> failingSince, Topic topic, List<Report> reports) {
+        this.commands = commands;
+        this.failingSince = failingSince;
+        this.topic = topic;
+        this.reports = reports;
+        this.view = reports.get(0).view();
+        this.health = view.health();
+        this.worst = reports.get(0).problem();
     }
 
     /**
-     * Returns one headline for each cause. If any keys are unavailable, the first headline also states their share of
-     * the key space.
+     * Returns one headline for each cause that any router reports. If keys are unavailable, the headline for a router's
+     * worst problem also states their share of the key space.
+     *
+     * @param failingSince when each failing node, by id, last changed its state; may be incomplete
      */
-    static List<Headline> of(FleetSnapshot fleet) {
-        Set<String> faulty = fleet.health().problems().stream()
+    public static List<Headline> of(SuggestedCommands commands, Map<String, Instant> failingSince) {
+        List<Report> all = commands.views().stream()
+                .flatMap(view -> view.health().problems().stream().map(problem -> new Report(view, problem)))
+                .sorted(Comparator.comparingDouble(
+                                (Report report) -> -report.problem().unreadable())
+                        .thenComparingDouble(report -> -report.problem().unwritable()))
+                .toList();
+        Set<String> faulty = all.stream()
+                .map(Report::problem)
                 .filter(HealthProblem::isNodeFault)
                 .map(problem -> problem.node().id())
                 .collect(Collectors.toSet());
-        return fleet.health().problems().stream()
-                .filter(problem -> problem.cause() != HealthCause.REPLICA_OUT_OF_SYNC
-                        || !faulty.contains(problem.node().id()))
-                .collect(Collectors.groupingBy(HealthProblem::cause, LinkedHashMap::new, Collectors.toList()))
-                .values()
+        return all.stream()
+                .filter(report -> report.problem().cause() != HealthCause.REPLICA_OUT_OF_SYNC
+                        || !faulty.contains(report.problem().node().id()))
+                .collect(Collectors.groupingBy(
+                        report -> topicOf(report, commands.views()), LinkedHashMap::new, Collectors.toList()))
+                .entrySet()
                 .stream()
-                .map(problems -> new HealthHeadlines(fleet, problems).describe())
+                .map(group -> new HealthHeadlines(commands, failingSince, group.getKey(), group.getValue()).describe())
                 .toList();
     }
 
+    private static Topic topicOf(Report report, List<RouterView> views) {
+        HealthProblem problem = report.problem();
+        // The other problems of an isolated router say nothing about the state of the nodes.
+        HealthCause cause = report.view().has(HealthCause.ISOLATED) ? HealthCause.ISOLATED : problem.cause();
+        return new Topic(
+                cause,
+                cause == HealthCause.NODE_DOWN
+                        && !report.view().reaches(problem.node().id())
+                        && views.stream()
+                                .anyMatch(other -> other.reaches(problem.node().id())));
+    }
+
     private Headline describe() {
-        return switch (worst.cause()) {
-            case NODE_DOWN -> nodeDown();
+        return switch (topic.cause()) {
+            case NODE_DOWN -> topic.reachedByOtherRouter() ? networkProblem() : nodeDown();
             case NODE_FLUSHED ->
                 headline(
                         "flushed",
-                        describeNodes("has lost its data.", "have lost their data."),
-                        "The server was flushed or restarted. "
-                                + remedyUnlessBlocked("The routers will resync it from its replicas."),
-                        commandLine("topology show"));
+                        describeNodes("has restarted or was flushed.", "have restarted or were flushed."),
+                        "The routers do not trust such a server's data, even if it was loaded from disk. Leave it"
+                                + " running: it is resynced from the in-sync copies, if there are any."
+                                + describeBlockage(),
+                        "");
             case NODE_REFUSES ->
                 headline(
                         "refusing",
@@ -77,49 +123,59 @@ final class HealthHeadlines {
                 headline(
                         "down",
                         "No in-sync copy is available.",
-                        "Restart the servers that store the affected keys. If their data is lost, run"
-                                + " clockwise recover.",
-                        commandLine("recover"));
+                        commands.needsRecovery()
+                                ? "The last in-sync servers of these keys have restarted or were flushed. Leave all"
+                                        + " servers running. A recovery shows what remains, and asks before it"
+                                        + " changes anything. It needs the topology store."
+                                : "These keys return once a node with their last in-sync copy is reachable and has"
+                                        + " rejoined. Do not restart or empty a running server. If they stay"
+                                        + " unavailable, see " + GUIDE + "#all-copies-of-some-keys-are-lost.",
+                        commands.recover());
             case WRITE_QUORUM ->
                 headline(
                         "out-of-sync",
                         "Too few copies are in sync.",
-                        "Writes need at least \"minInSync\" in-sync copies. "
-                                + remedyUnlessBlocked(
-                                        "Start the stopped nodes and wait for the resync, or lower \"minInSync\"."),
-                        commandLine("topology show"));
+                        "Writes need at least \"minInSync\" in-sync copies, and resume once enough nodes have rejoined."
+                                + describeBlockage(),
+                        "");
             case REPLICA_OUT_OF_SYNC -> outOfSync();
             case MOVE_STUCK ->
                 headline(
                         "stuck",
                         "A move is stuck at cutover.",
-                        "Restore this router's access to the topology store, or cancel the move.",
-                        commandLine("move") + " --cancel");
+                        "Cancel the move once the topology store and the nodes are reachable from every router.",
+                        commands.cancelMove());
             case STALE_TOPOLOGY -> staleTopology();
             case ISOLATED ->
                 headline(
                         "isolated",
-                        "This router is isolated.",
-                        "It reaches neither the topology store nor a majority of the nodes, so it refuses reads that"
-                                + " could be stale. Repair its network, or send clients to another router.",
+                        "A router is isolated.",
+                        "Neither the topology store nor a majority of the nodes is reachable from " + reporters()
+                                + ", which therefore refuses reads that could be stale. The servers may be healthy, so"
+                                + " leave them running. Repair the network, or send clients to another router.",
                         "");
             case STORE_UNWRITABLE ->
-                headline("store", "No failover is possible.", describeCause() + "Repair the topology store.", "");
+                headline(
+                        "store",
+                        "The store rejects writes.",
+                        describeCause() + "No failover, move or recovery can be published by " + reporters()
+                                + ". Check the store's free space and permissions, and leave all servers running.",
+                        "");
             case UNCOVERED_SLOTS ->
                 headline(
                         "uncovered",
                         "Some slots have no owner.",
-                        describeCause()
-                                + "Send CLUSTER FAILOVER FORCE to a replica of the failed primary. If there is no"
-                                + " replica, run redis-cli --cluster fix.",
-                        commandLine("check"));
+                        describeCause() + "Wait for a failover, or start their primary if it has stopped, with its data"
+                                + " files and nodes.conf. If it has no data on disk, see " + CLUSTER_REPAIRS + ".",
+                        commands.checkCluster());
             case CLUSTER_DOWN ->
                 headline(
                         "down",
                         "The cluster is down.",
-                        "Redis Cluster stops without a majority of primaries, or if a slot is uncovered"
-                                + " and cluster-require-full-coverage is on. Restart the nodes, or wait for failover.",
-                        commandLine("check"));
+                        "Redis Cluster stops without a majority of primaries, or if a slot is uncovered and"
+                                + " cluster-require-full-coverage is on. Check the network, and wait for a failover. If"
+                                + " none happens, see " + CLUSTER_REPAIRS + ".",
+                        commands.checkCluster());
             case FOREIGN_SEED ->
                 headline(
                         "seed",
@@ -131,138 +187,160 @@ final class HealthHeadlines {
                 headline(
                         "sentinel",
                         describeNodes("has an unreachable Sentinel.", "have unreachable Sentinels."),
-                        describeCause()
-                                + "A failover might fail or lose writes. Start the Sentinel, or correct the node's address.",
+                        describeCause() + "A failover might fail or lose writes. Start the Sentinel if it has stopped,"
+                                + " or correct the node's address.",
                         "");
             case SENTINEL_DISAGREEMENT ->
                 headline(
                         "sentinel",
                         describeNodes("has Sentinels that disagree.", "have Sentinels that disagree."),
-                        describeCause()
-                                + "Reconfigure the incorrect Sentinel with SENTINEL REMOVE and SENTINEL MONITOR.",
+                        describeCause() + "If this outlasts a failover, reconfigure the incorrect Sentinel with"
+                                + " SENTINEL REMOVE and SENTINEL MONITOR.",
                         "");
         };
     }
 
+    private Headline networkProblem() {
+        String from = "unreachable from " + reporters() + ".";
+        return headline(
+                "network",
+                describeNodes("is " + from, "are " + from),
+                describeCause() + "Another router reaches the same server, so do not restart or replace it. Repair the"
+                        + " network, or send clients to another router.",
+                "");
+    }
+
     private Headline nodeDown() {
         String title = describeNodes("is down.", "are down.");
-        String newAddress = Formatting.shellQuote(worst.node().id() + "=redis://HOST:PORT");
-        // A plan cannot be applied during a move, so suggest canceling the move instead.
-        String replacement = fleet.table().isMoving()
-                ? commandLine("move") + " --cancel"
-                : commandLine("plan") + " --address " + newAddress + " --apply";
         String share =
-                Formatting.percent(affectedRows().mapToDouble(NodeRow::share).sum());
-        if (fleet.table().revision().storedReplicas() > 1) {
+                Formatting.percent(affectedNodes().mapToDouble(NodeView::share).sum());
+        String remedy = reports.stream().map(Report::problem).allMatch(SuggestedCommands::isRefused)
+                ? "Start the server if it has stopped, with its data files."
+                : "The server may be paused or unreachable and still have its data, so do not restart it. Check its"
+                        + " machine and the network. Start the server if it has stopped, with its data files.";
+        String ifLost = " If its data is permanently lost, see " + GUIDE + "#a-node-is-down.";
+        if (view.backend().equals("replicated")) {
             boolean served = health.writableShare() == 1;
+            String replace = affectedNodes().findFirst().map(commands::replace).orElse("");
             return headline(
                     "down",
                     title + (served ? " Replicas are serving." : ""),
                     describeCause()
                             + (served ? "Replicas serve its " + share + " share of keys. " : "")
-                            + remedyUnlessBlocked("Restart or replace the node."),
-                    commandLine("move") + " --replace " + newAddress);
-        } else if (affectedRows().allMatch(NodeRow::isReturning)) {
+                            + remedy
+                            + (replace.isEmpty()
+                                    ? ifLost
+                                    : " Or rebuild its copies on an empty server; add any credentials to the address.")
+                            + (commands.mayBeReachedByOtherRouters()
+                                    ? " Other routers may reach it: query them all with clockwise status --admin."
+                                    : "")
+                            + describeBlockage(),
+                    replace);
+        } else if (affectedNodes().allMatch(node -> node.state().equals("returning"))) {
             return headline(
                     "returning",
                     describeNodes("is coming back.", "are coming back."),
                     "The node will serve again once its stale values are deleted.",
                     "");
-        } else if (worst.unwritable() == 0 && fleet.table().isRerouting()) {
+        } else if (view.isCluster()) {
+            return headline(
+                    "down",
+                    title,
+                    describeCause() + "Wait for the cluster to promote its replica, because a primary that returns"
+                            + " empty erases its replicas. If it has no replica: " + remedy,
+                    commands.checkCluster());
+        } else if (affectedNodes().anyMatch(node -> node.address().matches("(?i)rediss?-sentinel://.*"))) {
+            return headline(
+                    "down",
+                    title,
+                    describeCause() + "Wait for its Sentinels to promote a replica, because a primary that returns"
+                            + " empty erases its replicas. If they do not, see their logs.",
+                    "");
+        } else if (worst.unwritable() == 0 && !view.moving() && affectedNodes().anyMatch(node -> node.share() > 0)) {
             return headline(
                     "down",
                     title + " " + share + " of keys are rerouted.",
-                    describeCause()
-                            + "Other nodes are serving its keys, without its data. Restart it, or replace it with"
-                            + " an empty server.",
-                    replacement);
-        } else if (fleet.table().isCluster()) {
-            return headline(
-                    "down",
-                    title,
-                    describeCause()
-                            + "The cluster promotes its replica after cluster-node-timeout. If it has no replica,"
-                            + " restart it.",
-                    commandLine("check"));
-        } else if (NodeAddress.of(worst.node()).sentinelAddress() != null) {
-            return headline(
-                    "down",
-                    title,
-                    describeCause() + "Its Sentinels should promote a replica. If they do not, see their logs.",
+                    describeCause() + "Other nodes are serving its keys, without its data. " + remedy + ifLost,
                     "");
         }
-        return headline(
-                "down",
-                title,
-                describeCause() + "Restart its server. If its data is lost, "
-                        + (fleet.table().isMoving() ? "cancel the move first." : "replace it with an empty server."),
-                replacement);
+        return headline("down", title, describeCause() + remedy + ifLost, "");
     }
 
     private String rejectionRemedy() {
         return switch (worst.detail().split(" ", 2)[0]) {
-            case "OOM" -> "Raise its maxmemory, delete keys, or add a node.";
+            case "OOM" -> "Raise its maxmemory, or add a node.";
             case "BUSY" -> "Wait for the script, or send SCRIPT KILL.";
+            case "LOADING" -> "Wait until it has loaded its data.";
             case "NOREPLICAS" -> "Repair its replicas, or lower min-replicas-to-write.";
             default ->
-                "The server is running. Fix the reported error, or correct its address and credentials"
-                        + " in the topology.";
+                "The server is running, so do not restart it. Fix the reported error, or correct the node's"
+                        + " credentials in the topology.";
         };
     }
 
     private Headline outOfSync() {
-        if (fleet.table().isCluster()) {
+        if (view.isCluster()) {
             return headline(
                     "out-of-sync",
                     describeNodes("has failed.", "have failed."),
-                    describeCause() + "The node owns no slots, but a primary might now lack a replica. Restart the node"
-                            + " with its nodes.conf, or remove it with CLUSTER FORGET.",
-                    commandLine("check"));
+                    describeCause() + "The node owns no slots, but a primary might now lack a replica. Start the server"
+                            + " if it has stopped, with its nodes.conf. If it is permanently lost, remove it with"
+                            + " CLUSTER FORGET.",
+                    commands.checkCluster());
         }
-        List<NodeRow> resyncing = affectedRows().filter(NodeRow::isResyncing).toList();
+        List<NodeView> resyncing = affectedNodes()
+                .filter(node -> !node.isInSync() && !node.isFailedOver())
+                .toList();
         return resyncing.isEmpty()
                 ? headline(
                         "out-of-sync",
                         describeNodes("is out of sync.", "are out of sync."),
-                        "Its keys have one fewer copy. "
-                                + remedyUnlessBlocked("The node will resync once every router can reach it."),
-                        commandLine("topology routers"))
+                        "Its keys have one fewer copy. The node will resync once every router can reach it."
+                                + describeBlockage(),
+                        commands.listRouters())
                 : new Headline(
                         Level.WORKING,
                         "refill",
-                        Headline.describeNodes(resyncing, "is resyncing.", "are resyncing."),
+                        Headline.describeNodes(
+                                Node.of(resyncing.get(0).id()), resyncing.size(), "is resyncing.", "are resyncing."),
                         "The other nodes are serving its keys. Do not restart another node until it is in sync.",
                         null,
                         "");
     }
 
     private Headline staleTopology() {
-        String command = commandLine(fleet.table().isCluster() ? "check" : "topology show");
         if (worst.unwritable() > 0) {
             return headline(
                     "store",
-                    "This router's topology is outdated.",
-                    "The nodes have seen a newer version. Restore this router's access to the topology store.",
-                    command);
+                    "A router's topology is outdated.",
+                    "The nodes have seen a newer version. Restore the access of " + reporters()
+                            + " to the topology store.",
+                    "");
         }
-        String title = fleet.cluster().fleet().storeAway() == null
+        List<RouterView> connected = commands.views().stream()
+                .filter(other -> view.storeAway() && !other.storeAway() && !other.has(HealthCause.ISOLATED))
+                .toList();
+        String title = !view.storeAway()
                 ? "The new topology was rejected."
-                : ClusterReference.isClusterUri(fleet.cluster().fleet().storeAway())
+                : ClusterReference.isClusterUri(worst.detail())
                         ? "The cluster topology cannot be read."
                         : "The store is unreachable.";
         return headline(
                 "store",
                 title,
-                "Version " + fleet.table().version() + " is still served, but updates cannot be applied. "
-                        + Formatting.truncate(worst.detail(), MAX_DETAIL_LENGTH),
-                command);
+                describeCause() + "Version " + view.version() + " is still served, but updates cannot be applied. "
+                        + (connected.isEmpty()
+                                ? "See " + GUIDE + "#the-topology-store-is-unavailable."
+                                : "The store is reachable from " + listRouters(connected.stream())
+                                        + ", so check the network and credentials of " + reporters() + "."),
+                "");
     }
 
     private Headline headline(String kind, String title, String text, String command) {
         boolean failing = worst.unwritable() > 0;
-        Instant since = affectedRows()
-                .filter(row -> row.snapshot().status().state() != NodeState.UP)
-                .map(row -> row.traffic().since())
+        Instant since = reports.stream()
+                .map(report -> failingSince.get(report.problem().node().id()))
+                .filter(Objects::nonNull)
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         return new Headline(
@@ -275,7 +353,7 @@ final class HealthHeadlines {
     }
 
     private String describeImpact() {
-        if (health.readableShare() == 0 && fleet.table().isCluster()) {
+        if (health.readableShare() == 0 && view.isCluster()) {
             return "All keys fail.";
         }
         String writes = percent(1 - health.writableShare());
@@ -289,13 +367,17 @@ final class HealthHeadlines {
         return share < 0.001 ? "< 0.1 %" : Formatting.percent(share);
     }
 
-    private Stream<NodeRow> affectedRows() {
-        Set<String> ids = problems.stream().map(problem -> problem.node().id()).collect(Collectors.toSet());
-        return fleet.rows().stream().filter(row -> ids.contains(row.node().id()));
+    private Set<String> affectedIds() {
+        return reports.stream().map(report -> report.problem().node().id()).collect(Collectors.toSet());
+    }
+
+    private Stream<NodeView> affectedNodes() {
+        Set<String> ids = affectedIds();
+        return view.nodes().stream().filter(node -> ids.contains(node.id()));
     }
 
     private String describeNodes(String singular, String plural) {
-        return Headline.describeNodes(worst.node(), problems.size(), singular, plural);
+        return Headline.describeNodes(worst.node(), affectedIds().size(), singular, plural);
     }
 
     private String describeCause() {
@@ -303,14 +385,18 @@ final class HealthHeadlines {
                 + Formatting.truncate(worst.detail(), MAX_DETAIL_LENGTH).replaceFirst("\\.$", "") + ". ";
     }
 
-    private String remedyUnlessBlocked(String remedy) {
-        String blockedReason = fleet.cluster().fleet().storeAway() != null
+    private String describeBlockage() {
+        String reason = commands.views().stream().allMatch(RouterView::storeAway)
                 ? "the store is unreachable"
-                : fleet.cluster().router().replicationMeter().problem();
-        return blockedReason == null ? remedy : "Failover or resync is blocked: " + blockedReason + ".";
+                : view.replicationProblem();
+        return reason == null ? "" : " Failover or resync is blocked: " + reason + ".";
     }
 
-    private String commandLine(String subcommand) {
-        return Headline.commandLine(fleet.cluster(), subcommand);
+    private String reporters() {
+        return listRouters(reports.stream().map(Report::view));
+    }
+
+    private static String listRouters(Stream<RouterView> views) {
+        return Formatting.list(views.map(RouterView::router).distinct().toList(), MAX_ROUTER_NAMES);
     }
 }

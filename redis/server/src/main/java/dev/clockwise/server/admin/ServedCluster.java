@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServedCluster {
     private final RedisListener listener;
+    private final CommandTarget target;
     private final HealthMonitor monitor;
     private @Nullable RoutingTable cachedTable;
     private @Nullable Balance cachedBalance;
 
-    ServedCluster(RedisListener listener) {
+    ServedCluster(RedisListener listener, CommandTarget target) {
+        this.target = target;
         this.listener = listener;
         monitor = new HealthMonitor(listener.router(), this::shares);
     }
@@ -38,6 +40,10 @@ final class ServedCluster {
 
     RedisListener listener() {
         return listener;
+    }
+
+    CommandTarget target() {
+        return target;
     }
 
     HealthMonitor monitor() {

@@ -40,13 +40,14 @@ final class StatusEndpoint implements AdminEndpoint {
     }
 
     private static void write(Json json, FleetSnapshot fleet) {
+        RouterView view = RouterView.of(fleet);
         json.text("cluster", fleet.cluster().name())
-                .text(
-                        "backend",
-                        fleet.table().isCluster()
-                                ? "cluster"
-                                : fleet.table().revision().storedReplicas() > 1 ? "replicated" : "standalone")
-                .number("version", fleet.table().version())
+                .text("backend", view.backend())
+                .number("version", view.version())
+                .text("topology", view.target().topology())
+                .text("nodeOptions", view.target().nodeOptions())
+                .text("storeAway", fleet.cluster().fleet().storeAway())
+                .text("replicationProblem", view.replicationProblem())
                 .object("health", () -> HealthJson.write(json, fleet.health()))
                 .objects("headlines", Headline.of(fleet), headline -> FleetEndpoint.writeHeadline(json, headline))
                 .objects("nodes", fleet.rows(), row -> writeNode(json, fleet, row));

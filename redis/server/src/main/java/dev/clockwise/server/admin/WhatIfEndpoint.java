@@ -76,7 +76,10 @@ final class WhatIfEndpoint implements AdminEndpoint {
         String option =
                 change.equals("remove") || (change.equals("add") && weight.equals("1")) ? id : id + "=" + weight;
         String address = change.equals("add") && !embedded && !table.isCluster()
-                ? " --address " + Formatting.shellQuote(id + "=redis://HOST:PORT")
+                ? " --address "
+                        + Formatting.shellQuote(id + "="
+                                + SuggestedCommands.addressLike(
+                                        String.valueOf(before.nodes().get(0).address())))
                 : "";
         boolean zoned = before.replicas() > 1 && before.nodes().stream().anyMatch(node -> node.zone() != null);
         String zone = change.equals("add") && zoned ? " --zone " + Formatting.shellQuote(id + "=ZONE") : "";
@@ -88,7 +91,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
                         .number("share", share)
                         .text(
                                 "command",
-                                Headline.commandLine(cluster, "move") + " --" + change
+                                cluster.target().commandLine("move") + " --" + change
                                         + (id.startsWith("-") ? "=" : " ") + Formatting.shellQuote(option) + address
                                         + zone)));
     }

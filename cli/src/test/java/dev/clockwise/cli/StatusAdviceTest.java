@@ -1,0 +1,251 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.Resources;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The advice that {@code clockwise status} derives from fixed {@code /status} responses. */
+class StatusAdviceTest {
+
+    private static final String REFUSED = "Connection refused";
+    private static final String TIMEOUT = "connection timed out";
+    private static final String REPLACE =
+            "clockwise move -t etcd://store/cache --nodes-ca /ca.pem --replace a=rediss://HOST:PORT";
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    @Test
+    void failedOverNodeThatNoRouterReachesIsReplacedOnce() throws IOException {
+        String admins = serve(failedOver(REFUSED), failedOver(REFUSED).with("cluster", "alias"));
+
+        assertThat(commands(admins)).containsExactly(REPLACE);
+        assertThat(status(admins)).containsOnlyOnce("next: ").contains("Start the server if it has stopped");
+    }
+
+    @Test
+    void nodeThatAnotherRouterReachesIsANetworkProblem() throws IOException {
+        String cutOff = serve(failedOver(TIMEOUT));
+        String admins = cutOff + "," + serve(new Response().node("a", "up", "out-of-sync"));
+
+        assertThat(commands(admins)).isEmpty();
+        assertThat(advice(admins).toString())
+                .contains("a is unreachable from " + cutOff, "network")
+                .doesNotContain("Start");
+    }
+
+    @Test
+    void silentNodeIsNotReplacedUntilEveryConnectedRouterWasAsked() throws IOException {
+        String first = serve(failedOver(TIMEOUT).connectedRouters(2));
+
+        assertThat(commands(first)).isEmpty();
+        assertThat(status(first)).contains("may be paused or unreachable", "--admin");
+        assertThat(commands(first + "," + serve(failedOver(TIMEOUT).connectedRouters(2))))
+                .containsExactly(REPLACE);
+    }
+
+    @Test
+    void nodeIsNotReplacedBeforeItsFailoverOrDuringAnotherFailure() throws IOException {
+        assertThat(commands(serve(new Response().down("a", "in-sync", REFUSED))))
+                .isEmpty();
+        assertThat(commands(serve(failedOver(REFUSED).down("b", "out-of-sync", TIMEOUT))))
+                .isEmpty();
+        assertThat(commands(serve(failedOver(REFUSED).problem("no-in-sync-copy", null, "lost", 0.3))))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stale-topology", "store-unwritable", "isolated"})
+    void noCommandIsSuggestedWhileARouterCannotUseTheStore(String cause) throws IOException {
+        for (Response response :
+                List.of(failedOver(REFUSED), restarted(), new Response().problem("move-stuck", null, "overdue", 0.2))) {
+            String healthyStore = serve(response);
+            assertThat(commands(healthyStore)).hasSize(1);
+            assertThat(commands(healthyStore + "," + serve(response.problem(cause, null, "no space", 0))))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void routerThatAloneCannotReachTheStoreIsNamed() throws IOException {
+        String healthy = serve(new Response());
+        String cutOff = serve(new Response().with("storeAway", TIMEOUT).problem("stale-topology", null, TIMEOUT, 0));
+
+        assertThat(advice(healthy + "," + cutOff).toString())
+                .contains("The store is reachable from " + healthy, "network and credentials of " + cutOff);
+    }
+
+    @Test
+    void isolatedRouterGivesNoAdviceAboutNodes() throws IOException {
+        String admin = serve(failedOver(TIMEOUT).down("b", "in-sync", TIMEOUT).problem("isolated", null, "alone", 0));
+
+        assertThat(advice(admin)).hasSize(1);
+        assertThat(advice(admin).toString()).contains("isolated").doesNotContain("Start", "clockwise ");
+    }
+
+    @Test
+    void recoveryIsSuggestedOnlyIfEveryNodeIsReachableAndNoneIsRejoining() throws IOException {
+        assertThat(commands(serve(restarted())))
+                .containsExactly("clockwise recover -t etcd://store/cache --nodes-ca /ca.pem");
+        assertThat(commands(serve(restarted().down("c", "in-sync", TIMEOUT)))).isEmpty();
+        assertThat(commands(serve(
+                        new Response().node("a", "up", "joining").problem("no-in-sync-copy", null, "resync", 0.3))))
+                .isEmpty();
+        assertThat(commands(serve(restarted(), new Response()))).isEmpty();
+    }
+
+    @Test
+    void routerThatCannotBeQueriedSuppressesCommands() throws IOException {
+        String stopped = "http://127.0.0.1:" + FreePorts.take(1).get(0);
+        String admins = serve(failedOver(REFUSED)) + "," + stopped;
+
+        assertThat(commands(admins)).isEmpty();
+        assertThat(advice(admins).toString()).contains(stopped);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"standalone", "replicated", "cluster"})
+    void remediesOfThePreviousReleaseAreNotRepeated(String backend) throws IOException {
+        Response response = failedOver(TIMEOUT).with("backend", backend);
+        response.fleet.remove(List.of("topology", "nodeOptions", "storeAway", "replicationProblem"));
+
+        assertThat(status(serve(response))).contains("a is down.").doesNotContain("next:", "Restart");
+    }
+
+    @Test
+    void fleetsWithTheSameNameAndOtherServersAreAdvisedSeparately() throws IOException {
+        Response other = new Response();
+        other.fleet.withArray("nodes").forEach(node -> ((ObjectNode) node).put("address", "rediss://other:1"));
+
+        assertThat(commands(serve(failedOver(REFUSED), other))).containsExactly(REPLACE);
+    }
+
+    private static Response failedOver(String reason) {
+        return new Response().down("a", "out-of-sync", reason);
+    }
+
+    private static Response restarted() {
+        return new Response()
+                .problem("no-in-sync-copy", null, "restarted", 0.3)
+                .node("a", "flushed", "in-sync")
+                .problem("node-flushed", "a", "restarted", 0);
+    }
+
+    private static String status(String admins) {
+        return CommandRun.expecting(1, "status --admin " + admins).text();
+    }
+
+    private static JsonNode advice(String admins) {
+        return CommandRun.of("status", "--json", "--admin", admins).json().required("advice");
+    }
+
+    private static List<String> commands(String admins) {
+        return advice(admins).findValuesAsString("command").stream()
+                .filter(command -> !command.isEmpty())
+                .toList();
+    }
+
+    /** Starts an admin endpoint for each response, and returns the value for {@code --admin}. */
+    private String serve(Response... responses) throws IOException {
+        List<String> urls = new ArrayList<>();
+        for (Response response : responses) {
+            ObjectNode root = JsonMapper.shared().createObjectNode();
+            root.putArray("clusters").add(response.fleet);
+            byte[] body = JsonMapper.shared().writeValueAsBytes(root);
+            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server.createContext("/status", exchange -> {
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
+                exchange.close();
+            });
+            server.start();
+            resources.add((AutoCloseable) () -> server.stop(0));
+            urls.add("http://127.0.0.1:" + server.getAddress().getPort());
+        }
+        return String.join(",", urls);
+    }
+
+    /** One router's report on three replicated nodes. Its headline is unsafe, as in the previous release. */
+    private static final class Response {
+        final ObjectNode fleet = (ObjectNode) JsonMapper.shared().readTree("""
+                {"cluster": "cache", "backend": "replicated", "version": 7,
+                 "topology": "etcd://store/cache", "nodeOptions": " --nodes-ca /ca.pem",
+                 "storeAway": null, "replicationProblem": null,
+                 "health": {"state": "healthy", "readableShare": 1, "writableShare": 1, "method": "exact",
+                            "problems": []},
+                 "headlines": [{"level": "warning", "kind": "down", "title": "Down.", "text": "Restart it.",
+                                "since": null, "command": "clockwise plan --apply"}],
+                 "nodes": [], "routers": [], "move": null, "refills": []}
+                """);
+
+        Response() {
+            for (String id : List.of("a", "b", "c")) {
+                fleet.withArray("nodes")
+                        .addObject()
+                        .put("id", id)
+                        .put("address", "rediss://" + id + ":6379")
+                        .put("share", 1.0 / 3)
+                        .putNull("zone")
+                        .putNull("keys")
+                        .putNull("usedBytes")
+                        .putNull("maxBytes");
+                node(id, "up", "in-sync");
+            }
+        }
+
+        Response with(String field, String value) {
+            fleet.put(field, value);
+            return this;
+        }
+
+        Response node(String id, String state, String sync) {
+            ((ObjectNode) fleet.get("nodes").get(id.charAt(0) - 'a'))
+                    .put("state", state)
+                    .put("sync", sync);
+            return this;
+        }
+
+        Response down(String id, String sync, String reason) {
+            return node(id, "down", sync).problem("node-down", id, reason, 0);
+        }
+
+        Response problem(String cause, @Nullable String node, String detail, double share) {
+            fleet.withObject("/health")
+                    .put("state", "degraded")
+                    .withArray("problems")
+                    .addObject()
+                    .put("cause", cause)
+                    .put("node", node)
+                    .put("detail", detail)
+                    .put("unreadableShare", share)
+                    .put("unwritableShare", share);
+            return this;
+        }
+
+        Response connectedRouters(int count) {
+            for (int i = 0; i < count; i++) {
+                fleet.withArray("routers")
+                        .addObject()
+                        .put("name", "router-" + i)
+                        .put("host", "127.0.0.1")
+                        .put("version", 7);
+            }
+            return this;
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.text.Formatting;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands that {@code status} and {@code recover} print in a shell, against real servers. */
+@Tag("long")
+@Timeout(240)
+@ExtendWith(OwnTemporaryFolder.class)
+class SuggestedCommandTest {
+
+    private static final Path TLS_FILES = Path.of("../redis/server/src/test/resources/tls");
+    private static final int KEYS = 100;
+
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @Test
+    void replicatedFleetWithClientCertificatesIsRepairedByThePrintedCommands() throws Exception {
+        Path certificate = Files.copy(TLS_FILES.resolve("server.crt"), folder.resolve("node's.crt"));
+        Path key = Files.copy(TLS_FILES.resolve("server.key"), folder.resolve("node key"));
+        List<Integer> ports = FreePorts.take(4);
+        List<RedisServer> servers = new ArrayList<>();
+        for (int port : ports.subList(0, 3)) {
+            servers.add(startTlsServer(port));
+        }
+        Path topology = Files.writeString(folder.resolve("t.yaml"), """
+                clockwise: 1
+                nodes:
+                  - { id: "-a $b", address: "rediss://127.0.0.1:%d" }
+                  - { id: c, address: "rediss://127.0.0.1:%d" }
+                """.formatted(ports.get(0), ports.get(1)));
+        Files.writeString(folder.resolve("server.yaml"), """
+                clockwise: 1
+                threads: 1
+                admin: { address: "127.0.0.1:0" }
+                clusters:
+                  - name: cache
+                    listen: 127.0.0.1:%d
+                    topology: t.yaml
+                    nodes: { tls: { ca: "node's.crt", certificate: "node's.crt", key: node key } }
+                """.formatted(ports.get(3)));
+        up("-c", "server.yaml");
+        TestClient client = resources.add(new TestClient(ports.get(3)));
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(client.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
+        }
+
+        String error = CommandRun.of(
+                        "recover",
+                        "--topology=" + topology,
+                        "--nodes-ca=" + certificate,
+                        "--nodes-certificate=" + certificate,
+                        "--nodes-key=" + key)
+                .err();
+        runInShell(0, error.substring(error.indexOf("clockwise move"), error.indexOf("; nothing")) + " --yes");
+
+        servers.get(0).close();
+        runInShell(0, awaitCommand("move").replace("HOST:PORT", "127.0.0.1:" + ports.get(2)) + " --yes");
+
+        for (int i : List.of(1, 2)) {
+            resources.add(servers.get(i).connect()).call("SAVE");
+            servers.get(i).signal("STOP");
+        }
+        for (int i : List.of(1, 2)) {
+            servers.get(i).signal("KILL");
+            servers.get(i).close();
+        }
+        startTlsServer(ports.get(1));
+        startTlsServer(ports.get(2));
+        String recover = awaitCommand("recover");
+        assertThat(CommandRun.of("status").text()).doesNotContain("lost their data", "lost its data", "Restart");
+        runInShell(0, recover + " --yes");
+
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            CommandRun.expecting(0, "status");
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(client.call("GET k" + i)).isEqualTo("$1\r\nv\r\n");
+            }
+        });
+    }
+
+    @Test
+    void passwordInTheUriIsNotPrintedButIsFoundOnTheMachineOfTheRouter() throws Exception {
+        LocalCluster cluster = resources.add(LocalCluster.start(3, 0, "--requirepass", "s3cret"));
+        String seed = "127.0.0.1:" + cluster.primaries().get(0).port();
+        up("--port=0", "--admin-port=0", "--threads=1", "-t", "cluster://:s3cret@" + seed + "?wait=1s");
+        cluster.primaries().get(1).close();
+
+        String check = awaitCommand("check");
+
+        assertThat(check).isEqualTo("clockwise check -t 'cluster://USER:PASSWORD@" + seed + "?wait=1s'");
+        assertThat(CommandRun.of("status", "--json").text()).doesNotContain("s3cret");
+        runInShell(1, check);
+    }
+
+    @Test
+    void abandonedMoveAndServersThatStoppedOneByOneAreRepairedWithoutLoss() throws Exception {
+        ReplicatedSite site = resources.add(new ReplicatedSite(folder, 3, 1));
+        site.run(0, "move --replicas 2 --yes");
+        up("--port=0", "--admin-port=0", "--threads=1", "-t", "t.yaml");
+
+        Revision current = site.revision();
+        Replication replication = current.replication().orElseThrow();
+        Revision copying = current.thenCopying(current.topology().minus("c"))
+                .withReplication(
+                        Optional.of(replication.movingTo(replication.members().subList(0, 2))));
+        Files.writeString(site.file, TopologyDocument.write(copying, DocumentFormat.YAML));
+        runInShell(0, awaitCommand("move"));
+
+        for (String id : List.of("a", "b", "c")) {
+            site.stopWithSnapshot(id, Files.createDirectory(folder.resolve(id)));
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(CommandRun.of("status").text())
+                            .containsPattern("\n" + id + " +down, " + (id.equals("c") ? "" : "out-of-sync")));
+        }
+        assertThat(CommandRun.of("status").text()).doesNotContain("next:", "Restart");
+        for (String id : List.of("a", "b", "c")) {
+            site.restart(id, "--dir", folder.resolve(id).toString());
+        }
+        runInShell(0, awaitCommand("recover") + " --yes");
+
+        site.assertCopies(2);
+    }
+
+    private RedisServer startTlsServer(int port) throws Exception {
+        String certificate = TLS_FILES.resolve("server.crt").toAbsolutePath().toString();
+        return resources.add(RedisServer.start(
+                "--tls-port",
+                "" + port,
+                "--tls-cert-file",
+                certificate,
+                "--tls-key-file",
+                TLS_FILES.resolve("server.key").toAbsolutePath().toString(),
+                "--tls-ca-cert-file",
+                certificate,
+                "--dir",
+                Files.createDirectories(folder.resolve("data-" + port)).toString()));
+    }
+
+    private static List<String> clockwise() {
+        return ClockwiseJvm.command("-Djava.io.tmpdir=" + System.getProperty(OwnTemporaryFolder.PROPERTY));
+    }
+
+    private void up(String... arguments) throws IOException {
+        List<String> command = clockwise();
+        command.add("up");
+        command.addAll(List.of(arguments));
+        Path log = folder.resolve("up.log");
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        resources.add((AutoCloseable) () -> {
+            process.destroy();
+            process.waitFor();
+        });
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(log).content().contains("admin on"));
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> CommandRun.expecting(0, "status"));
+    }
+
+    private static String awaitCommand(String verb) {
+        String prefix = "next: clockwise " + verb;
+        return await().atMost(Duration.ofSeconds(60))
+                .until(() -> CommandRun.of("status").text(), text -> text.contains(prefix))
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .findFirst()
+                .orElseThrow()
+                .substring("next: ".length());
+    }
+
+    private static void runInShell(int exitCode, String line) throws Exception {
+        String function = clockwise().stream()
+                .map(Formatting::shellQuote)
+                .collect(Collectors.joining(" ", "clockwise() { ", " \"$@\"; }; "));
+        Process shell = new ProcessBuilder("sh", "-c", function + line)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as("%s%n%s", line, output).isEqualTo(exitCode);
+    }
+}
