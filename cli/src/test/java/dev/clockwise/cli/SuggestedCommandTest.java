@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalCluster;
+import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands that {@code status} and {@code recover} print in a shell, against real servers. */
 @Tag("long")
 @Timeout(240)
-@ExtendWith(OwnTemporaryFolder.class)
+@ExtendWith({OwnTemporaryFolder.class, StateFolder.class})
 class SuggestedCommandTest {
 
     private static final Path TLS_FILES = Path.of("../redis/server/src/test/resources/tls");
@@ -152,6 +153,25 @@ class SuggestedCommandTest {
         site.assertCopies(2);
     }
 
+    @Test
+    void replacementIsWithdrawnWhileEtcdIsDown() throws Exception {
+        EtcdEnsemble etcd = resources.add(EtcdEnsemble.start(1));
+        String store = "etcd://127.0.0.1:" + etcd.ports().get(0) + "/cache";
+        ReplicatedSite site = resources.add(new ReplicatedSite(folder, 3, 1));
+        CommandRun.expecting(0, "topology apply -t " + store + " " + site.file);
+        CommandRun.expecting(0, "move --replicas 2 --yes -t " + store);
+        up("--port=0", "--admin-port=0", "--threads=1", "-t", store);
+        site.kill("a");
+        assertThat(awaitCommand("move")).isEqualTo("clockwise move -t " + store + " --replace a=redis://HOST:PORT");
+
+        etcd.kill(0);
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(CommandRun.of("status").text())
+                        .contains("The store is unreachable.")
+                        .doesNotContain("next:"));
+    }
+
     private RedisServer startTlsServer(int port) throws Exception {
         String certificate = TLS_FILES.resolve("server.crt").toAbsolutePath().toString();
         return resources.add(RedisServer.start(
@@ -176,8 +196,9 @@ class SuggestedCommandTest {
         command.add("up");
         command.addAll(List.of(arguments));
         Path log = folder.resolve("up.log");
-        Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put("CLOCKWISE_STATE", folder.resolve("state").toString());
+        Process process = builder.directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
