@@ -447,4 +447,11 @@ public final class ClientSession {
     public ReplySink sink() {
         return sink;
     }
+
+    @Override
+    public String toString() {
+        return "client " + id + ": inFlight=" + inFlight() + ", unanswered=" + unanswered() + ", deferredRequest="
+                + (deferredRequest != null) + ", unreadRequests=" + !requests.isEmpty() + ", closing=" + isClosing()
+                + ", " + flow;
+    }
 }

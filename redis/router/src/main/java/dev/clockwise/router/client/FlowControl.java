@@ -122,4 +122,10 @@ final class FlowControl {
         resumedAtNanos = loop.nanoTime();
         onResume.run();
     }
+
+    @Override
+    public String toString() {
+        return "window=" + window.size() + ", awaitingReplies=" + awaitingReplies + ", nodeUnwritable=" + nodeUnwritable
+                + ", rateLimited=" + rateLimited + ", writable=" + sink.isWritable();
+    }
 }

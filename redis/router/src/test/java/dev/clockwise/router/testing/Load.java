@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Several clients at once, who check their replies. */
 public final class Load implements AutoCloseable {
@@ -18,10 +20,14 @@ public final class Load implements AutoCloseable {
     private final List<LoadClient> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    private Load() {}
+    private final TestFleet fleet;
+
+    private Load(TestFleet fleet) {
+        this.fleet = fleet;
+    }
 
     public static Load start(TestFleet fleet, LoadRules rules, int count) throws IOException {
-        Load load = new Load();
+        Load load = new Load(fleet);
         for (int i = 0; i < count; i++) {
             LoadClient client = new LoadClient("c" + i, fleet.talk(), rules);
             load.clients.add(client);
@@ -58,7 +64,15 @@ public final class Load implements AutoCloseable {
     }
 
     private void awaitAbove(String what, ToIntFunction<LoadClient> counter, List<Integer> marks) {
-        await(what).atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> allExceed(counter, marks));
+        try {
+            await(what).atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> allExceed(counter, marks));
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "not every client " + what + " within " + BOUND.toSeconds() + " s\n"
+                            + clients.stream().map(client -> client + "\n").collect(Collectors.joining())
+                            + RouterDump.of(fleet.router()),
+                    e);
+        }
         assertRight();
     }
 

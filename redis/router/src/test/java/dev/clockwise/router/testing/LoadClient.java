@@ -59,6 +59,7 @@ public final class LoadClient implements Runnable {
     private boolean transacted;
 
     private final AtomicInteger replies = new AtomicInteger();
+    private volatile String awaitedCommand = "nothing";
     private volatile int begun;
     private volatile int finished;
     private volatile int lastClean;
@@ -81,6 +82,9 @@ public final class LoadClient implements Runnable {
             }
         } catch (IOException e) {
             fail("the connection failed: " + e);
+        } catch (RuntimeException e) {
+            // Without this, the end of the thread would look like a missing reply.
+            fail("checking the reply to " + awaitedCommand + " failed: " + e);
         }
     }
 
@@ -98,9 +102,11 @@ public final class LoadClient implements Runnable {
         long start = System.nanoTime();
         talk.send(all.toByteArray());
         for (Step step : steps) {
+            awaitedCommand = step.line;
             step.check.check(new String(talk.read(), StandardCharsets.ISO_8859_1));
             replies.incrementAndGet();
         }
+        awaitedCommand = "nothing";
         tally.batch(System.nanoTime() - start);
         if (clean) {
             lastClean = current;
@@ -371,5 +377,10 @@ public final class LoadClient implements Runnable {
 
     public void close() throws IOException {
         talk.close();
+    }
+
+    @Override
+    public String toString() {
+        return "test client " + id + ": batch " + begun + ", " + replies + " replies, waiting for " + awaitedCommand;
     }
 }
