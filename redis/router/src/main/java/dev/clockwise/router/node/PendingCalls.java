@@ -99,7 +99,11 @@ final class PendingCalls {
     void addWaiting(Call call) {
         waiting.add(call);
         waitingBytes += call.size();
-        scheduleTimer();
+        if (waiting.size() == 1) {
+            rescheduleTimer(); // the timer may be set for the later deadline of a handshake
+        } else {
+            scheduleTimer();
+        }
     }
 
     /** Adds a sent call, and extends its deadline by the time that it may block. */

@@ -81,6 +81,12 @@ public final class Transaction {
     /** The connections that are being opened for the EXEC of a split transaction. */
     private final Map<Node, DedicatedConnection> openingConnections = new LinkedHashMap<>();
 
+    /** The keys of the WATCH or EXEC that is waiting for its connections to open. */
+    private List<byte[]> openingKeys = List.of();
+
+    /** The topology version under which those connections were opened. */
+    private long openingVersion;
+
     public Transaction(ClientContext client, boolean maySplit) {
         this.client = client;
         this.maySplit = maySplit;
@@ -105,8 +111,11 @@ public final class Transaction {
     }
 
     public void onTableChanged(RoutePlanner planner) {
-        closeOpeningConnections();
         node = null;
+        if (!watching && areOpeningConnectionsValid(planner)) {
+            return; // reconnecting would restart the connect timeout at each change of any node's health
+        }
+        closeOpeningConnections();
         DedicatedConnection connection = pinnedConnection;
         if (connection == null) {
             return;
@@ -118,6 +127,15 @@ public final class Transaction {
             keysMoved |= watching;
             unpin();
         }
+    }
+
+    /** Returns whether the connections that are being opened still lead to the nodes that serve their keys. */
+    private boolean areOpeningConnectionsValid(RoutePlanner planner) {
+        Set<Node> nodes = pinnedConnection == null ? openingConnections.keySet() : Set.of(pinnedConnection.node());
+        return planner.table().version() == openingVersion
+                && openingKeys.stream()
+                        .allMatch(key ->
+                                nodes.stream().anyMatch(target -> planner.serves(target, key, KeyPolicy.Use.PINNED)));
     }
 
     /**
@@ -163,7 +181,10 @@ public final class Transaction {
             command.reply("OK");
             return;
         }
+        openingKeys = planner.keysOf(command.spec(), command.request());
+        openingVersion = planner.table().version();
         DedicatedConnection connection = acquireConnection(target);
+        openingKeys = List.of();
         recordKeys(planner, target, command);
         watching = true;
         watchVersion = planner.table().version();
@@ -294,6 +315,8 @@ public final class Transaction {
 
     private void exec(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
+        openingKeys = keys;
+        openingVersion = planner.table().version();
         try {
             if (isSplittable(planner) && !aborted && !keys.isEmpty()) {
                 node = planner.transactionNode(keys);
@@ -346,6 +369,7 @@ public final class Transaction {
     private void closeOpeningConnections() {
         openingConnections.values().forEach(DedicatedConnection::close);
         openingConnections.clear();
+        openingKeys = List.of();
     }
 
     /** Sends the whole transaction to one node. */

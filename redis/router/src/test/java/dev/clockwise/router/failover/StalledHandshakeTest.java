@@ -1,0 +1,102 @@
+package dev.clockwise.router.failover;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.testing.ScriptedNode;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the wait for a connection whose handshake is stalled has one deadline, which nothing extends. */
+class StalledHandshakeTest {
+    private static final Duration NEVER = Duration.ofMinutes(5);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private TestFleet startRouter(List<Integer> ports, Duration replyTimeout) throws IOException {
+        return TestFleet.of(
+                folder,
+                ports,
+                replyTimeout,
+                options -> new FleetOptions(
+                        options.nodes().withConnectTimeout(NEVER),
+                        options.policy(),
+                        new Checks(Checks.SHORTEST, 3, 3),
+                        options.events()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeHealthChangeDoesNotRestartTheConnectionAttemptOfATransaction(boolean watch) throws Exception {
+        try (RedisServer a = RedisServer.start();
+                RedisServer b = RedisServer.start();
+                FaultProxy toA = FaultProxy.start(a.port());
+                FaultProxy toB = FaultProxy.start(b.port());
+                TestFleet fleet = startRouter(List.of(toA.port(), toB.port()), NEVER);
+                TestClient client = fleet.talk()) {
+            String key = IntStream.range(0, 100)
+                    .mapToObj(i -> "k" + i)
+                    .filter(candidate -> fleet.owner(candidate).equals("a"))
+                    .findFirst()
+                    .orElseThrow();
+            fleet.awaitDone("a");
+            int sharedConnections = toA.acceptedCount();
+            toA.setFault(NetworkFault.STALLED);
+            if (watch) {
+                client.send("WATCH", key);
+            } else {
+                client.call("MULTI");
+                client.call("INCR " + key);
+                client.send("EXEC");
+            }
+            await().until(() -> toA.acceptedCount() == sharedConnections + 1);
+
+            toB.setFault(NetworkFault.REFUSING);
+            fleet.await("b", NodeState.DOWN);
+            fleet.router()
+                    .fleet()
+                    .inEachLoop(loop ->
+                            CompletableFuture.completedFuture(loop.table()).thenAccept(adopted -> {}))
+                    .join();
+            toA.setFault(NetworkFault.NONE);
+
+            assertThat(new String(client.read(), UTF_8)).isEqualTo(watch ? "+OK\r\n" : "*1\r\n:1\r\n");
+            assertThat(toA.acceptedCount()).as("connections to node a").isEqualTo(sharedConnections + 1);
+        }
+    }
+
+    @Test
+    void commandQueuedDuringAHandshakeFailsAtTheReplyTimeout() throws Exception {
+        try (ScriptedNode node = new ScriptedNode((connection, command) -> null);
+                TestFleet fleet = startRouter(List.of(node.port()), Duration.ofMillis(100));
+                TestClient client = fleet.talk()) {
+            await("the handshake of each event loop")
+                    .until(() -> node.asked().stream()
+                                    .filter(command -> command.endsWith("CLIENT INFO"))
+                                    .count()
+                            >= fleet.router().fleet().loops().size());
+
+            // The second command cannot rely on a timer that was set before the handshake began.
+            assertThat(client.call("GET k")).startsWith("-NODEDOWN");
+            assertThat(client.call("GET k")).startsWith("-NODEDOWN");
+        }
+    }
+}
