@@ -86,7 +86,8 @@ final class CommandExecutor {
     void retry(RedisClient client, Command command) {
         command.pending().removeGate();
         enqueue(client, command);
-        resumeSoon(client);
+        // Not resumeSoon: if resume is running, the client's later commands are not back in the queue yet.
+        loop.eventLoop().execute(() -> resume(client));
     }
 
     private void enqueue(RedisClient client, Command command) {

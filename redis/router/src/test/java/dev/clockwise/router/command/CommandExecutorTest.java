@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.catalog.ScriptPolicy;
@@ -299,6 +300,60 @@ class CommandExecutorTest {
                 seen.add(fast);
             }
             assertThat(seen).hasSize(2);
+        }
+    }
+
+    /** Retries the first two commands together, and then retries the first one again from within its attempt. */
+    private static final class RetryingBackend extends StandaloneBackend {
+        private final List<Command> attempts = new ArrayList<>();
+
+        RetryingBackend(FleetLoop loop, ReplicaReader replicaReader) {
+            super(
+                    loop,
+                    new RoutePlanner(loop, loop.table(), new FollowedUp(), MultiKeyRule.SAME_NODE),
+                    new ScriptRegistry(loop, loop.table(), any -> ScriptPolicy.DEFAULT),
+                    replicaReader);
+        }
+
+        @Override
+        public boolean tryExecute(Command command) {
+            attempts.add(command);
+            if (attempts.size() == 2) {
+                attempts.forEach(RetryingBackend::retry);
+            } else if (attempts.size() == 3) {
+                retry(command);
+            }
+            return attempts.size() <= 3 || super.tryExecute(command);
+        }
+
+        private static void retry(Command command) {
+            command.client().retry(command);
+            command.request().release();
+        }
+    }
+
+    @Test
+    void queuedCommandsResumeWhenTheFirstIsRetriedDuringItsAttempt() throws Exception {
+        Replies replies = new Replies();
+        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
+            FleetLoop loop = fleet.router().fleet().controlLoop();
+            loop.eventLoop().execute(() -> {
+                RetryingBackend backend = new RetryingBackend(
+                        loop, new ReplicaReader(loop, fleet.router().replicaMonitor(), new ReadMeter()));
+                new RedisCommands(
+                                loop,
+                                table -> backend,
+                                ClientPolicy.OPEN,
+                                new SharedCommandState(
+                                        CommandDiscovery.start(loop),
+                                        new ClientRegistry(),
+                                        fleet.router().fleet().waits(),
+                                        KeySampleSink.NONE))
+                        .open(Limits.DEFAULT, replies)
+                        .onData(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR a\r\n")));
+            });
+
+            await().untilAsserted(() -> assertThat(replies.all).containsExactly(":1", ":2"));
         }
     }
 }
