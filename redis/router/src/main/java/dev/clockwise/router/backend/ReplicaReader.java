@@ -35,8 +35,23 @@ public final class ReplicaReader {
     static final Failure RETRY_ON_PRIMARY =
             new Failure(Failure.Kind.STALE, "a replica could not serve this read: send it again");
 
-    /** Reads that update or report the state of one particular copy. */
-    private static final Set<String> PRIMARY_ONLY = Set.of("touch", "pfcount", "object|freq", "object|idletime");
+    /**
+     * Reads that update or report state that Redis does not replicate: access times, memory layout, and the delivery
+     * counts and idle times of consumer groups, which DUMP also contains.
+     */
+    private static final Set<String> PRIMARY_ONLY = Set.of(
+            "touch",
+            "pfcount",
+            "dump",
+            "memory|usage",
+            "object|encoding",
+            "object|freq",
+            "object|idletime",
+            "object|refcount",
+            "xinfo|consumers",
+            "xinfo|groups",
+            "xinfo|stream",
+            "xpending");
 
     private final FleetLoop loop;
     private final ReadPolicy policy;

@@ -26,6 +26,7 @@ import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +137,37 @@ class RedisReplicaReadTest {
                 client.call("GET k");
                 assertThat(calls(primary.port(), "get")).isEqualTo(before);
             }
+        }
+    }
+
+    @Test
+    void readsOfStateThatRedisDoesNotReplicateGoToThePrimary() throws Exception {
+        try (RedisServer primary = RedisServer.start("--repl-diskless-sync-delay", "0");
+                RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + primary.port());
+                LocalRouter router = startRouter(TestFleet.node('a', primary.port()), REPLICA);
+                TestClient client = connect(router)) {
+            ask(primary, "XADD s 1-1 f v");
+            ask(primary, "XGROUP CREATE s g 0");
+            ask(primary, "XREADGROUP GROUP g c STREAMS s >");
+            awaitServedBy(replica.port(), client, "XLEN s", ":1\r\n");
+            for (int i = 0; i < 8; i++) {
+                client.call("XREADGROUP GROUP g c STREAMS s 0");
+            }
+
+            assertThat(client.call("XPENDING s g - + 1")).as("delivery count").endsWith(":9\r\n");
+            for (String read : List.of(
+                    "XINFO STREAM s FULL",
+                    "XINFO GROUPS s",
+                    "XINFO CONSUMERS s g",
+                    "DUMP s",
+                    "MEMORY USAGE s",
+                    "OBJECT ENCODING s",
+                    "OBJECT REFCOUNT s",
+                    "OBJECT IDLETIME s")) {
+                assertThat(client.call(read)).as(read).doesNotStartWith("-");
+            }
+            assertThat(ask(replica, "INFO commandstats"))
+                    .doesNotContain("cmdstat_xinfo", "cmdstat_dump", "cmdstat_memory", "cmdstat_object");
         }
     }
 }
