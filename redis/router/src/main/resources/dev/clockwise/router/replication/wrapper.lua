@@ -21,6 +21,45 @@ local function record(key)
   if type(key) == 'number' then key = string.format('%.17g', key) end
   if not seen[key] then seen[key], written[#written + 1] = true, key end
 end
+-- Returns the keys that a successful command may have written, for servers that deny or lack COMMAND GETKEYS. A command
+-- that is not listed is assumed to write its first argument.
+local function keysByPosition(words)
+  local function is(names) return names:find(' ' .. words[1]:lower() .. ' ', 1, true) end
+  local function range(from, to, step)
+    local keys = {}
+    for i = from, to, step or 1 do keys[#keys + 1] = words[i] end
+    return keys
+  end
+  -- Returns the position of the last of these options, skipping the values of the other options.
+  local function find(options, from)
+    local found, i = nil, from
+    while i < #words do
+      local word = ' ' .. tostring(words[i]):lower() .. ' '
+      if options:find(word, 1, true) then found = i end
+      if word == ' streams ' then break end
+      i = i + ((' by get store storedist '):find(word, 1, true) and 2 or 1)
+    end
+    return found
+  end
+  if is' rename renamenx copy rpoplpush brpoplpush lmove blmove smove ts.createrule ts.deleterule ' then return range(2, 3)
+  elseif is' bitop xgroup pfdebug ' then return range(3, 3)
+  elseif is' migrate ' then return words[4] == '' and range(find(' keys ', 7) + 1, #words) or range(4, 4)
+  elseif is' lmpop zmpop ' then return range(3, 2 + words[2])
+  elseif is' blmpop bzmpop ' then return range(4, 3 + words[3])
+  elseif is' blpop brpop bzpopmin bzpopmax ' then return range(2, #words - 1)
+  elseif is' msetex ' then return range(3, 1 + 2 * words[2], 2)
+  elseif is' json.mset ts.madd ' then return range(2, #words, 3)
+  elseif is' sort georadius georadiusbymember ' then
+    local store = find(' store storedist ', is' sort ' and 3 or 6)
+    return store and range(store + 1, store + 1) or {}
+  elseif is' xreadgroup ' then
+    local streams = find(' streams ', 5)
+    return range(streams + 1, (streams + #words) / 2)
+  elseif is' acl client cluster command commandlog config echo flushall flushdb function info latency lolwut memory module object ping pubsub script select sintercard slowlog swapdb wait waitaof xread zdiff zinter zintercard zunion ' then
+    return {}
+  end
+  return range(2, 2)
+end
 local function recording(run)
   return function(...)
     local name, first = ...
@@ -43,9 +82,8 @@ local function recording(run)
     if kind == 'growing' or kind == 'one key' then
       record(first)
     elseif kind == 'other' then
-      -- If the ACL forbids the key lookup, assume the first two arguments, which covers RENAME and LMOVE.
       local keys = redis.pcall('COMMAND', 'GETKEYS', ...)
-      if keys.err and (keys.err:find('ACL') or keys.err:find('user executing')) then keys = {first, (select(3, ...))} end
+      if keys.err and not keys.err:find('no key arguments') then keys = keysByPosition({...}) end
       for _, key in ipairs(keys) do record(key) end
     else
       local words = {...}

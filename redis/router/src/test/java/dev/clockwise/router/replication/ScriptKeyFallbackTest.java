@@ -1,0 +1,144 @@
+package dev.clockwise.router.replication;
+
+import static dev.clockwise.router.testing.ReplicatedFleet.ask;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Member;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that a wrapped script reports the keys that it writes when {@code COMMAND GETKEYS} is unavailable. */
+@Tag("every-redis")
+class ScriptKeyFallbackTest {
+    private static final String[] WITHOUT_COMMAND = {"--rename-command", "COMMAND", ""};
+
+    private static RedisServer renamed;
+    private static RedisServer denied;
+
+    @BeforeAll
+    static void start() throws Exception {
+        renamed = RedisServer.start(WITHOUT_COMMAND);
+        denied = RedisServer.start();
+        try (TestClient client = denied.connect()) {
+            assertThat(client.call("ACL SETUSER default -command")).isEqualTo("+OK\r\n");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        renamed.close();
+        denied.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            RPOPLPUSH list out                                  | list out
+            lmove list out LEFT RIGHT                           | list out
+            BLMOVE list out LEFT RIGHT 0                        | list out
+            RENAME list out                                     | list out
+            COPY list out                                       | list out
+            SMOVE set out 1                                     | set out
+            SUNIONSTORE out set                                 | out
+            ZUNIONSTORE out 1 zset                              | out
+            BITFIELD out SET u8 0 1                             | out
+            BITOP NOT out text                                  | out
+            SORT list LIMIT 0 1 store out                       | out
+            SORT list GET store STORE out                       | out
+            SORT list                                           | ''
+            GEORADIUS geo 1 1 5 km STORE out                    | out
+            GEORADIUSBYMEMBER geo store 5 km STOREDIST out      | out
+            LMPOP 3 none1 none2 list LEFT                       | none1 none2 list
+            ZMPOP 2 none zset MIN COUNT 1                       | none zset
+            BLMPOP 0 2 none list LEFT                           | none list
+            BLPOP none1 none2 list 0                            | none1 none2 list
+            BZPOPMIN none zset 0                                | none zset
+            MSETEX 2 one v two v EX 100                         | one two
+            XGROUP CREATE stream other 0                        | stream
+            XREADGROUP GROUP streams streams STREAMS stream >   | stream
+            XCLAIM stream streams consumer 0 1-1                | stream
+            PING hello                                          | ''
+            SELECT 0                                            | ''
+            INFO server                                         | ''
+            OBJECT ENCODING list                                | ''
+            ZUNION 1 zset                                       | ''
+            """)
+    void wrapperReportsTheWrittenKeysAndNoOtherArguments(String command, String keys) throws IOException {
+        for (RedisServer server : List.of(renamed, denied)) {
+            try (TestClient client = server.connect()) {
+                for (String line : List.of(
+                        "FLUSHALL",
+                        "RPUSH list 1 2",
+                        "SADD set 1",
+                        "ZADD zset 1 a",
+                        "SET text v",
+                        "GEOADD geo 1 1 store",
+                        "XADD stream 1-1 f v",
+                        "XGROUP CREATE stream streams 0")) {
+                    assertThat(client.call(line)).doesNotStartWith("-");
+                }
+                String script = "redis.call('" + command.replace(" ", "', '") + "')";
+                String wrapped = new String(ScriptWrapper.wrap(script.getBytes(UTF_8), "0".repeat(40)), UTF_8);
+
+                String reply = ask(client, "EVAL", wrapped, "0", ScriptWrapper.lastArgument(false));
+
+                assumeFalse(
+                        reply.matches("(?s)-.*(Unknown (Redis )?command|not allowed from script).*"),
+                        "this server version does not run the command in a script");
+                assertThat(reply).doesNotStartWith("-");
+                List<byte[]> written = new ArrayList<>();
+                ScriptWrapper.unwrap(Unpooled.copiedBuffer(reply, UTF_8), written)
+                        .release();
+                assertThat(String.join(
+                                " ",
+                                written.stream()
+                                        .map(key -> new String(key, UTF_8))
+                                        .toList()))
+                        .isEqualTo(keys);
+            }
+        }
+    }
+
+    @Test
+    void jobsMovedToAnUndeclaredListSurviveTheLossOfThePrimary(@TempDir Path folder) throws Exception {
+        try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT);
+                TestClient client = fleet.router.talk()) {
+            String primary = fleet.holders("{q}").get(0);
+            fleet.kill(primary);
+            fleet.start(primary, WITHOUT_COMMAND);
+            ReplicatedFleet.await(() -> client.call("EXISTS {q}").equals(":0\r\n"));
+            fleet.startReplication(topology -> topology.withReplicas(2));
+            fleet.awaitCalm();
+            for (int job = 0; job < 20; job++) {
+                client.call("LPUSH {q}waiting " + job);
+                assertThat(ask(
+                                client,
+                                "EVAL",
+                                "return redis.call('RPOPLPUSH', KEYS[1], '{q}active')",
+                                "1",
+                                "{q}waiting"))
+                        .isEqualTo(ReplicatedFleet.bulk(Integer.toString(job)));
+            }
+
+            fleet.kill(primary);
+            ReplicatedFleet.await(() -> fleet.member(primary).state() != Member.State.IN_SYNC);
+
+            assertThat(client.call("LLEN {q}active")).isEqualTo(":20\r\n");
+        }
+    }
+}
