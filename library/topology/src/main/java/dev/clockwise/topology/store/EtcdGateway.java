@@ -43,7 +43,9 @@ final class EtcdGateway {
 
     private final StoreAddress address;
     private final HttpClient http;
-    private final AtomicInteger currentMember;
+
+    /** Increases after a failed request, and selects the member that receives the requests. */
+    private final AtomicInteger generation;
 
     /** The auth token: null before authenticating, and empty if authentication is disabled. */
     private volatile @Nullable String token;
@@ -56,30 +58,34 @@ final class EtcdGateway {
                             + " for the host, or its IP address");
         }
         this.address = address;
-        currentMember = new AtomicInteger(
+        generation = new AtomicInteger(
                 ThreadLocalRandom.current().nextInt(address.members().size()));
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
         http = (address.tls() ? builder.sslContext(EtcdTls.createContext(address)) : builder).build();
     }
 
-    /** Returns the index of the member that will receive the next request. */
-    int currentMember() {
-        return currentMember.get();
+    /** Returns a number that changes after a failed request. A stream that was opened before then may be dead. */
+    int generation() {
+        return generation.get();
     }
 
     /** Sends one request. An {@link IOException} means that a retry may succeed. */
     EtcdResponse call(String method, String json) throws IOException, InterruptedException {
-        int memberIndex = currentMember.get();
+        int attempted = generation.get();
         try {
-            if (token == null && !address.user().isEmpty()) {
-                token = send(request(memberIndex, "auth/authenticate", loginBody(), null))
+            String authorization = token;
+            if (authorization == null && !address.user().isEmpty()) {
+                authorization = send(request(attempted, "auth/authenticate", loginBody(), null))
                         .text("token");
+                token = authorization;
             }
-            return send(request(memberIndex, method, json, token));
+            return send(request(attempted, method, json, authorization));
         } catch (IOException e) {
-            currentMember.compareAndSet(
-                    memberIndex, (memberIndex + 1) % address.members().size());
+            // A token contains a Raft index. An etcd that was restored from a snapshot does not reject an old token,
+            // but waits for its log to reach that index, so the request times out.
+            token = null;
+            generation.compareAndSet(attempted, attempted + 1);
             throw e;
         }
     }
@@ -89,7 +95,7 @@ final class EtcdGateway {
      */
     Future<?> stream(String method, String json, Flow.Subscriber<String> lines) throws UnknownHostException {
         return http.sendAsync(
-                request(currentMember.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
+                request(generation.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
     }
 
     private String loginBody() {
@@ -110,8 +116,9 @@ final class EtcdGateway {
         return (host.contains(":") ? "[" + host + "]" : host) + member.substring(colon);
     }
 
-    private HttpRequest request(int memberIndex, String method, String json, @Nullable String authorization)
+    private HttpRequest request(int attempted, String method, String json, @Nullable String authorization)
             throws UnknownHostException {
+        int memberIndex = Math.floorMod(attempted, address.members().size());
         URI uri = URI.create((address.tls() ? "https://" : "http://")
                 + authority(address.members().get(memberIndex)) + "/v3/" + method);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
@@ -147,7 +154,7 @@ final class EtcdGateway {
             return parsed;
         }
         if (!address.user().isEmpty() && LOGIN_NEEDED.matcher(message).find()) {
-            token = null;
+            throw new IOException(message); // the retry logs in again
         } else if (message.contains("too large") || message.contains("larger than max")) {
             throw new StoreException(
                     address.shown(),

@@ -112,10 +112,11 @@ public final class EtcdStore extends EnsembleStore {
                 .number("mod_revision");
         WatchStream previous = watchStream;
         if (previous == null
-                || previous.memberIndex != gateway.currentMember()
-                || previous.lastRevision < lastCheckedStamp) {
+                || previous.generation != gateway.generation()
+                || previous.lastRevision < lastCheckedStamp
+                || stamp < lastCheckedStamp) { // etcd was restored, so lastRevision proves nothing
             disconnect();
-            WatchStream replacement = new WatchStream(watcher, gateway.currentMember());
+            WatchStream replacement = new WatchStream(watcher, gateway.generation());
             replacement.connection =
                     gateway.stream("watch", "{\"create_request\":{" + key(address.path()) + "}}", replacement);
             watchStream = replacement;
@@ -138,15 +139,15 @@ public final class EtcdStore extends EnsembleStore {
         private static final long NOT_RUNNING = -1;
 
         private final Watcher watcher;
-        private final int memberIndex;
+        private final int generation;
         private @Nullable Future<?> connection;
 
         /** The etcd revision in the most recent line. */
         private volatile long lastRevision = NOT_RUNNING;
 
-        WatchStream(Watcher watcher, int memberIndex) {
+        WatchStream(Watcher watcher, int generation) {
             this.watcher = watcher;
-            this.memberIndex = memberIndex;
+            this.generation = generation;
         }
 
         @Override

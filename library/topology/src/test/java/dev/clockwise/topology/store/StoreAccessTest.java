@@ -8,18 +8,22 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.EtcdEnsemble;
+import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RunningPeer;
 import dev.clockwise.testkit.ZooKeeperEnsemble;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryNTimes;
@@ -129,6 +133,56 @@ class StoreAccessTest {
             ensemble.restart(0);
             assertThat(router.read()).as("after etcd forgot its tokens").isPresent();
         }
+    }
+
+    /** A second etcd with a shorter Raft log stands in for one that was restored from a snapshot. */
+    @Test
+    @Tag("long")
+    void etcdStoreLogsInAndWatchesAgainAfterARestore() throws Exception {
+        try (EtcdEnsemble original = EtcdEnsemble.start(1);
+                EtcdEnsemble restored = EtcdEnsemble.start(1);
+                FaultProxy proxy = FaultProxy.start(original.ports().get(0));
+                Store router = open("etcd://root:s3cret@127.0.0.1:" + proxy.port() + "/clockwise/site");
+                Store operator = as("root:s3cret@", restored)) {
+            for (int i = 0; i < 200; i++) {
+                original.call("kv/put", "{\"key\":\"AQ==\"}");
+            }
+            for (EtcdEnsemble ensemble : List.of(original, restored)) {
+                ensemble.call("auth/user/add", "{\"name\":\"root\",\"password\":\"s3cret\"}");
+                ensemble.call("auth/role/add", "{\"name\":\"root\"}");
+                ensemble.call("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+                ensemble.call("auth/enable", "{}");
+            }
+            AtomicReference<String> streamed = new AtomicReference<>("");
+            router.watch(new Store.Watcher() {
+                @Override
+                public void onChange() {}
+
+                @Override
+                public void onWritten(Store.Content written) {
+                    streamed.set(new String(written.bytes(), StandardCharsets.UTF_8));
+                }
+
+                @Override
+                public void onAway(StoreException problem) {}
+            });
+            awaitStreamed(router, streamed, "original");
+
+            proxy.setTarget(restored.ports().get(0));
+            proxy.setFaultOnExisting(NetworkFault.STALLED);
+
+            await().atMost(Duration.ofSeconds(30))
+                    .ignoreExceptions()
+                    .until(() -> router.read().isEmpty());
+            awaitStreamed(operator, streamed, "restored");
+        }
+    }
+
+    /** Writes a document until the watch stream, as opposed to a poll, has delivered it. */
+    private static void awaitStreamed(Store writer, AtomicReference<String> streamed, String document) {
+        await().pollInterval(Duration.ofMillis(500))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> write(writer, writer.read().orElse(null), 1, document) && document.equals(streamed.get()));
     }
 
     private static Store as(String login, Ensemble ensemble) {
