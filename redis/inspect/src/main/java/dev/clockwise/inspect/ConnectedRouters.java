@@ -40,6 +40,11 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
     public enum State {
         /** The router does not report its topology. */
         UNTOLD,
+        /**
+         * The router announced this version, but all its connections are idle, so it has probably died or been cut off.
+         * A silent router with another topology keeps that state, because it would be unsafe if it were alive.
+         */
+        SILENT,
         /** The router serves this version. */
         CURRENT,
         /** The router serves a newer version. */
@@ -61,7 +66,7 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
      * @param connectedNodes the number of nodes it is connected to
      * @param version the lowest topology version it reports, or null if it reports none
      * @param state its topology relative to the given revision
-     * @param canPublish whether it may publish a topology; null if unknown
+     * @param canPublish whether it may publish a topology; null if unknown, or if it may but is silent
      * @param supportsReplication whether it can serve a replicated topology; null if unknown
      */
     public record RouterEntry(
@@ -146,6 +151,7 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
                         ? byRouter.getOrDefault(parsed.router(), parsed)
                         : parsed;
                 State state = classify(presence, revision.version(), roles);
+                boolean idle = Presence.isIdle(client);
                 Instant connectedSince = now.minusSeconds(client.number("age"));
                 RouterEntry router = new RouterEntry(
                         presence.router(),
@@ -153,8 +159,8 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
                         connectedSince,
                         1,
                         state == State.UNTOLD ? null : presence.version(),
-                        state,
-                        presence.canPublish(),
+                        idle && state == State.CURRENT ? State.SILENT : state,
+                        idle && Objects.equals(presence.canPublish(), true) ? null : presence.canPublish(),
                         presence.role().equals(Presence.UNREPORTED) ? null : presence.supportsReplication());
                 routers.merge(presence.router(), router, (a, b) -> a.merge(b, 1));
             }

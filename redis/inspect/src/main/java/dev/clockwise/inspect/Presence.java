@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,12 @@ public record Presence(
     /** The role used for a router that is connected but has no presence record. */
     public static final String UNREPORTED = "";
 
+    /**
+     * The longest time for which a live router leaves all its connections idle. Even without health checks and
+     * heartbeats, a router that announces itself reads one node's client list every ten seconds.
+     */
+    private static final int MAX_IDLE_SECONDS = 15;
+
     private static final Pattern NAME =
             Pattern.compile("(\\S+/[0-9a-f]{8})(?:,serves:([\\w-]+),version:(\\d{1,19}),stand-in:(\\d{1,18}),at:(\\w*)"
                     + "(?:,store:(\\w+))?(,can:replicate)?)?");
@@ -61,7 +69,24 @@ public record Presence(
                 .hashCode());
     }
 
-    /** Returns the routers found in a {@code CLIENT LIST} reply. */
+    /** Returns whether a connection has been unused for so long that it does not show that its router is alive. */
+    static boolean isIdle(ClientEntry client) {
+        return client.number("idle") > MAX_IDLE_SECONDS;
+    }
+
+    /** Like {@link #parseAll}, but omits routers whose connections are all idle. Not suitable for safety decisions. */
+    static List<Presence> parseActive(List<ClientEntry> clients) {
+        Set<String> active = parseAll(
+                        clients.stream().filter(client -> !isIdle(client)).toList())
+                .stream()
+                .map(Presence::router)
+                .collect(Collectors.toSet());
+        return parseAll(clients).stream()
+                .filter(presence -> active.contains(presence.router()))
+                .toList();
+    }
+
+    /** Returns the routers found in a {@code CLIENT LIST} reply, including dead ones whose connections remain open. */
     public static List<Presence> parseAll(List<ClientEntry> clients) {
         List<Presence> records = new ArrayList<>();
         Map<String, Long> versionsWithoutRecord = new LinkedHashMap<>();

@@ -47,6 +47,9 @@ public final class PresenceAnnouncer implements AutoCloseable {
      */
     private static final int PERMISSION_INTERVAL_SECONDS = 60;
 
+    /** Interval between the PINGs that show a router to be alive if its health checks are less frequent. */
+    private static final int HEARTBEAT_INTERVAL_SECONDS = 5;
+
     private static final int POST_CUTOVER_DELAY_MILLIS = 20;
 
     private final TopologyMismatchDetector mismatchDetector;
@@ -55,6 +58,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
     private @Nullable Boolean canPublish;
     private final RouterView router;
     private final long rerouteTtlMillis;
+    private final boolean sendsHeartbeats;
     private final Map<Node, Announcement> announcements = new HashMap<>();
 
     /** The latest known revision, which the router may not be serving yet. */
@@ -75,6 +79,9 @@ public final class PresenceAnnouncer implements AutoCloseable {
         mismatchDetector = new TopologyMismatchDetector(router.name(), log);
         rerouteTtlMillis = router.reroutes() ? rerouteTtl.toMillis() : 0;
         latest = router.revision();
+        // Avoid unneeded heartbeats: one that times out closes its connection, which withdraws the record.
+        Duration checkPeriod = fleet.options().checks().period();
+        sendsHeartbeats = checkPeriod == null || checkPeriod.toSeconds() > HEARTBEAT_INTERVAL_SECONDS;
     }
 
     /** Starts publishing, and restores broken connections once per second. Call at most once. */
@@ -108,13 +115,18 @@ public final class PresenceAnnouncer implements AutoCloseable {
 
     private void tick() {
         refresh();
+        if (sendsHeartbeats && ticks % HEARTBEAT_INTERVAL_SECONDS == 0) {
+            for (Announcement announcement : announcements.values()) {
+                CompletableFuture<?> unused = announcement.client().execute("PING");
+            }
+        }
         if (ticks % CHECK_INTERVAL_SECONDS == 0 && !announcements.isEmpty()) {
             Map.Entry<Node, Announcement> next = List.copyOf(announcements.entrySet())
                     .get(Math.floorMod(ticks / CHECK_INTERVAL_SECONDS, announcements.size()));
             CompletableFuture<?> unused = next.getValue()
                     .client()
                     .clients()
-                    .thenAccept(clients -> mismatchDetector.check(next.getKey(), Presence.parseAll(clients), ticks));
+                    .thenAccept(clients -> mismatchDetector.check(next.getKey(), Presence.parseActive(clients), ticks));
         }
         if (ticks % (Objects.equals(canPublish, true) ? PERMISSION_INTERVAL_SECONDS : CHECK_INTERVAL_SECONDS) == 0
                 && !requestsPaused) {

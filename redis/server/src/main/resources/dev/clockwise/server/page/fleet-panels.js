@@ -5,7 +5,7 @@ import { badge, count, escapeInvisible, percent, plural } from './parts.js';
 const STEPS = ['Prepare', 'Copy', 'Check', 'Cutover', 'Clean up'];
 const STEP_OF = { begin: 0, clean: 0, copy: 1, pause: 1, compare: 2, persist: 2, hold: 3, seal: 3, last_copy: 3, switch: 3, remove: 4, cancel: 4 };
 const REMEDIES = { 'near-cache': 'use the near cache', 'sub-keys': 'use sub-keys' };
-const ROUTERS = { behind: 'behind', ahead: 'ahead', changing: 'changing', different: 'has other owners' };
+const ROUTERS = { silent: 'silent', behind: 'behind', ahead: 'ahead', changing: 'changing', different: 'has other owners' };
 const MAX_FLOWS = 40;
 
 /** Formats an instant in the browser's time zone, including the date unless it is today. */
