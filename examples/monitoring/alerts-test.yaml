@@ -151,6 +151,19 @@ tests:
               description: "The router is serving its last valid topology. The field storeAway in /topology gives the reason."
   - interval: 1m
     input_series:
+      - { series: 'clockwise_health_problems{cluster="cache",cause="store-unwritable"}', values: 0x9 1x9 }
+      - { series: 'clockwise_health_problems{cluster="cache",cause="foreign-seed"}', values: 1x9 1x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseStoreUnwritable, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseStoreUnwritable
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "A router cannot publish a failover of cache."
+              description: "The topology store rejects its writes. Run clockwise status for the reason."
+  - interval: 1m
+    input_series:
       - { series: 'clockwise_topology_refused{cluster="cache"}', values: 0x9 1x9 }
     alert_rule_test:
       - { alertname: ClockwiseTopologyRefused, eval_time: 9m, exp_alerts: [] }

@@ -89,6 +89,13 @@ groups:
         annotations:
           summary: "A router cannot read the topology of {{ $labels.cluster }}."
           description: "The router is serving its last valid topology. The field storeAway in /topology gives the reason."
+      - alert: ClockwiseStoreUnwritable
+        expr: max by (cluster) (clockwise_health_problems{cause="store-unwritable"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A router cannot publish a failover of {{ $labels.cluster }}."
+          description: "The topology store rejects its writes. Run clockwise status for the reason."
       - alert: ClockwiseTopologyRefused
         expr: max by (cluster) (clockwise_topology_refused) == 1
         for: 1m

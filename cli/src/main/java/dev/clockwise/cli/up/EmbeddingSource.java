@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -287,6 +288,11 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     @Override
     public CompletionStage<Boolean> mayPublish() {
         return fileSource.mayPublish();
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> publishProblem() {
+        return fileSource.publishProblem();
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,17 +34,21 @@ public final class StoreSource implements TopologySource {
     private final History history;
     private final TopologyFeed feed;
     private final SchedulerThread defaultScheduler = new SchedulerThread("clockwise-topology");
+    private final SchedulerThread writeCheckThread = new SchedulerThread("clockwise-store-check");
     private final Scheduler scheduler;
+    private final Scheduler writeCheckScheduler;
     private final StoreFollower follower;
     private final RevisionPublisher publisher;
-    private final Set<CompletableFuture<Revision>> pendingFutures = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> pendingFutures = ConcurrentHashMap.newKeySet();
     private @Nullable CompletionStage<Revision> nextRead;
+    private @Nullable CompletableFuture<Optional<String>> writeCheck;
 
     private StoreSource(
             Builder builder, @Nullable LocalCopy copy, Revision initial, StoreFollower.@Nullable Snapshot snapshot) {
         this.store = builder.store;
         this.history = new History(store);
         this.scheduler = builder.scheduler == null ? defaultScheduler : builder.scheduler;
+        this.writeCheckScheduler = builder.scheduler == null ? writeCheckThread : builder.scheduler;
         this.feed = new TopologyFeed(store.name(), initial);
         this.follower = new StoreFollower(store, feed, scheduler, copy, builder.validator, snapshot);
         this.publisher = new RevisionPublisher(store.name(), history, follower, builder.validator);
@@ -71,8 +74,8 @@ public final class StoreSource implements TopologySource {
         }
 
         /**
-         * Sets the scheduler that runs reads and proposals. It is not closed with the source. Defaults to a dedicated
-         * daemon thread.
+         * Sets the scheduler that runs reads, proposals and write checks. It is not closed with the source. Defaults to
+         * dedicated daemon threads.
          */
         public Builder scheduler(Scheduler scheduler) {
             this.scheduler = scheduler;
@@ -205,12 +208,21 @@ public final class StoreSource implements TopologySource {
 
     @Override
     public CompletionStage<Boolean> mayPublish() {
-        AtomicBoolean allowed = new AtomicBoolean();
-        return submit(() -> {
-                    allowed.set(store.mayReplace());
-                    return current();
-                })
-                .thenApply(ignored -> allowed.get());
+        return publishProblem().thenApply(Optional::isEmpty);
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>By default, checks run on their own thread, so that a slow one cannot delay a read or a proposal. Callers share a check that
+     * is in progress.
+     */
+    @Override
+    public synchronized CompletionStage<Optional<String>> publishProblem() {
+        if (writeCheck == null || writeCheck.isDone()) {
+            writeCheck = submit(writeCheckScheduler, store::writeProblem);
+        }
+        return writeCheck.minimalCompletionStage();
     }
 
     @Override
@@ -227,25 +239,33 @@ public final class StoreSource implements TopologySource {
 
     /** Runs a task on the scheduler. Listeners are notified before the returned stage completes. */
     private CompletionStage<Revision> submit(Supplier<Revision> task) {
-        CompletableFuture<Revision> future = new CompletableFuture<>();
+        return submit(scheduler, () -> {
+                    try {
+                        return task.get();
+                    } finally {
+                        feed.tell();
+                    }
+                })
+                .minimalCompletionStage();
+    }
+
+    private <T> CompletableFuture<T> submit(Scheduler executor, Supplier<T> task) {
+        CompletableFuture<T> future = new CompletableFuture<>();
         pendingFutures.add(future);
         if (follower.isClosed()) {
             failPending();
         } else {
-            scheduler.after(Duration.ZERO, () -> run(task, future));
+            executor.after(Duration.ZERO, () -> run(task, future));
         }
-        return future.minimalCompletionStage();
+        return future;
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private void run(Supplier<Revision> task, CompletableFuture<Revision> future) {
+    private <T> void run(Supplier<T> task, CompletableFuture<T> future) {
         if (pendingFutures.remove(future)) {
             try {
-                Revision result = task.get();
-                feed.tell();
-                future.complete(result);
+                future.complete(task.get());
             } catch (RuntimeException | Error e) {
-                feed.tell();
                 future.completeExceptionally(e);
             }
         }
@@ -256,12 +276,13 @@ public final class StoreSource implements TopologySource {
         follower.close();
         failPending();
         defaultScheduler.close();
+        writeCheckThread.close();
         store.close();
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private void failPending() {
-        for (CompletableFuture<Revision> future : List.copyOf(pendingFutures)) {
+        for (CompletableFuture<?> future : List.copyOf(pendingFutures)) {
             if (pendingFutures.remove(future)) {
                 future.completeExceptionally(new IllegalStateException(
                         "the topology source " + name() + " is closed: open it again; nothing was changed"));

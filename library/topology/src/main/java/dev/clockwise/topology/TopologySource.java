@@ -6,6 +6,7 @@ import dev.clockwise.topology.file.FileStore;
 import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -88,6 +89,11 @@ public interface TopologySource extends AutoCloseable {
     default CompletionStage<Boolean> mayPublish() {
         return CompletableFuture.failedStage(
                 new UnsupportedOperationException(name() + " does not support permission checks"));
+    }
+
+    /** Like {@link #mayPublish}, but yields a one-line reason if this process cannot publish, and empty if it can. */
+    default CompletionStage<Optional<String>> publishProblem() {
+        return mayPublish().thenApply(allowed -> allowed ? Optional.empty() : Optional.of(name() + ": is read-only"));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.clockwise.topology;
 import static dev.clockwise.topology.TopologySourceContract.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -24,7 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +45,8 @@ class StoreSourceTest {
         private final Map<Long, byte[]> entries = new TreeMap<>();
         private final List<Watcher> watchers = new ArrayList<>();
         private Optional<Content> content = Optional.empty();
+        private final AtomicInteger writeChecks = new AtomicInteger();
+        private final CompletableFuture<Boolean> writable = new CompletableFuture<>();
         private boolean away;
         private boolean defective;
         private int reads;
@@ -76,6 +81,12 @@ class StoreSourceTest {
             entries.putAll(added);
             watchers.forEach(Watcher::onChange);
             return true;
+        }
+
+        @Override
+        public boolean mayReplace() {
+            writeChecks.incrementAndGet();
+            return writable.join();
         }
 
         @Override
@@ -300,6 +311,26 @@ class StoreSourceTest {
             assertThatThrownBy(watched::read).hasMessageContaining("while waiting");
         } finally {
             Thread.interrupted();
+        }
+    }
+
+    @Test
+    void slowWriteCheckIsSharedAndDoesNotDelayAProposal() {
+        put(at(1));
+        try (StoreSource source = StoreSource.builder(store).open()) {
+            CompletionStage<Boolean> first = source.mayPublish();
+            await().until(() -> store.writeChecks.get() == 1);
+            CompletionStage<Boolean> second = source.mayPublish();
+            try {
+                assertThat(source.propose(1, at(2), "test")).succeedsWithin(Duration.ofSeconds(10));
+            } finally {
+                store.writable.complete(false);
+            }
+
+            assertThat(List.of(first, second))
+                    .allSatisfy(check ->
+                            assertThat(check.toCompletableFuture().join()).isFalse());
+            assertThat(store.writeChecks).hasValue(1);
         }
     }
 }

@@ -117,7 +117,7 @@ public final class LocalRouter implements AutoCloseable {
             loops.close();
             throw e;
         }
-        monitor = HealthMonitor.startFor(router);
+        monitor = HealthMonitor.startFor(router, source);
         uri = URI.create(
                 "redis://default:" + password + "@127.0.0.1:" + ((InetSocketAddress) channel.localAddress()).getPort());
     }

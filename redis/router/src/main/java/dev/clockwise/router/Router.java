@@ -72,7 +72,7 @@ public final class Router implements AutoCloseable {
 
             commands = router.newCommandHandler(loop, ClientPolicy.OPEN);
             sharedClient = new InProcessClient(loop, commands, Limits.DEFAULT);
-            monitor = HealthMonitor.startFor(router);
+            monitor = HealthMonitor.startFor(router, source);
         } catch (RuntimeException e) {
             loops.close();
             throw e;

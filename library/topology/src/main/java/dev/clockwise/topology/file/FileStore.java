@@ -7,6 +7,7 @@ import dev.clockwise.topology.store.Scheduler;
 import dev.clockwise.topology.store.SchedulerThread;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.store.StoreException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -247,13 +248,26 @@ public final class FileStore implements Store {
 
     @Override
     public boolean mayReplace() {
+        return writeProblem().isEmpty();
+    }
+
+    @Override
+    public Optional<String> writeProblem() {
         try {
             refuseConfigMap(file);
             Path target = realPath();
-            return Stream.of(target, target.resolveSibling("."), LockFile.pathFor(target), historyDirectory(target))
-                    .allMatch(path -> Files.isWritable(path) || Files.notExists(path));
-        } catch (IOException | StoreException noAccess) {
-            return false;
+            File directory = target.resolveSibling(".").normalize().toFile();
+            if (directory.getTotalSpace() > 0 && directory.getUsableSpace() == 0) {
+                return Optional.of(name() + ": cannot be replaced: the file system is full");
+            }
+            return Stream.of(target, directory.toPath(), LockFile.pathFor(target), historyDirectory(target))
+                    .filter(path -> !Files.isWritable(path) && !Files.notExists(path))
+                    .findFirst()
+                    .map(path -> name() + ": cannot be replaced: " + path + " is read-only");
+        } catch (IOException e) {
+            return Optional.of(name() + ": cannot be replaced: " + DocumentFile.reason(e));
+        } catch (StoreException e) {
+            return Optional.ofNullable(e.getMessage());
         }
     }
 

@@ -55,10 +55,11 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
             throws IOException, InterruptedException;
 
     /**
-     * Sends a write that requires the same permissions as {@link #replace} but cannot take effect. Returns whether it
-     * was authorized.
+     * Sends a write that requires the same permissions as {@link #replace} but cannot take effect.
+     *
+     * @throws StoreException if the store rejects the write
      */
-    abstract boolean tryCheckWritePermission() throws IOException, InterruptedException;
+    abstract void tryCheckWrite() throws IOException, InterruptedException;
 
     /**
      * Renews the watch if necessary. Returns the document's stamp (a number that changes with every write), or 0 if
@@ -95,7 +96,29 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
 
     @Override
     public boolean mayReplace() {
-        return withRetries(this::tryCheckWritePermission);
+        return writeProblem().isEmpty();
+    }
+
+    @Override
+    public Optional<String> writeProblem() {
+        Optional<StoreException> failure = checkWrite();
+        if (failure.isPresent() && failure.get().getCause() instanceof IOException) {
+            // The read throws if the store is unreachable. Otherwise, either it has just recovered or only writes hang.
+            Optional<byte[]> unused = entry(0);
+            failure = checkWrite();
+        }
+        return failure.map(StoreException::getMessage);
+    }
+
+    private Optional<StoreException> checkWrite() {
+        try {
+            return withRetries(() -> {
+                tryCheckWrite();
+                return Optional.empty();
+            });
+        } catch (StoreException e) {
+            return Optional.of(e);
+        }
     }
 
     String entryPath(long version) {

@@ -80,18 +80,13 @@ public final class EtcdStore extends EnsembleStore {
 
     /**
      * Sends a transaction whose comparison always fails, because revisions are never negative. etcd checks the
-     * permissions for all operations before it evaluates the comparison.
+     * permissions for all operations, and its space quota, before it evaluates the comparison.
      */
     @Override
-    boolean tryCheckWritePermission() throws IOException, InterruptedException {
+    void tryCheckWrite() throws IOException, InterruptedException {
         String alwaysFalse = "{\"target\":\"MOD\",\"result\":\"LESS\"," + key(address.path()) + ",\"mod_revision\":0}";
         String operations = put(address.path(), new byte[0]) + "," + put(entryPath(0), new byte[0]);
-        try {
-            gateway.call("kv/txn", "{\"compare\":[" + alwaysFalse + "],\"success\":[" + operations + "]}");
-            return true;
-        } catch (StoreException e) {
-            return false;
-        }
+        gateway.call("kv/txn", "{\"compare\":[" + alwaysFalse + "],\"success\":[" + operations + "]}");
     }
 
     private static String put(String path, byte[] value) {

@@ -73,6 +73,15 @@ public interface Store extends AutoCloseable {
         throw new StoreException(name(), "does not support permission checks");
     }
 
+    /**
+     * Returns why {@link #replace} would be rejected, as a one-line message, or empty if it would not. Changes nothing.
+     *
+     * @throws StoreException if this cannot be determined, for example because the store is unreachable
+     */
+    default Optional<String> writeProblem() {
+        return mayReplace() ? Optional.empty() : Optional.of(name() + ": is read-only");
+    }
+
     /** Returns whether other processes may be able to reach this store while this one cannot. Defaults to true. */
     default boolean isRemote() {
         return true;

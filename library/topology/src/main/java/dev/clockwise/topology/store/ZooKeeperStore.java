@@ -192,19 +192,16 @@ public final class ZooKeeperStore extends EnsembleStore {
      * impossible znode version.
      */
     @Override
-    boolean tryCheckWritePermission() throws IOException, InterruptedException {
+    void tryCheckWrite() throws IOException, InterruptedException {
         String probe = address.path() + "/probe";
-        return executeAfterSync(session -> {
+        executeAfterSync(session -> {
             try {
-                session.multi(List.of(
+                return session.multi(List.of(
                         Op.create(probe, new byte[0], readAcls(session, address.path()), CreateMode.PERSISTENT),
                         Op.delete(probe, -1),
                         Op.setData(address.path(), new byte[0], -2)));
-                return true;
             } catch (KeeperException.BadVersionException expected) {
-                return true;
-            } catch (KeeperException.NoAuthException denied) {
-                return false;
+                return List.of();
             }
         });
     }

@@ -185,6 +185,24 @@ class StoreAccessTest {
                 .until(() -> write(writer, writer.read().orElse(null), 1, document) && document.equals(streamed.get()));
     }
 
+    @Test
+    @Tag("long")
+    void etcdReportsAWriteProblemDuringItsSpaceAlarmButNotWhileUnreachable() throws Exception {
+        try (EtcdEnsemble ensemble = EtcdEnsemble.start(1);
+                Store store = as("", ensemble)) {
+            assertThat(store.writeProblem()).isEmpty();
+
+            ensemble.call("maintenance/alarm", "{\"action\":\"ACTIVATE\",\"memberID\":1,\"alarm\":\"NOSPACE\"}");
+            assertThat(store.writeProblem().orElseThrow()).contains("database space exceeded");
+
+            ensemble.call("maintenance/alarm", "{\"action\":\"DEACTIVATE\",\"memberID\":1,\"alarm\":\"NOSPACE\"}");
+            assertThat(store.writeProblem()).isEmpty();
+
+            ensemble.kill(0);
+            assertThatThrownBy(store::writeProblem).hasMessageContaining("did not respond");
+        }
+    }
+
     private static Store as(String login, Ensemble ensemble) {
         return open(ensemble.storeUri("/clockwise/site").replace("://", "://" + login));
     }
@@ -196,6 +214,7 @@ class StoreAccessTest {
             Store.Content read = router.read().orElseThrow();
             assertThat(operator.mayReplace()).isTrue();
             assertThat(router.mayReplace()).isFalse();
+            assertThat(router.writeProblem().orElseThrow()).contains(refusal).doesNotContain("s3cret");
             assertThat(router.read().orElseThrow().stamp())
                     .as("the probes have written nothing")
                     .isEqualTo(read.stamp());

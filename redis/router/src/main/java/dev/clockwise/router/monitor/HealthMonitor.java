@@ -12,6 +12,7 @@ import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.sentinel.SentinelStatus;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import java.time.Duration;
@@ -41,30 +42,35 @@ public final class HealthMonitor {
     private final Function<RoutingTable, Balance> shares;
     private final FleetLoop loop;
     private final WriteProbe probe;
+    private final StoreProbe storeProbe;
     private @Nullable Future<?> probeTimer;
+    private @Nullable Future<?> storeProbeTimer;
     private @Nullable Cached cached;
 
     private record Inputs(RoutingTable table, Map<String, NodeFault> faults, List<HealthProblem> knownProblems) {}
 
     private record Cached(Inputs inputs, Health health, long nanoTime) {}
 
-    /** Creates a monitor. {@code shares} computes the node shares of a routing table. */
-    public HealthMonitor(RedisRouter router, Function<RoutingTable, Balance> shares) {
+    /** Creates a monitor for a router and its source. {@code shares} computes the node shares of a routing table. */
+    public HealthMonitor(RedisRouter router, TopologySource source, Function<RoutingTable, Balance> shares) {
         this.router = router;
         this.shares = shares;
         this.loop = router.fleet().controlLoop();
         this.probe = new WriteProbe(loop);
+        this.storeProbe = new StoreProbe(router.fleet(), source);
     }
 
     /** Creates and starts a monitor for an embedded router. */
-    public static HealthMonitor startFor(RedisRouter router) {
-        HealthMonitor monitor = new HealthMonitor(router, table -> Balance.of(table.placement()));
+    public static HealthMonitor startFor(RedisRouter router, TopologySource source) {
+        HealthMonitor monitor = new HealthMonitor(router, source, table -> Balance.of(table.placement()));
         monitor.start();
         return monitor;
     }
 
-    /** Starts probing the nodes at the health check interval, unless health checks are disabled. */
+    /** Starts probing the topology store and, unless health checks are disabled, the nodes. */
     public synchronized void start() {
+        storeProbeTimer = BackgroundTasks.repeat(loop.eventLoop(), StoreProbe.INTERVAL, storeProbe::probe);
+        loop.eventLoop().execute(storeProbe::probe);
         Duration period = loop.options().checks().period();
         if (period != null) {
             probeTimer = BackgroundTasks.repeat(loop.eventLoop(), period, probe::probeAll);
@@ -73,6 +79,9 @@ public final class HealthMonitor {
 
     /** Stops the probes, and closes their connections. */
     public synchronized void stop() {
+        if (storeProbeTimer != null && !loop.eventLoop().isShuttingDown()) {
+            storeProbeTimer.cancel(false);
+        }
         if (probeTimer != null && !loop.eventLoop().isShuttingDown()) {
             probeTimer.cancel(false);
             loop.eventLoop().execute(() -> probe.keepOnly(Set.of()));
@@ -134,6 +143,10 @@ public final class HealthMonitor {
         Stream.of(router.fleet().storeAway(), router.fleet().refusal())
                 .filter(Objects::nonNull)
                 .forEach(reason -> problems.add(new HealthProblem(HealthCause.STALE_TOPOLOGY, Node.NONE, reason)));
+        String storeProblem = storeProbe.problem();
+        if (storeProblem != null) {
+            problems.add(new HealthProblem(HealthCause.STORE_UNWRITABLE, Node.NONE, storeProblem));
+        }
         for (Member member :
                 table.revision().replication().map(Replication::notInSync).orElse(List.of())) {
             problems.add(new HealthProblem(

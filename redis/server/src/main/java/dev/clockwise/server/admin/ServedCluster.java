@@ -23,7 +23,7 @@ final class ServedCluster {
     ServedCluster(RedisListener listener, CommandTarget target) {
         this.target = target;
         this.listener = listener;
-        monitor = new HealthMonitor(listener.router(), this::shares);
+        monitor = new HealthMonitor(listener.router(), listener.source(), this::shares);
     }
 
     /**
