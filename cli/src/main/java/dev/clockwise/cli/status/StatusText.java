@@ -124,7 +124,8 @@ final class StatusText {
 
     private static String describeRouter(Mapping router) {
         return text(router, "name") + " at " + text(router, "host")
-                + (isNull(router, "version") ? "" : " (version " + text(router, "version") + ")");
+                + (isNull(router, "version") ? "" : " (version " + text(router, "version") + ")")
+                + (!isNull(router, "state") && text(router, "state").equals("silent") ? " (silent)" : "");
     }
 
     private static String progress(Mapping work) {

@@ -8,7 +8,7 @@ import java.util.List;
  * @param backend {@code standalone}, {@code replicated}, {@code sentinel} or {@code cluster}
  * @param seed a number, or {@link #FIXED} for the {@link FixedSchedule}
  * @param seconds no episode starts after this time
- * @param lastRelease whether the routers and commands are those of the last release
+ * @param lastRelease whether the routers are those of the last release
  */
 record ChaosOptions(String backend, String seed, long seconds, boolean lastRelease) {
     static final String FIXED = "fixed";

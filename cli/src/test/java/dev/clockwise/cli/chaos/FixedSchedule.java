@@ -14,7 +14,10 @@ final class FixedSchedule {
     }
 
     List<Episode.Script> episodes() {
-        return List.of(this::isolatedZone, this::twoCutLinks, this::powerFailure);
+        // status suggests no command for routers of release 1.1, so nothing would end the power failure's outage.
+        return testbed.options.lastRelease()
+                ? List.of(this::isolatedZone, this::twoCutLinks)
+                : List.of(this::isolatedZone, this::twoCutLinks, this::powerFailure);
     }
 
     /** The isolated router must stop serving stale values, and must fail no node over when the partition heals. */

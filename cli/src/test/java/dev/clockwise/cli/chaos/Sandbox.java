@@ -42,13 +42,12 @@ final class Sandbox {
     static String run(ChaosOptions options, RedisBinary server) throws IOException, InterruptedException {
         Path parent = Files.createDirectories(Path.of("target", "chaos").toAbsolutePath());
         Path directory = Files.createTempDirectory(parent, options.backend() + "-" + options.seed() + "-");
-        List<String> jvmOptions = List.of("-XX:-UsePerfData", "-Xmx256m");
+        List<String> clockwise = ClockwiseJvm.command("-XX:-UsePerfData", "-Xmx256m");
+        Files.write(directory.resolve(Testbed.COMMAND_FILE), clockwise);
         Files.write(
-                directory.resolve(Testbed.COMMAND_FILE),
-                options.lastRelease()
-                        ? BaselineRelease.command()
-                        : ClockwiseJvm.command(jvmOptions.toArray(String[]::new)));
-        List<String> command =
+                directory.resolve(Testbed.ROUTER_COMMAND_FILE),
+                options.lastRelease() ? BaselineRelease.command() : clockwise);
+List<String> command =
                 Program.java(ChaosRun.class, "-Dchaos.directory=" + directory, "-Dchaos.server=" + server.path());
         Process process = isolated(Program.with(command, options.toString().split(" ", -1)))
                 .start();

@@ -37,6 +37,9 @@ final class Testbed {
     /** The file with the command that runs {@code clockwise}, one argument per line. */
     static final String COMMAND_FILE = "command";
 
+    /** Like {@link #COMMAND_FILE}, for the routers. */
+    static final String ROUTER_COMMAND_FILE = "router-command";
+
     static final int REDIS_PORT = 6379;
 
     private static final int ADMIN_PORT = 7070;
@@ -63,9 +66,8 @@ final class Testbed {
     Testbed(ChaosOptions options, Path directory, RandomGenerator random) throws Exception {
         this.options = options;
         this.directory = directory;
-        clockwise = new ArrayList<>(Files.readAllLines(directory.resolve(COMMAND_FILE)));
-        clockwise.add(1, "-Djava.io.tmpdir=."); // commands find local routers through this directory
-        certificate = Certificate.create(directory);
+        clockwise = readCommand(COMMAND_FILE);
+certificate = Certificate.create(directory);
         store = new StoreEnsemble(this);
         mover = addMachine("mover", "c");
         backend = switch (options.backend()) {
@@ -75,6 +77,12 @@ final class Testbed {
             case "cluster" -> new ClusterBackend(this);
             default -> throw new IllegalArgumentException("unknown backend " + options.backend());
         };
+    }
+
+    private List<String> readCommand(String fileName) throws IOException {
+        List<String> command = new ArrayList<>(Files.readAllLines(directory.resolve(fileName)));
+        command.add(1, "-Djava.io.tmpdir=."); // otherwise, commands would find the routers of other machines there
+        return command;
     }
 
     /** Starts the servers and the routers, and publishes the topology. */
@@ -120,7 +128,7 @@ final class Testbed {
                                 ? ", nodes: { tls: { ca: \"" + certificate.certificate() + "\", " + identity + " } }"
                                 : "",
                         settings));
-        router.start(Program.with(clockwise, "up", "-c", "server.yaml"));
+        router.start(Program.with(readCommand(ROUTER_COMMAND_FILE), "up", "-c", "server.yaml"));
         routers.add(router);
     }
 

@@ -46,7 +46,7 @@ class IsolationTest {
             assertThat(client.call("SCAN 0")).startsWith(ISOLATED);
             assertThat(client.call("INCR " + confirmed)).isEqualTo(":3\r\n");
             assertThat(client.call("GET " + confirmed)).isEqualTo(bulk("3"));
-            Health health = HealthMonitor.startFor(fleet.router.router()).health();
+            Health health = HealthMonitor.startFor(fleet.router.router(), fleet.router.source()).health();
             assertThat(health.share(HealthCause.ISOLATED, problem -> problem.unreadable()))
                     .isBetween(0.5, 0.8);
             assertThat(health.readableShare()).isBetween(0.05, 0.3);

@@ -295,6 +295,10 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         Files.writeString(file, document);
     }
 
+    public StoreSource source() {
+        return requireNonNull(source);
+    }
+
     public Path file() {
         return file;
     }
