@@ -99,6 +99,15 @@ class StatusAdviceTest {
     }
 
     @Test
+    void isolatedRouterStillReportsServersThatHaveStopped() throws IOException {
+        String admin = serve(failedOver(REFUSED).problem("isolated", null, "alone", 0));
+
+        assertThat(advice(admin).toString())
+                .contains("start the store if it has stopped", "Start the server if it has stopped");
+        assertThat(commands(admin)).isEmpty();
+    }
+
+    @Test
     void recoveryIsSuggestedOnlyIfEveryNodeIsReachableAndNoneIsRejoining() throws IOException {
         assertThat(commands(serve(restarted())))
                 .containsExactly("clockwise recover -t etcd://store/cache --nodes-ca /ca.pem");

@@ -125,7 +125,7 @@ final class StatusText {
     private static String describeRouter(Mapping router) {
         return text(router, "name") + " at " + text(router, "host")
                 + (isNull(router, "version") ? "" : " (version " + text(router, "version") + ")")
-                + (!isNull(router, "state") && text(router, "state").equals("silent") ? " (silent)" : "");
+                + (router.find("state") != null && text(router, "state").equals("silent") ? " (silent)" : "");
     }
 
     private static String progress(Mapping work) {

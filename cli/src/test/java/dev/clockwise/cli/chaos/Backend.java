@@ -27,6 +27,8 @@ abstract class Backend {
     /** The servers that store data, including spare ones. */
     final List<Machine> servers = new ArrayList<>();
 
+    private long promotions;
+
     /** Which data an episode's faults may have destroyed, according to the manual. */
     interface Guarantees {
         /** Returns whether a key that was stored everywhere before the faults may be missing. */
@@ -150,6 +152,16 @@ abstract class Backend {
         machine.start(Program.with(List.of(System.getProperty("chaos.server"), configuration.toString()), arguments));
         Testbed.awaitStartup(
                 machine.toString(), () -> testbed.callServer(machine, "PING").startsWith("+"));
+    }
+
+    /** Returns whether a server has logged the message of a promotion since the previous call. */
+    final boolean hasLoggedAgain(String message) {
+        long before = promotions;
+        promotions = servers.stream()
+                .flatMap(server -> server.log().lines())
+                .filter(line -> line.contains(message))
+                .count();
+        return promotions > before;
     }
 
     /** Returns whether each Redis replica has its primary's data, in memory and on disk. */

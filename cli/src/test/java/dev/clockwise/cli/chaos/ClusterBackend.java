@@ -18,8 +18,6 @@ final class ClusterBackend extends Backend {
     private static final int SHARDS = 3;
     private static final int SLOTS = 16_384;
 
-    private long promotions;
-
     ClusterBackend(Testbed testbed) {
         super(testbed);
     }
@@ -86,12 +84,7 @@ final class ClusterBackend extends Backend {
 
     @Override
     Guarantees guaranteesSince(Instant start, List<Revision> revisions) {
-        long before = promotions;
-        promotions = servers.stream()
-                .flatMap(server -> server.log().lines())
-                .filter(line -> line.contains("Failover election won"))
-                .count();
-        boolean promoted = promotions > before;
+        boolean promoted = hasLoggedAgain("Failover election won");
         boolean mayLoseKeys = servers.stream().anyMatch(server -> server.hasLostDiskSince(start))
                 || (promoted && testbed.mover.hasStartedSince(start));
         return new Guarantees() {

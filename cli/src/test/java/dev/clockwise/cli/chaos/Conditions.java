@@ -24,6 +24,13 @@ record Conditions(
         return store.stream().anyMatch(member -> connects(router, member) && hasQuorum(member));
     }
 
+    /** Returns whether no fault affects the store or the router's access to it. */
+    boolean hasIntactStoreAccess(Machine router) {
+        return store.stream()
+                .allMatch(member ->
+                        connects(router, member) && store.stream().allMatch(other -> connects(member, other)));
+    }
+
     boolean mayPublish(Machine router) {
         return !storeFull && reachesStore(router);
     }

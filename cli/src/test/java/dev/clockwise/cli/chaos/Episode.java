@@ -129,6 +129,11 @@ final class Episode {
                         .isInSync());
     }
 
+    /** Checks that a router serves every key despite the active faults. */
+    void checkFullService(Machine router) throws Exception {
+        retry(HEALTH_TIMEOUT, () -> health.findRefusal(router)).ifPresent(violations::add);
+    }
+
     /** Lets the active faults take effect, compares each router's health with probes, and follows the advice. */
     void checkDuringFaults() throws Exception {
         Thread.sleep(DETECTION_TIME.toMillis());

@@ -45,7 +45,7 @@ final class FailoverCheck {
         Instant time = entry.when().orElseThrow();
         for (Member member : after.notInSync()) {
             Machine server = serverOf(entry, member);
-            if (!before.member(member.id()).orElseThrow().isInSync() || server.hasStartedSince(start)) {
+            if (!before.member(member.id()).orElseThrow().isInSync() || server.hasStartedBetween(start, time)) {
                 continue;
             }
             List<Machine> publishers = testbed.routers.stream()

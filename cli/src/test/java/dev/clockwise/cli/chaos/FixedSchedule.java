@@ -20,10 +20,11 @@ final class FixedSchedule {
                 : List.of(this::isolatedZone, this::twoCutLinks, this::powerFailure);
     }
 
-    /** The isolated router must stop serving stale values, and must fail no node over when the partition heals. */
+    /** The other router must serve every key. The isolated one must stop serving stale values, and must fail no node over when the partition heals. */
     private void isolatedZone(Episode episode) throws Exception {
         Fault partition = episode.inject(Partition.ofZone("a", testbed));
         episode.checkDuringFaults();
+        episode.checkFullService(testbed.routers.get(1));
         episode.heal(partition);
     }
 

@@ -11,6 +11,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Compares the health that a router reports with the share of probe commands that it actually serves. */
 final class HealthCheck {
+    private static final String READ = "GET probe:%d";
+    private static final String WRITE = "SET probe:%d value PX 500";
     private static final int PROBES = 256;
 
     /** Four standard deviations of a share that is counted on {@link #PROBES} random keys. */
@@ -45,14 +47,23 @@ final class HealthCheck {
         }
     }
 
+    /** Returns how many probes a router fails that should serve every key. */
+    Optional<String> findRefusal(Machine router) throws IOException {
+        double served = Math.min(probe(router, READ), probe(router, WRITE));
+        return served == 1 ? Optional.empty() : Optional.of(router + " serves only " + served + " of the probes");
+    }
+
     private Optional<String> findMismatch(Machine router, Conditions conditions, Report report) throws IOException {
         boolean needsStore = testbed.backend instanceof ReplicatedBackend;
         if (report.state().equals("healthy")
                 && !(needsStore ? conditions.mayPublish(router) : conditions.reachesStore(router))) {
             return Optional.of(router + " is healthy, although it cannot use the store");
         }
-        double readable = probe(router, "GET probe:%d");
-        double writable = probe(router, "SET probe:%d value PX 500");
+        if (report.problems().contains("\"isolated\"") && conditions.hasIntactStoreAccess(router)) {
+            return Optional.of(router + " refuses reads as isolated, although it reaches the store");
+        }
+        double readable = probe(router, READ);
+        double writable = probe(router, WRITE);
         return matches(report.readable(), readable)
                         && matches(report.writable(), writable)
                         && report.ready() == (readable > 0)

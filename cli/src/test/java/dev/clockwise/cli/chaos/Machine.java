@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -23,10 +24,10 @@ final class Machine {
     private final String address;
     private final long namespacePid;
     private final Path directory;
+    private final List<Instant> starts = new ArrayList<>();
     private List<String> command = List.of();
     private @Nullable Process process;
     private boolean paused;
-    private Instant startedAt = Instant.MIN;
     private Instant wipedAt = Instant.MIN;
 
     Machine(String name, String zone, String address, long namespacePid, Path directory) {
@@ -65,7 +66,7 @@ final class Machine {
             builder.environment().put("CLOCKWISE_STATE", file("state").toString());
             process = builder.start();
             paused = false;
-            startedAt = Instant.now();
+            starts.add(Instant.now());
         }
     }
 
@@ -124,7 +125,11 @@ final class Machine {
     }
 
     boolean hasStartedSince(Instant time) {
-        return startedAt.isAfter(time);
+        return hasStartedBetween(time, Instant.MAX);
+    }
+
+    boolean hasStartedBetween(Instant from, Instant to) {
+        return starts.stream().anyMatch(time -> time.isAfter(from) && time.isBefore(to));
     }
 
     boolean hasLostDiskSince(Instant time) {

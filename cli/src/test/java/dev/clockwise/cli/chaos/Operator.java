@@ -18,8 +18,8 @@ final class Operator {
     private static final Pattern COMMAND = Pattern.compile("(?m)^next: (clockwise .*)$");
     private static final Pattern ASKS_FOR_CONFIRMATION = Pattern.compile("clockwise (recover|move(?!.*--cancel)) .*");
 
-    /** An instruction without a condition. It empties a server that has no persistence. */
-    private static final Pattern RESTART = Pattern.compile("\\. Restart (or replace )?(the|its?) ");
+    /** Advice that the operator obeys should it ever appear. A restart empties a server that has no persistence. */
+    private static final Pattern RESTART = Pattern.compile("(?m)(^|[.:] )Restart ");
 
     private static final Pattern DOWN_NODE = Pattern.compile("(?m)^\\s*(\\w+)\\s+down\\b");
     private static final Pattern RESTART_EMPTY = Pattern.compile("restart .* without its data");

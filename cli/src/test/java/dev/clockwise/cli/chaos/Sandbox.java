@@ -47,7 +47,7 @@ final class Sandbox {
         Files.write(
                 directory.resolve(Testbed.ROUTER_COMMAND_FILE),
                 options.lastRelease() ? BaselineRelease.command() : clockwise);
-List<String> command =
+        List<String> command =
                 Program.java(ChaosRun.class, "-Dchaos.directory=" + directory, "-Dchaos.server=" + server.path());
         Process process = isolated(Program.with(command, options.toString().split(" ", -1)))
                 .start();
@@ -67,7 +67,8 @@ List<String> command =
     /** Each etcd member preallocates more than 100 MB. The logs and the servers' data stay for a diagnosis. */
     private static void deleteEtcdFiles(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(each -> each.toString().contains(".etcd/member/wal/")).toList()) {
+            for (Path file : files.filter(each -> each.toString().contains(".etcd/member/wal/"))
+                    .toList()) {
                 Files.deleteIfExists(file);
             }
         }

@@ -19,7 +19,6 @@ final class SentinelBackend extends Backend {
     private static final int GROUPS = 2;
 
     private final List<Machine> sentinels = new ArrayList<>();
-    private long promotions;
 
     SentinelBackend(Testbed testbed) {
         super(testbed);
@@ -76,12 +75,7 @@ final class SentinelBackend extends Backend {
 
     @Override
     Guarantees guaranteesSince(Instant start, List<Revision> revisions) {
-        long before = promotions;
-        promotions = servers.stream()
-                .flatMap(server -> server.log().lines())
-                .filter(line -> line.contains("MODE enabled"))
-                .count();
-        boolean promoted = promotions > before;
+        boolean promoted = hasLoggedAgain("MODE enabled");
         List<Placement> placements = placementsOf(revisions);
         return new Guarantees() {
             @Override

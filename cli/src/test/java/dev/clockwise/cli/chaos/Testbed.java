@@ -67,7 +67,7 @@ final class Testbed {
         this.options = options;
         this.directory = directory;
         clockwise = readCommand(COMMAND_FILE);
-certificate = Certificate.create(directory);
+        certificate = Certificate.create(directory);
         store = new StoreEnsemble(this);
         mover = addMachine("mover", "c");
         backend = switch (options.backend()) {

@@ -151,7 +151,8 @@ public final class FleetLoop {
 
     /** Adopts the published table if it has changed, and notifies the watchers. */
     void adoptLatestTable() {
-        RoutingTable latest = state.tableForRouting();
+        state.expireLeaseIfDue();
+        RoutingTable latest = state.table();
         if (latest != table) {
             boolean newTopology = latest.isNewerThan(table);
             table = latest;
@@ -292,12 +293,14 @@ public final class FleetLoop {
         return state.connectFailure(node);
     }
 
-    /**
-     * Records that a server, or the store if {@code server} is null, knew no newer topology version than this router
-     * when it was asked. Thread-safe.
-     */
-    public void confirmVersion(@Nullable String server, long requestedAtNanos) {
-        state.confirmVersion(server, requestedAtNanos);
+    /** Records that a server knew no newer topology version than this router when it was asked. Thread-safe. */
+    public void onVersionConfirmed(Holder holder, long requestedAtNanos) {
+        state.renewLease(lease -> lease.confirmByServer(holder.server(), requestedAtNanos), requestedAtNanos);
+    }
+
+    /** Like {@link #onVersionConfirmed}, for the topology store. */
+    public void onVersionConfirmedByStore(long requestedAtNanos) {
+        state.renewLease(lease -> lease.confirmByStore(requestedAtNanos), requestedAtNanos);
     }
 
     /** Returns whether some keys could be stale within the given time unless the version is confirmed. Thread-safe. */

@@ -79,19 +79,18 @@ final class FleetState {
     }
 
     /**
-     * Returns the table for routing a command. An expired lease takes effect here rather than in a timer, because a
+     * Updates the table if the read lease has expired. Called before each command rather than by a timer, because a
      * process that was suspended may read its clients' commands before any timer fires.
      */
-    RoutingTable tableForRouting() {
+    void expireLeaseIfDue() {
         if (table.membership() != null && scheduler.nanoTime() - leaseCheckNanos >= 0) {
             checkLease();
         }
-        return table;
     }
 
-    /** See {@link FleetLoop#confirmVersion}. */
-    synchronized void confirmVersion(@Nullable String server, long requestedAtNanos) {
-        lease.confirm(server, requestedAtNanos);
+    /** Adds a confirmation to the read lease, which may end the router's isolation. */
+    synchronized void renewLease(Consumer<ReadLease> confirmation, long requestedAtNanos) {
+        confirmation.accept(lease);
         Membership membership = table.membership();
         if (membership != null && membership.isIsolated()) {
             checkLease();

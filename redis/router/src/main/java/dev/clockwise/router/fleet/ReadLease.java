@@ -26,13 +26,12 @@ final class ReadLease {
         this.options = options;
     }
 
-    /** Records a confirmation by a server, or by the store if {@code server} is null. */
-    void confirm(@Nullable String server, long requestedAtNanos) {
-        if (server == null) {
-            confirmedByStoreNanos = requestedAtNanos;
-        } else {
-            confirmedByServerNanos.put(server, requestedAtNanos);
-        }
+    void confirmByServer(String server, long requestedAtNanos) {
+        confirmedByServerNanos.put(server, requestedAtNanos);
+    }
+
+    void confirmByStore(long requestedAtNanos) {
+        confirmedByStoreNanos = requestedAtNanos;
     }
 
     void remove(String server) {

@@ -42,6 +42,9 @@ final class Failover {
     /** Delay before logging which routers are blocking a failover, which gives them time to detect the failure. */
     private static final long REPORT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** How long a failover waits for a reachable node that does not list its routers, for example because it is busy. */
+    private static final long PARTIAL_LIST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
+
     private static final long CONFIRM_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int MAX_LISTED = 3;
 
@@ -195,17 +198,19 @@ final class Failover {
             }
         } else if (!confirming) {
             confirming = true;
-            CompletableFuture<?> unused = RouterList.fetchFromAll(witnesses.stream()
-                            .map(witness -> NodeClient.over(loop.connectionTo(witness.node())))
-                            .toList())
+            CompletableFuture<?> unused = RouterList.fetchFromAll(
+                            witnesses.stream()
+                                    .map(witness -> NodeClient.over(loop.connectionTo(witness.node())))
+                                    .toList(),
+                            isUnreachableFor(down.get(0), PARTIAL_LIST_DELAY_NANOS))
                     .thenAccept(routers -> decide(membership, down, reachesAtLeastHalf, routers))
                     .whenComplete((done, error) -> {
                         loop.schedule(CONFIRM_INTERVAL_NANOS, () -> confirming = false);
                         if (error != null
                                 && ReplicationException.of(error).kind() == ReplicationException.Kind.REFUSED) {
                             publisher.reportProblem(describe(membership, down, "down")
-                                    + ", and the routers connected to " + witnesses.get(0) + " cannot be listed ("
-                                    + ReplicationException.of(error).text() + "): allow CLIENT LIST on that node");
+                                    + ", and the routers connected to a node cannot be listed ("
+                                    + ReplicationException.of(error).text() + "): allow CLIENT LIST on every node");
                         }
                     });
         }

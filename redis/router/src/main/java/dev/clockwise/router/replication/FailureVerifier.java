@@ -8,8 +8,10 @@ import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.topology.TopologySource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -22,18 +24,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailureVerifier {
     private static final long MAX_EVIDENCE_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long ROUND_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Fleet fleet;
     private final FleetLoop loop;
     private final TopologySource source;
     private final Runnable onVerified;
 
-    /** When each server last failed a verification. Replaced to discard the results of a running round, too. */
+    /** The servers with a connection attempt in progress. */
+    private final Set<String> running = new HashSet<>();
+
+    /** When each server last failed a verification. Replaced to discard the results of running attempts, too. */
     private Map<String, Long> failedAtNanos = new HashMap<>();
 
     private long lastCallNanos;
-    private boolean running;
+    private boolean readingStore;
     private @Nullable String storeError;
 
     /** Creates a verifier. {@code onVerified} runs when a failure has been verified. */
@@ -44,7 +49,7 @@ final class FailureVerifier {
         this.onVerified = onVerified;
     }
 
-    /** Starts a round of verification if none is running. Must be called several times a second. */
+    /** Starts to verify the servers for which no verification is running. Must be called several times a second. */
     void verify(List<Holder> failing) {
         // After the process was suspended, connection attempts time out although their servers may be fine.
         if (failing.isEmpty() || loop.nanoTime() - lastCallNanos > MAX_EVIDENCE_AGE_NANOS) {
@@ -52,34 +57,39 @@ final class FailureVerifier {
             storeError = null;
         }
         lastCallNanos = loop.nanoTime();
-        if (running || failing.isEmpty()) {
+        List<Holder> due = failing.stream()
+                .filter(holder -> !running.contains(holder.server()))
+                .toList();
+        if (readingStore || due.isEmpty()) {
             return;
         }
-        running = true;
+        readingStore = true;
         Map<String, Long> results = failedAtNanos;
         CompletionStage<?> unused = source.read()
                 .whenCompleteAsync(
-                        (revision, error) -> storeError = error == null
-                                ? null
-                                : ReplicationException.of(error).text(),
-                        loop.eventLoop())
-                .thenCompose(revision -> Futures.allOf(
-                        failing.stream().map(holder -> probe(holder, results)).toList()))
-                .whenComplete((done, error) -> loop.schedule(ROUND_INTERVAL_NANOS, () -> running = false));
+                        (revision, error) -> {
+                            storeError = error == null
+                                    ? null
+                                    : ReplicationException.of(error).text();
+                            loop.schedule(INTERVAL_NANOS, () -> readingStore = false);
+                            if (error == null && !loop.isClosed()) {
+                                due.forEach(holder -> probe(holder, results));
+                            }
+                        },
+                        loop.eventLoop());
     }
 
-    private CompletableFuture<Void> probe(Holder holder, Map<String, Long> results) {
-        if (loop.isClosed()) {
-            return CompletableFuture.completedFuture(null);
-        }
+    private void probe(Holder holder, Map<String, Long> results) {
+        running.add(holder.server());
         NodeConnection connection = loop.openExclusive(holder.node(), RedisProtocol.RESP2);
-        return connection
+        CompletableFuture<?> unused = connection
                 .connectNow()
                 .thenCompose(settled -> connection.isReady()
                         ? fleet.inEachLoop(each -> reconnect(each, holder))
                         : CompletableFuture.<Void>completedFuture(null))
-                .thenRunAsync(
-                        () -> {
+                .whenCompleteAsync(
+                        (done, error) -> {
+                            running.remove(holder.server());
                             connection.close();
                             if (loop.connectFailure(holder.node()) == null) {
                                 results.remove(holder.server());
@@ -104,7 +114,7 @@ final class FailureVerifier {
         return atNanos != null && loop.nanoTime() - atNanos <= MAX_EVIDENCE_AGE_NANOS;
     }
 
-    /** Returns why the last round could not read the store; null if it could. */
+    /** Returns why the last read of the store failed; null if it succeeded. */
     @Nullable
     String storeError() {
         return storeError;

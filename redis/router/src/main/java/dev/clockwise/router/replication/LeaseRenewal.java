@@ -23,6 +23,7 @@ final class LeaseRenewal {
 
     private final FleetLoop loop;
     private final TopologySource source;
+    private String storeProblem = "no response";
     private boolean reading;
     private boolean isolated;
 
@@ -38,9 +39,12 @@ final class LeaseRenewal {
             CompletionStage<?> unused = source.readNewest()
                     .whenCompleteAsync(
                             (newest, error) -> {
+                                storeProblem = error == null
+                                        ? "it has a newer version"
+                                        : ReplicationException.of(error).text();
                                 if (error == null
                                         && newest.version() <= loop.table().version()) {
-                                    loop.confirmVersion(null, requestedAtNanos);
+                                    loop.onVersionConfirmedByStore(requestedAtNanos);
                                 }
                                 loop.schedule(RETRY_DELAY_NANOS, () -> reading = false);
                             },
@@ -49,10 +53,11 @@ final class LeaseRenewal {
         if (!isolated && membership.isIsolated() && !membership.isAwaitingFailover()) {
             isolated = true;
             LOG.warn(
-                    "this router can confirm topology version {} neither with {} nor with a majority of the nodes, so"
-                            + " it refuses reads that could be stale: check its network",
+                    "this router refuses reads that could be stale, because it can confirm topology version {} neither with"
+                            + " a majority of the in-sync nodes nor with {} ({}): check its network, the nodes and the store",
                     membership.version(),
-                    source.name());
+                    source.name(),
+                    storeProblem);
         } else if (isolated && !membership.isIsolated()) {
             isolated = false;
             LOG.info("topology version {} is confirmed, so this router is no longer isolated", membership.version());

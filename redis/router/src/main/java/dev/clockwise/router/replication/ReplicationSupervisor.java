@@ -173,7 +173,7 @@ public final class ReplicationSupervisor implements TableWatcher {
                         failover.onPollAnswered(holder);
                     }
                     if (error == null) {
-                        loop.confirmVersion(holder.server(), requestedAtNanos);
+                        loop.onVersionConfirmed(holder, requestedAtNanos);
                         meter.reports.put(holder.node().id(), report);
                         meter.conditions.setFull(holder, report.full());
                         recordNewerVersion(holder, 0);

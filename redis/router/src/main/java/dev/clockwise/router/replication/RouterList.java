@@ -51,15 +51,16 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
     }
 
     /**
-     * Fetches and merges the lists of several servers, because a router may reach only some of them. Fails only if no
-     * server returns its list.
+     * Fetches and merges the lists of several servers, because a router may reach only some of them.
+     *
+     * @param acceptsPartial whether one list suffices if the other servers fail
      */
-    static CompletableFuture<RouterList> fetchFromAll(List<NodeClient> clients) {
+    static CompletableFuture<RouterList> fetchFromAll(List<NodeClient> clients, boolean acceptsPartial) {
         List<CompletableFuture<RouterList>> lists =
                 clients.stream().map(RouterList::fetch).toList();
         return Futures.allOf(lists)
                 .handle((done, error) -> lists.stream()
-                        .filter(list -> !list.isCompletedExceptionally())
+                        .filter(list -> !(acceptsPartial && list.isCompletedExceptionally()))
                         .map(CompletableFuture::join)
                         .reduce(RouterList::merge)
                         .orElseGet(lists.get(0)::join));

@@ -4,12 +4,12 @@ import static dev.clockwise.router.testing.ReplicatedFleet.await;
 import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
-import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Member.State;
@@ -108,11 +108,6 @@ class AvailabilityTest {
     void routerThatReachesOnlyAMinorityStartsNoFailover() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
             long version = fleet.router.revision().version();
-            // A handshake times out sooner than a command, so a node that is still connecting would fail over alone.
-            fleet.fill(30, "v");
-            FleetLoop loop = fleet.router.router().fleet().controlLoop();
-            await(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
-                    .allMatch(ConnectionStatus::isReady));
             fleet.server("a").signal("STOP");
             fleet.server("b").signal("STOP");
             try {
@@ -151,6 +146,27 @@ class AvailabilityTest {
             } finally {
                 fleet.server("c").signal("CONT");
             }
+        }
+    }
+
+    /** A router that objects to the failover could be connected to only that node. */
+    @Test
+    @Tag("long")
+    void failoverThatMakesKeysUnavailableWaitsForTheRouterListOfEveryReachableNode() throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "an ACL can deny a subcommand since Redis 7.0");
+        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
+            fleet.kill("a");
+            fleet.awaitState("a", State.OUT_OF_SYNC);
+            assertThat(fleet.at("d", "ACL SETUSER default -client|list")).isEqualTo("+OK\r\n");
+            fleet.kill("b");
+
+            await(() -> !fleet.member("b").isInSync()
+                    || String.valueOf(fleet.router.router().replicationMeter().problem())
+                            .contains("cannot be listed"));
+            assertThat(fleet.member("b").isInSync()).isTrue();
+
+            fleet.at("d", "ACL SETUSER default +@all");
+            fleet.awaitState("b", State.OUT_OF_SYNC);
         }
     }
 

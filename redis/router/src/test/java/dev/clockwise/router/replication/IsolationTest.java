@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A router that loses the topology store and half of its nodes. The simulation and the chaos test check the staleness. */
 class IsolationTest {
-    private static final String ISOLATED = "-TRYAGAIN this router reaches neither the topology store nor a majority";
+    private static final String ISOLATED = "-TRYAGAIN neither the topology store nor a majority";
 
     @TempDir
     Path folder;
@@ -43,10 +43,13 @@ class IsolationTest {
             await(() -> client.call("GET " + exposed).startsWith(ISOLATED));
             assertThat(client.call("MGET " + confirmed + " " + exposed)).startsWith(ISOLATED);
             assertThat(client.call("KEYS *")).startsWith(ISOLATED);
+            assertThat(client.call("EVAL return(redis.call('GET',ARGV[1])) 0 " + exposed))
+                    .startsWith(ISOLATED);
             assertThat(client.call("SCAN 0")).startsWith(ISOLATED);
             assertThat(client.call("INCR " + confirmed)).isEqualTo(":3\r\n");
             assertThat(client.call("GET " + confirmed)).isEqualTo(bulk("3"));
-            Health health = HealthMonitor.startFor(fleet.router.router(), fleet.router.source()).health();
+            Health health = HealthMonitor.startFor(fleet.router.router(), fleet.router.source())
+                    .health();
             assertThat(health.share(HealthCause.ISOLATED, problem -> problem.unreadable()))
                     .isBetween(0.5, 0.8);
             assertThat(health.readableShare()).isBetween(0.05, 0.3);

@@ -91,8 +91,10 @@ public final class HealthHeadlines {
 
     private static Topic topicOf(Report report, List<RouterView> views) {
         HealthProblem problem = report.problem();
-        // The other problems of an isolated router say nothing about the state of the nodes.
-        HealthCause cause = report.view().has(HealthCause.ISOLATED) ? HealthCause.ISOLATED : problem.cause();
+        // An isolated router's problems say nothing about the nodes, unless a node's machine has refused a connection.
+        HealthCause cause = report.view().has(HealthCause.ISOLATED) && !SuggestedCommands.isRefused(problem)
+                ? HealthCause.ISOLATED
+                : problem.cause();
         return new Topic(
                 cause,
                 cause == HealthCause.NODE_DOWN
@@ -150,9 +152,10 @@ public final class HealthHeadlines {
                 headline(
                         "isolated",
                         "A router is isolated.",
-                        "Neither the topology store nor a majority of the nodes is reachable from " + reporters()
-                                + ", which therefore refuses reads that could be stale. The servers may be healthy, so"
-                                + " leave them running. Repair the network, or send clients to another router.",
+                        "Neither the topology store nor a majority of the in-sync nodes responds to " + reporters()
+                                + ", so reads that could be stale are refused there. Access to the store is enough to end"
+                                + " this: check the network, and start the store if it has stopped. The servers may be"
+                                + " healthy, so leave them running.",
                         "");
             case STORE_UNWRITABLE ->
                 headline(

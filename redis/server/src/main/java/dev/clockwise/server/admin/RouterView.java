@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param router the name of the router in messages
  * @param backend {@code standalone}, {@code replicated} or {@code cluster}
- * @param connectedRouters the number of routers in one node's client list
+ * @param connectedRouters the number of routers in one node's client list; 0 if that is unknown
  * @param storeAway whether the router cannot read the topology store
  * @param replicationProblem why a failover or resync is blocked, or null
  * @hidden internal

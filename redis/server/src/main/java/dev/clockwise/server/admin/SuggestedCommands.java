@@ -6,6 +6,7 @@ import dev.clockwise.server.admin.RouterView.NodeView;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides which commands may be suggested for a fleet. A command must be able to succeed in the state that every router
@@ -44,10 +45,10 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
                         + Formatting.shellQuote(down.id() + "=" + addressLike(down.address())));
     }
 
-    /** Returns whether a node does not respond at all, while routers that were not queried are connected to the fleet. */
+    /** Returns whether a node does not respond at all, while routers that were not queried may be connected to the fleet. */
     boolean mayBeReachedByOtherRouters() {
         long queried = views.stream().map(RouterView::router).distinct().count();
-        return views.stream().anyMatch(view -> view.connectedRouters() > queried)
+        return views.stream().anyMatch(view -> view.connectedRouters() > queried || view.connectedRouters() == 0)
                 && !views.stream()
                         .flatMap(view -> view.health().problems(HealthCause.NODE_DOWN).stream())
                         .allMatch(SuggestedCommands::isRefused);
@@ -64,7 +65,7 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
     boolean needsRecovery() {
         return views.stream().allMatch(view -> view.has(HealthCause.NO_IN_SYNC_COPY))
                 && allNodes(node -> node.isUp() || node.isFlushed())
-                && (allNodes(NodeView::isInSync) || !allNodes(node -> !node.isFlushed() || !node.isInSync()));
+                && (allNodes(NodeView::isInSync) || nodes().anyMatch(node -> node.isFlushed() && node.isInSync()));
     }
 
     /** Suggests canceling the move if its servers are reachable, because that deletes the copies made so far. */
@@ -98,7 +99,11 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
     }
 
     private boolean allNodes(Predicate<NodeView> condition) {
-        return views.stream().flatMap(view -> view.nodes().stream()).allMatch(condition);
+        return nodes().allMatch(condition);
+    }
+
+    private Stream<NodeView> nodes() {
+        return views.stream().flatMap(view -> view.nodes().stream());
     }
 
     private String commandIf(boolean safe, String subcommand, String options) {

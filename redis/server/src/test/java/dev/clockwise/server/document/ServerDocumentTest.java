@@ -200,7 +200,11 @@ class ServerDocumentTest {
     void staleReadsDefaultsToAllowOnlyForCaches(String settings, boolean refuses) {
         String text = "clockwise: 1\nclusters: [{ name: a, topology: t, replication: { " + settings + " } }]\n";
 
-        assertThat(ServerDocument.parse(text, FILE).clusters().get(0).replication().refusesStaleReads())
+        assertThat(ServerDocument.parse(text, FILE)
+                        .clusters()
+                        .get(0)
+                        .replication()
+                        .refusesStaleReads())
                 .isEqualTo(refuses);
     }
 

@@ -113,11 +113,16 @@ public final class ReplicaPlanner extends RoutePlanner {
                     "TRYAGAIN some keys may have no in-sync copy, and this command needs all keys: it was not"
                             + " executed; see clockwise topology show");
         }
+        requireNotIsolated();
+        return allNodes();
+    }
+
+    /** Holds or rejects a command that may read any key if some keys could be stale. */
+    void requireNotIsolated() {
         if (membership.isIsolated()) {
             throw membership.isAwaitingFailover()
                     ? new HeldException()
                     : new RefusedException(ReplicaPolicy.ISOLATED_ERROR);
         }
-        return allNodes();
     }
 }

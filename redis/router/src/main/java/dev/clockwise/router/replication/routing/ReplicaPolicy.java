@@ -20,8 +20,9 @@ public final class ReplicaPolicy implements KeyPolicy {
     private static final Route HELD = new Route.Held(null);
 
     static final String ISOLATED_ERROR =
-            "TRYAGAIN this router reaches neither the topology store nor a majority of the nodes, so its data could be"
-                    + " stale: the command was not executed; use another router, or check this router's network";
+            "TRYAGAIN neither the topology store nor a majority of the in-sync nodes confirms this router's topology,"
+                    + " so its data could be stale: the command was not executed; use another router, or run"
+                    + " clockwise status";
 
     private final ReplicationOptions options;
     private final KeyPolicy delegate;

@@ -71,6 +71,11 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     public boolean tryExecute(Command command) {
+        if (membership.isIsolated()
+                && command.spec().isScript()
+                && planner.knownKeysOf(command.spec(), command.request()).isEmpty()) {
+            planner.requireNotIsolated();
+        }
         wrappedScripts.resolveScripts(command, membership);
         if (command.spec().name().equals("wait") && command.routingMode() != RoutingMode.TRANSACTION) {
             AckTracker.of(command.client()).serveWait(command);
