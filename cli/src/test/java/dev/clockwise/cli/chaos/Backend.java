@@ -87,6 +87,11 @@ abstract class Backend {
                 EXTRA_NODE + "=" + spare.zone());
     }
 
+    /** Returns a text that changes once a move has begun to transfer keys. */
+    String moveProgress() throws IOException {
+        return testbed.source().current().state().toString();
+    }
+
     /** Returns the servers that the topology does not use. */
     List<Machine> spares(Revision current) {
         List<Machine> spares = new ArrayList<>(servers);

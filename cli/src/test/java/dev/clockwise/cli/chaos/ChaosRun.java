@@ -1,6 +1,5 @@
 package dev.clockwise.cli.chaos;
 
-import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,19 +54,14 @@ final class ChaosRun {
         Instant deadline = Instant.now().plusSeconds(options.seconds());
         Iterator<Episode.Script> fixed = new FixedSchedule(testbed).episodes().iterator();
         RandomSchedule drawn = new RandomSchedule(testbed, random);
-        try (TopologySource source = TopologySource.open(testbed.store.uri())) {
-            boolean serving = true;
-            for (int number = 1;
-                    serving
-                            && (options.isFixed()
-                                    ? fixed.hasNext()
-                                    : Instant.now().isBefore(deadline));
-                    number++) {
-                serving = runEpisode(number, source, options.isFixed() ? fixed.next() : drawn::run);
-            }
-            if (serving && testbed.backend instanceof ReplicatedBackend) {
-                compareCopies();
-            }
+        boolean serving = true;
+        for (int number = 1;
+                serving && (options.isFixed() ? fixed.hasNext() : Instant.now().isBefore(deadline));
+                number++) {
+            serving = runEpisode(number, options.isFixed() ? fixed.next() : drawn::run);
+        }
+        if (serving && testbed.backend instanceof ReplicatedBackend) {
+            compareCopies();
         }
         if (failed) {
             System.out.println("replay with: testing/chaos " + options + "\nlogs: " + directory);
@@ -76,13 +70,13 @@ final class ChaosRun {
     }
 
     /** Returns whether the fleet is serving after the episode. */
-    private boolean runEpisode(int number, TopologySource source, Episode.Script script) throws IOException {
+    private boolean runEpisode(int number, Episode.Script script) throws IOException {
         Instant start = Instant.now();
         List<String> violations = new ArrayList<>();
         String summary = "";
         try {
-            source.read().toCompletableFuture().join();
-            summary = new Episode(testbed, source, violations).run(script);
+            testbed.source().read().toCompletableFuture().join();
+            summary = new Episode(testbed, violations).run(script);
         } catch (Exception | AssertionError e) {
             violations.add(e + " at " + e.getStackTrace()[0]);
         }

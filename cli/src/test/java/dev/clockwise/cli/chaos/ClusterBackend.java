@@ -65,8 +65,14 @@ final class ClusterBackend extends Backend {
     @Override
     List<String> moveOptions(Revision current) throws IOException {
         return testbed.callServer(spare(), "CLUSTER INFO").contains("cluster_known_nodes:1\r")
-                ? List.of("--add", endpointOf(spare()) + "=0.1")
+                ? List.of("--add", endpointOf(spare()) + "=0.5")
                 : List.of("--remove", endpointOf(spare()));
+    }
+
+    /** Returns the slots of the spare server. */
+    @Override
+    String moveProgress() throws IOException {
+        return testbed.callServer(spare(), "CLUSTER NODES").replaceFirst("(?s).*myself.*? connected([^\n]*).*", "$1");
     }
 
     @Override

@@ -40,12 +40,12 @@ final class Episode {
     private final Revision initialRevision;
 
     /** Creates an episode, which adds what it finds to {@code violations}. */
-    Episode(Testbed testbed, TopologySource source, List<String> violations) {
+    Episode(Testbed testbed, List<String> violations) {
         this.testbed = testbed;
-        this.source = source;
+        this.source = testbed.source();
         this.violations = violations;
         this.health = new HealthCheck(testbed);
-        this.operator = new Operator(testbed, source, violations);
+        this.operator = new Operator(testbed, violations);
         this.initialRevision = source.current();
     }
 

@@ -33,9 +33,9 @@ final class Operator {
     private final TopologySource source;
     private final List<String> violations;
 
-    Operator(Testbed testbed, TopologySource source, List<String> violations) {
+    Operator(Testbed testbed, List<String> violations) {
         this.testbed = testbed;
-        this.source = source;
+        this.source = testbed.source();
         this.violations = violations;
     }
 

@@ -2,6 +2,7 @@ package dev.clockwise.cli.chaos;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Topology;
@@ -9,6 +10,7 @@ import dev.clockwise.cli.trial.Program;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.text.Formatting;
@@ -28,6 +30,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The machines of one run, and the ways to talk to them. */
 final class Testbed {
@@ -60,6 +63,7 @@ final class Testbed {
 
     private final Path directory;
     private final List<String> clockwise;
+    private @Nullable TopologySource source;
 
     record CommandResult(int exitCode, String output) {}
 
@@ -100,6 +104,7 @@ final class Testbed {
                 return true;
             }
         });
+        source = TopologySource.open(store.uri());
         for (String zone : ZONES.subList(0, routerCount)) {
             startRouter(addMachine("router-" + zone, zone), routerSettings + backend.routerSettings());
         }
@@ -130,6 +135,11 @@ final class Testbed {
                         settings));
         router.start(Program.with(readCommand(ROUTER_COMMAND_FILE), "up", "-c", "server.yaml"));
         routers.add(router);
+    }
+
+    /** Returns the test's own view of the store, once the testbed has started. */
+    TopologySource source() {
+        return requireNonNull(source);
     }
 
     Machine addMachine(String name, String zone) throws IOException, InterruptedException {

@@ -159,8 +159,8 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
                         connectedSince,
                         1,
                         state == State.UNTOLD ? null : presence.version(),
-                        idle && state == State.CURRENT ? State.SILENT : state,
-                        idle && Objects.equals(presence.canPublish(), true) ? null : presence.canPublish(),
+                        (idle && state == State.CURRENT) ? State.SILENT : state,
+                        (idle && Objects.equals(presence.canPublish(), true)) ? null : presence.canPublish(),
                         presence.role().equals(Presence.UNREPORTED) ? null : presence.supportsReplication());
                 routers.merge(presence.router(), router, (a, b) -> a.merge(b, 1));
             }
