@@ -73,7 +73,7 @@ final class HealthCheck {
     }
 
     private static boolean matches(double reported, double counted) {
-        return reported == 0 || reported == 1 ? counted == reported : Math.abs(reported - counted) <= TOLERANCE;
+        return (reported == 0 || reported == 1) ? counted == reported : Math.abs(reported - counted) <= TOLERANCE;
     }
 
     private Report fetchReport(Machine router) throws IOException {

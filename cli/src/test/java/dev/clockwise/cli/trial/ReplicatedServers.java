@@ -31,9 +31,8 @@ final class ReplicatedServers {
     /** Router settings that detect failures quickly. */
     static final String ROUTER_SETTINGS = ", checks: { period: 200ms, good: 2 }, timeouts: { connect: 1s, reply: 2s }";
 
-    final Ensemble etcd;
     final String store;
-    final List<FaultProxy> proxies = new ArrayList<>();
+    private final List<FaultProxy> proxies = new ArrayList<>();
 
     private final Site site;
     private final RedisBinary binary;
@@ -47,8 +46,7 @@ final class ReplicatedServers {
     ReplicatedServers(Site site, RedisBinary binary, int count, int zones) throws Exception {
         this.site = site;
         this.binary = binary;
-        etcd = site.own(Ensemble.start("etcd", 1));
-        store = etcd.storeUri("/fleet");
+        store = site.own(Ensemble.start("etcd", 1)).storeUri("/fleet");
         List<Node> nodes = new ArrayList<>();
         for (int port : site.startServers(count, binary)) {
             proxies.add(site.own(FaultProxy.start(port)));
