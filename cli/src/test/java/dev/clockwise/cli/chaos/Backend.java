@@ -8,6 +8,7 @@ import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,12 +16,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The servers behind the routers: how they are set up and resharded, and what they guarantee under faults. */
 abstract class Backend {
     /** The id of the node that moves add and remove in turn. */
     private static final String EXTRA_NODE = "extra";
+
+    private static final Pattern REPLICA_OFFSET = Pattern.compile(",offset=(\\d+)");
 
     final Testbed testbed;
 
@@ -155,7 +159,7 @@ abstract class Backend {
                 : "port " + Testbed.REDIS_PORT + "\n";
         Path configuration = Files.writeString(machine.file("redis.conf"), "protected-mode no\n" + listener + settings);
         machine.start(Program.with(List.of(System.getProperty("chaos.server"), configuration.toString()), arguments));
-        Testbed.awaitStartup(
+        Testbed.await(
                 machine.toString(), () -> testbed.callServer(machine, "PING").startsWith("+"));
     }
 
@@ -167,6 +171,23 @@ abstract class Backend {
                 .filter(line -> line.contains(message))
                 .count();
         return promotions > before;
+    }
+
+    /**
+     * Waits until the Redis replicas, if there are any, have all writes so far. After a partition, a link can be up but
+     * carry nothing until TCP retransmits.
+     */
+    final void awaitRedisReplicas() throws IOException {
+        for (Machine server : servers) {
+            long written = InfoReply.parse(testbed.callServer(server, "INFO replication"))
+                    .number("master_repl_offset");
+            Testbed.await(
+                    "the replicas of " + server,
+                    () -> REPLICA_OFFSET
+                            .matcher(testbed.callServer(server, "INFO replication"))
+                            .results()
+                            .allMatch(replica -> Long.parseLong(replica.group(1)) >= written));
+        }
     }
 
     /** Returns whether each Redis replica has its primary's data, in memory and on disk. */

@@ -43,11 +43,11 @@ final class ClusterBackend extends Backend {
             Machine replica = servers.get(SHARDS + (i + 1) % SHARDS); // in another zone than its primary
             String id = Replies.flat(testbed.callServer(servers.get(i), "CLUSTER MYID"))
                     .get(0);
-            Testbed.awaitStartup(
+            Testbed.await(
                     replica.toString(),
                     () -> testbed.callServer(replica, "CLUSTER REPLICATE " + id).startsWith("+"));
         }
-        Testbed.awaitStartup("the cluster", this::isSettled);
+        Testbed.await("the cluster", this::isSettled);
         String seeds = servers.stream().limit(SHARDS).map(Backend::endpointOf).collect(Collectors.joining(","));
         return ClusterReference.topology("cluster://" + seeds + (testbed.options.usesTls() ? "?tls=true" : ""));
     }

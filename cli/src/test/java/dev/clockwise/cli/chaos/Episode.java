@@ -103,6 +103,7 @@ final class Episode {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
         }
         Canaries.write(testbed.routers.get(0));
+        testbed.backend.awaitRedisReplicas();
     }
 
     Fault inject(Fault fault) throws Exception {
@@ -119,7 +120,7 @@ final class Episode {
     }
 
     void awaitFailover(String nodeId) {
-        Testbed.awaitStartup(
+        Testbed.await(
                 "the failover of " + nodeId,
                 () -> !source.current()
                         .replication()

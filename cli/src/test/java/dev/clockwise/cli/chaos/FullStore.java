@@ -9,7 +9,7 @@ record FullStore() implements Fault {
 
     @Override
     public void heal(Testbed testbed) {
-        Testbed.awaitStartup("the end of etcd's alarm", () -> testbed.store.trySetFull(false));
+        Testbed.await("the end of etcd's alarm", () -> testbed.store.trySetFull(false));
     }
 
     @Override

@@ -12,7 +12,7 @@ record Move(List<String> options, boolean killsMover) implements Fault {
             arguments.addAll(options);
             String before = testbed.backend.moveProgress();
             testbed.startMover(arguments);
-            Testbed.awaitStartup(
+            Testbed.await(
                     "the move",
                     () -> !testbed.mover.isAlive()
                             || !testbed.backend.moveProgress().equals(before));

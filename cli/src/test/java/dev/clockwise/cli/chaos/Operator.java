@@ -91,7 +91,7 @@ final class Operator {
             server.kill();
             server.deleteData();
             server.start();
-            Testbed.awaitStartup(
+            Testbed.await(
                     server.toString(), () -> testbed.callServer(server, "PING").startsWith("+"));
         }
     }

@@ -3,7 +3,6 @@ package dev.clockwise.cli.chaos;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.util.Objects.requireNonNull;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Topology;
 import dev.clockwise.cli.trial.Program;
@@ -30,6 +29,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** The machines of one run, and the ways to talk to them. */
@@ -46,7 +46,7 @@ final class Testbed {
     static final int REDIS_PORT = 6379;
 
     private static final int ADMIN_PORT = 7070;
-    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
 
     final ChaosOptions options;
@@ -96,7 +96,7 @@ final class Testbed {
                 "#!/bin/sh\nexec " + quote(clockwise) + " \"$@\"\n");
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
         Topology topology = backend.start();
-        awaitStartup("the store", () -> {
+        await("the store", () -> {
             try (Store opened = Stores.open(store.uri())) {
                 if (opened.read().isEmpty()) {
                     StoreSource.create(opened, Revision.of(1, topology), "first", false);
@@ -109,7 +109,7 @@ final class Testbed {
             startRouter(addMachine("router-" + zone, zone), routerSettings + backend.routerSettings());
         }
         for (Machine router : routers) {
-            awaitStartup(router.toString(), () -> queryAdmin(router, "/readyz").status() == 200);
+            await(router.toString(), () -> queryAdmin(router, "/readyz").status() == 200);
         }
         backend.onRoutersStarted();
         recordConditions();
@@ -148,9 +148,9 @@ final class Testbed {
         return machine;
     }
 
-    static void awaitStartup(String what, Callable<Boolean> condition) {
-        await(what)
-                .atMost(STARTUP_TIMEOUT)
+    static void await(String what, Callable<Boolean> condition) {
+        Awaitility.await(what)
+                .atMost(WAIT_TIMEOUT)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions()
