@@ -50,6 +50,30 @@ class StatusAdviceTest {
     }
 
     @Test
+    void partitionIsDescribedForEachRouterAndNotAsALossOfCopies() throws IOException {
+        String serving = serve(failedOver(TIMEOUT));
+        String cutOff = serve(new Response()
+                .node("a", "up", "out-of-sync")
+                .problem("no-in-sync-copy", null, "no copy", 1)
+                .down("b", "in-sync", TIMEOUT)
+                .down("c", "in-sync", TIMEOUT));
+
+        assertThat(advice(serving + "," + cutOff).findValuesAsString("title"))
+                .containsExactly(
+                        "b, c are unreachable from " + cutOff + ". 100.0 % of keys fail at " + cutOff + ".",
+                        "a is unreachable from " + serving + ".");
+        assertThat(advice(serving + "," + cutOff).get(0).toString()).contains("All keys are served by " + serving);
+    }
+
+    @Test
+    void routerThatServesReadsUnderAnOutdatedVersionIsReported() throws IOException {
+        Response outdated = new Response().with("storeAway", "timeout").problem("stale-topology", null, "timeout", 0);
+        outdated.fleet.put("version", 6);
+
+        assertThat(advice(serve(outdated, new Response())).toString()).contains("may be returning stale values");
+    }
+
+    @Test
     void silentNodeIsNotReplacedUntilEveryConnectedRouterWasAsked() throws IOException {
         String first = serve(failedOver(TIMEOUT).connectedRouters(2));
 

@@ -77,7 +77,7 @@ public record Headline(
                 .toList();
     }
 
-    private static String shortId(Node node) {
+    static String shortId(Node node) {
         return Formatting.truncate(Formatting.escape(node.id()), MAX_ID_LENGTH);
     }
 
@@ -167,6 +167,8 @@ public record Headline(
 
     private static Optional<Headline> hotKeyHeadline(FleetSnapshot fleet) {
         return fleet.busiestKeys().stream()
+                .filter(key ->
+                        fleet.health().readableShare() == 1) // an unreadable key also drops out of the near cache
                 .filter(key -> key.load().hotDuration() != null && !key.cached())
                 .findFirst()
                 .map(key -> new Headline(

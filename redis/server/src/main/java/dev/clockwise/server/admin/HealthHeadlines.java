@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the health problems of a fleet's routers into headlines that state what is wrong, which keys are affected, and
@@ -27,16 +28,20 @@ import java.util.stream.Stream;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class HealthHeadlines {
 
-    private static final int MAX_DETAIL_LENGTH = 160;
-    private static final int MAX_ROUTER_NAMES = 5;
+    private static final int MAX_DETAIL_LENGTH = 300;
+    private static final int MAX_LISTED_NAMES = 5;
     private static final String GUIDE = "docs/guides/failures.md";
     private static final String CLUSTER_REPAIRS = "docs/reference/redis-cluster.md#repairs";
 
     /** A problem, and the router that reports it. */
     private record Report(RouterView view, HealthProblem problem) {}
 
-    /** What the reports of one headline have in common. */
-    private record Topic(HealthCause cause, boolean reachedByOtherRouter) {}
+    /**
+     * What the reports of one headline have in common.
+     *
+     * @param cutOffRouter the router that cannot reach nodes that others reach; null if that is not the problem
+     */
+    private record Topic(HealthCause cause, @Nullable String cutOffRouter) {}
 
     private final SuggestedCommands commands;
     private final Map<String, Instant> failingSince;
@@ -95,17 +100,26 @@ public final class HealthHeadlines {
         HealthCause cause = report.view().has(HealthCause.ISOLATED) && !SuggestedCommands.isRefused(problem)
                 ? HealthCause.ISOLATED
                 : problem.cause();
-        return new Topic(
-                cause,
-                cause == HealthCause.NODE_DOWN
-                        && !report.view().reaches(problem.node().id())
-                        && views.stream()
-                                .anyMatch(other -> other.reaches(problem.node().id())));
+        RouterView view = report.view();
+        boolean isCutOff = switch (cause) {
+            case NODE_DOWN -> isReachedOnlyByOthers(problem.node().id(), view, views);
+            case NO_IN_SYNC_COPY ->
+                views.stream().anyMatch(other -> other.health().readableShare() == 1)
+                        && view.health().problems(HealthCause.NODE_DOWN).stream()
+                                .anyMatch(down ->
+                                        isReachedOnlyByOthers(down.node().id(), view, views));
+            default -> false;
+        };
+        return isCutOff ? new Topic(HealthCause.NODE_DOWN, view.router()) : new Topic(cause, null);
+    }
+
+    private static boolean isReachedOnlyByOthers(String nodeId, RouterView view, List<RouterView> views) {
+        return !view.reaches(nodeId) && views.stream().anyMatch(other -> other.reaches(nodeId));
     }
 
     private Headline describe() {
         return switch (topic.cause()) {
-            case NODE_DOWN -> topic.reachedByOtherRouter() ? networkProblem() : nodeDown();
+            case NODE_DOWN -> topic.cutOffRouter() != null ? networkProblem() : nodeDown();
             case NODE_FLUSHED ->
                 headline(
                         "flushed",
@@ -153,16 +167,17 @@ public final class HealthHeadlines {
                         "isolated",
                         "A router is isolated.",
                         "Neither the topology store nor a majority of the in-sync nodes responds to " + reporters()
-                                + ", so reads that could be stale are refused there. Access to the store is enough to end"
-                                + " this: check the network, and start the store if it has stopped. The servers may be"
-                                + " healthy, so leave them running.",
+                                + ", so reads that could be stale are refused there. Check its network to the store and the"
+                                + " nodes, and start the store if it has stopped. The servers may be healthy, so leave"
+                                + " them running.",
                         "");
             case STORE_UNWRITABLE ->
                 headline(
                         "store",
                         "The store rejects writes.",
                         describeCause() + "No failover, move or recovery can be published by " + reporters()
-                                + ". Check the store's free space and permissions, and leave all servers running.",
+                                + ". Leave all servers running, and see " + GUIDE
+                                + "#the-topology-store-is-unavailable.",
                         "");
             case UNCOVERED_SLOTS ->
                 headline(
@@ -204,12 +219,17 @@ public final class HealthHeadlines {
     }
 
     private Headline networkProblem() {
-        String from = "unreachable from " + reporters() + ".";
+        List<String> ids = affectedNodes()
+                .map(node -> Headline.shortId(Node.of(node.id())))
+                .toList();
+        String serving = listRouters(commands.views().stream()
+                .filter(other -> !other.equals(view) && other.health().writableShare() == 1));
         return headline(
                 "network",
-                describeNodes("is " + from, "are " + from),
-                describeCause() + "Another router reaches the same server, so do not restart or replace it. Repair the"
-                        + " network, or send clients to another router.",
+                Formatting.list(ids, MAX_LISTED_NAMES) + (ids.size() == 1 ? " is" : " are") + " unreachable from "
+                        + reporters() + ".",
+                "Another router reaches each of these servers, so do not restart or replace them. Repair the network."
+                        + (serving.isEmpty() ? "" : " All keys are served by " + serving + "."),
                 "");
     }
 
@@ -335,7 +355,11 @@ public final class HealthHeadlines {
                         + (connected.isEmpty()
                                 ? "See " + GUIDE + "#the-topology-store-is-unavailable."
                                 : "The store is reachable from " + listRouters(connected.stream())
-                                        + ", so check the network and credentials of " + reporters() + "."),
+                                        + ", so check the network and credentials of " + reporters() + ".")
+                        + (view.backend().equals("replicated")
+                                        && connected.stream().anyMatch(other -> other.version() > view.version())
+                                ? " It has missed a newer version, and may be returning stale values."
+                                : ""),
                 "");
     }
 
@@ -356,13 +380,14 @@ public final class HealthHeadlines {
     }
 
     private String describeImpact() {
+        String where = commands.views().size() > 1 ? " at " + view.router() : "";
         if (health.readableShare() == 0 && view.isCluster()) {
-            return "All keys fail.";
+            return "All keys fail" + where + ".";
         }
         String writes = percent(1 - health.writableShare());
         return health.readableShare() == 1
-                ? "Writes fail for " + writes + " of keys."
-                : percent(1 - health.readableShare()) + " of keys fail"
+                ? "Writes fail for " + writes + " of keys" + where + "."
+                : percent(1 - health.readableShare()) + " of keys fail" + where
                         + (health.writableShare() < health.readableShare() ? "; writes fail for " + writes + "." : ".");
     }
 
@@ -400,6 +425,6 @@ public final class HealthHeadlines {
     }
 
     private static String listRouters(Stream<RouterView> views) {
-        return Formatting.list(views.map(RouterView::router).distinct().toList(), MAX_ROUTER_NAMES);
+        return Formatting.list(views.map(RouterView::router).distinct().toList(), MAX_LISTED_NAMES);
     }
 }

@@ -70,6 +70,7 @@ final class TopologyEndpoint implements AdminEndpoint {
                         .text("reads", options.reads().name().toLowerCase(Locale.ROOT))
                         .number("largestKey", options.largestKey())
                         .text("lostKeys", options.lostKeys().name().toLowerCase(Locale.ROOT))
+                        .text("staleReads", options.refusesStaleReads() ? "refuse" : "allow")
                         .number("unavailableShare", cluster.monitor().health().shareWithoutInSyncCopy())
                         .text("problem", cluster.router().replicationMeter().problem()));
     }
