@@ -47,7 +47,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
      */
     private static final int PERMISSION_INTERVAL_SECONDS = 60;
 
-    /** Interval between the PINGs that show a router to be alive if its health checks are less frequent. */
+    /** Interval at which the records are repeated to show that a router is alive, if its health checks are less frequent. */
     private static final int HEARTBEAT_INTERVAL_SECONDS = 5;
 
     private static final int POST_CUTOVER_DELAY_MILLIS = 20;
@@ -117,7 +117,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
         refresh();
         if (sendsHeartbeats && ticks % HEARTBEAT_INTERVAL_SECONDS == 0) {
             for (Announcement announcement : announcements.values()) {
-                CompletableFuture<?> unused = announcement.client().execute("PING");
+                CompletableFuture<?> unused = announcement.client().execute("CLIENT", "SETNAME", announcement.name());
             }
         }
         if (ticks % CHECK_INTERVAL_SECONDS == 0 && !announcements.isEmpty()) {
