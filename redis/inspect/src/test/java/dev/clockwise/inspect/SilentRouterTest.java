@@ -3,6 +3,7 @@ package dev.clockwise.inspect;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
@@ -17,6 +18,7 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.InfoReply;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,7 @@ class SilentRouterTest {
 
     @Test
     void routerWithoutHealthChecksSendsHeartbeats() throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "subcommands are counted separately since Redis 7.0");
         try (RedisServer server = RedisServer.start();
                 TestClient direct = server.connect();
                 Router router = Router.connect(
@@ -82,9 +85,9 @@ class SilentRouterTest {
                 PresenceAnnouncer announcer = new PresenceAnnouncer(router.fleet(), Duration.ZERO)) {
             announcer.start(Duration.ofMillis(10));
 
-            await().until(() -> ClientEntry.parseList(direct.call("CLIENT LIST")).stream()
-                    .anyMatch(client -> client.name().owner().contains(",serves:")
-                            && client.command().equals("ping")));
+            await().until(() ->
+                    InfoReply.parse(direct.call("INFO commandstats")).number("cmdstat_client|setname") > 20);
+            assertThat(direct.call("INFO commandstats")).doesNotContain("cmdstat_ping");
         }
     }
 }
