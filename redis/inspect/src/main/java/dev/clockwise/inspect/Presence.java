@@ -69,7 +69,7 @@ public record Presence(
                 .hashCode());
     }
 
-    /** Returns whether a connection has been unused for so long that it does not show that its router is alive. */
+    /** Returns whether a connection has been idle for too long to prove that its router is alive. */
     static boolean isIdle(ClientEntry client) {
         return client.number("idle") > MAX_IDLE_SECONDS;
     }
