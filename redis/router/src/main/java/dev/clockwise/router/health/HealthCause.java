@@ -35,7 +35,13 @@ public enum HealthCause {
     /** The router cannot rule out that it has missed a failover, so it refuses reads that could be stale. */
     ISOLATED,
     /** The topology store of a replicated fleet rejects this router's writes, so it cannot publish a failover. */
-    STORE_UNWRITABLE;
+    STORE_UNWRITABLE,
+    /** The server at a node's address has another node's data, or data that is not known to belong to this fleet. */
+    WRONG_SERVER,
+    /** No seed in the address of a Redis Cluster is one of its members, so a restarted router could not find it. */
+    STALE_SEEDS,
+    /** A password or certificate file is unusable or is rejected, so a new connection or a restart could fail. */
+    CREDENTIALS;
 
     /** Returns the name in metrics and JSON, such as {@code node-down}. */
     public String label() {

@@ -180,7 +180,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
         link = opened;
         queue.attach(opened);
-        Handshake started = new Handshake(errors.address(), name, call -> queue.sendAhead(opened, call));
+        Handshake started = dialer.newHandshake(node, errors.address(), name, call -> queue.sendAhead(opened, call));
         handshake = started;
         CompletableFuture<?> unused = started.run(protocol, queue.oldestRoutingVersion(versions), dialer.lastStep())
                 .thenAccept(result -> afterHandshake(opened, started, result))

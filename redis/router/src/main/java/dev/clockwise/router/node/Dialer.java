@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.Node;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,6 +13,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +85,10 @@ public final class Dialer {
 
     ConnectionKiller killer() {
         return killer;
+    }
+
+    Handshake newHandshake(Node node, NodeAddress address, ConnectionName name, Consumer<Call> channel) {
+        return new Handshake(node, address, name, channel);
     }
 
     Handshake.Step lastStep() {

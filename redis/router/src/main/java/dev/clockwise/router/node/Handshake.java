@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.Node;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
@@ -46,6 +47,7 @@ public final class Handshake {
     /** The client name carries a version below the server's minimum, but the router has since caught up. */
     record Outdated(long minVersion) implements Result {}
 
+    private final Node node;
     private final NodeAddress address;
     private final ConnectionName name;
     private final NodeClient client;
@@ -54,7 +56,8 @@ public final class Handshake {
     private String runId = UNKNOWN_RUN_ID;
     private boolean clusterNode;
 
-    Handshake(NodeAddress address, ConnectionName name, Consumer<Call> channel) {
+    Handshake(Node node, NodeAddress address, ConnectionName name, Consumer<Call> channel) {
+        this.node = node;
         this.address = address;
         this.name = name;
         this.client = NodeClient.over(channel);
@@ -159,6 +162,11 @@ public final class Handshake {
     /** Returns a client whose commands are sent before all waiting calls. */
     public NodeClient client() {
         return client;
+    }
+
+    /** Returns the node that the channel was opened for. */
+    public Node node() {
+        return node;
     }
 
     public NodeAddress address() {

@@ -201,6 +201,24 @@ public final class HealthHeadlines {
                         "A router that starts during an outage could serve the wrong cluster. Remove the"
                                 + " seed node from the cluster:// address.",
                         "");
+            case WRONG_SERVER ->
+                headline(
+                        "wrong-server",
+                        describeNodes("has the wrong server.", "have the wrong servers."),
+                        describeCause(),
+                        "");
+            case STALE_SEEDS ->
+                headline(
+                        "seed",
+                        "No seed is a member of the cluster.",
+                        describeCause() + "Do not restart a router until the cluster:// address names a member.",
+                        "");
+            case CREDENTIALS ->
+                headline(
+                        "credentials",
+                        "A password or certificate needs attention.",
+                        describeCause() + "Do not restart " + reporters() + " or the servers until it is corrected.",
+                        "");
             case SENTINEL_UNREACHABLE ->
                 headline(
                         "sentinel",
