@@ -18,6 +18,10 @@ final class ConnectionName {
     private final LongSupplier currentVersion;
     private final Runnable retryLater;
     ConnectionRole role = ConnectionRole.ROUTER;
+
+    /** Whether the connection only tests an address of the node's host name, which may not be the one in use. */
+    boolean addressProbe;
+
     private long sentVersion = NO_VERSION;
     /** The version at which an interrupted handshake was last retried. */
     private long lastRetryVersion = NO_VERSION;

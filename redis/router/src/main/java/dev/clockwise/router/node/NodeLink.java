@@ -14,6 +14,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Receives the channel's events. */
     interface Listener {
+
+        /** Passes the address to dial for a server to {@code connect}, in the link's event loop, or fails the link. */
+        default void resolve(NodeLink link, NodeAddress server, Consumer<NodeAddress> connect) {
+            connect.accept(server);
+        }
 
         void onConnected(NodeLink link);
 
@@ -82,6 +88,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
         this.maxReplyBytes = Math.min(limits.frameBytes(), memory.maxReplyBytes());
         this.lastReadNanos = LoopClock.nanoTime(writeBatcher.loop());
+    }
+
+    /** Lets the listener choose the IP address at which this link reaches a server. */
+    void resolve(NodeAddress server, Consumer<NodeAddress> connect) {
+        listener.resolve(this, server, connect);
     }
 
     /** Writes a call, followed by an end marker if it needs one. */
