@@ -3,8 +3,9 @@ package dev.clockwise.router.replication;
 import static dev.clockwise.router.testing.ReplicatedFleet.ask;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.RedisServer;
@@ -79,6 +80,7 @@ class ScriptKeyFallbackTest {
             ZUNION 1 zset                                       | ''
             """)
     void wrapperReportsTheWrittenKeysAndNoOtherArguments(String command, String keys) throws IOException {
+        assumeTrue(runsInScripts(command), "this server version does not run the command in a script");
         for (RedisServer server : List.of(renamed, denied)) {
             try (TestClient client = server.connect()) {
                 for (String line : List.of(
@@ -97,9 +99,6 @@ class ScriptKeyFallbackTest {
 
                 String reply = ask(client, "EVAL", wrapped, "0", ScriptWrapper.lastArgument(false));
 
-                assumeFalse(
-                        reply.matches("(?s)-.*(Unknown (Redis )?command|not allowed from script).*"),
-                        "this server version does not run the command in a script");
                 assertThat(reply).doesNotStartWith("-");
                 List<byte[]> written = new ArrayList<>();
                 ScriptWrapper.unwrap(Unpooled.copiedBuffer(reply, UTF_8), written)
@@ -112,6 +111,16 @@ class ScriptKeyFallbackTest {
                         .isEqualTo(keys);
             }
         }
+    }
+
+    private static boolean runsInScripts(String command) {
+        RedisBinary server = RedisServer.version();
+        return switch (command.split(" ", 2)[0]) {
+            case "LMPOP", "ZMPOP", "BLMPOP" -> server.isAtLeast(7, 0);
+            case "BLMOVE", "BLPOP", "BZPOPMIN" -> server.isAtLeast(7, 2);
+            case "MSETEX" -> server.product().equals("Valkey") ? server.isAtLeast(9, 1) : server.isAtLeast(8, 4);
+            default -> true;
+        };
     }
 
     @Test
