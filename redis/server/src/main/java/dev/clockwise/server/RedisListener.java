@@ -49,6 +49,7 @@ public final class RedisListener implements AutoCloseable {
     private final String clusterName;
     private final int maxClients;
     private final ClientAcceptor acceptor;
+    private final ClientFilter filter;
     private final Channel channel;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
@@ -76,6 +77,7 @@ public final class RedisListener implements AutoCloseable {
         int loops = router.fleet().loops().size();
         descriptors.reserve(() -> OpenFileLimits.descriptorsForNodes(
                 router.fleet().table().topology().nodes().size(), loops));
+        filter = new ClientFilter(options.clients(), descriptors, acceptor.rejections());
         ServerBootstrap bootstrap = new ServerBootstrap();
         threads.loops().enableKeepAlive(bootstrap);
         ChannelFuture bound = bootstrap
@@ -86,7 +88,7 @@ public final class RedisListener implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, REPLY_WATER_MARK)
-                .handler(new ClientFilter(options.clients(), descriptors, acceptor.rejections()))
+                .handler(filter)
                 .childHandler(acceptor)
                 .bind(options.address())
                 .awaitUninterruptibly();
@@ -218,7 +220,7 @@ public final class RedisListener implements AutoCloseable {
     /** Shuts down gracefully: stops accepting clients, waits up to {@code timeout} for pending replies, and closes. */
     public void drain(Duration timeout) {
         startDraining();
-        threads.await(timeout, clients().all()::isEmpty);
+        threads.await(timeout, this::isDrained);
         close();
     }
 
@@ -227,7 +229,16 @@ public final class RedisListener implements AutoCloseable {
         draining = true;
         LOG.info("cluster {} is draining: accepting no new clients and finishing pending replies", clusterName);
         await(channel.close());
+        // A client that was just accepted has no session until its event loop has run.
+        if (!closed.get()) {
+            router.fleet().loops().forEach(loop -> await(loop.eventLoop().submit(() -> {})));
+        }
         clients().all().forEach(client -> client.session().drain());
+    }
+
+    /** Returns whether all clients are gone. A socket outlives its session while the client reads its last replies. */
+    boolean isDrained() {
+        return clients().all().isEmpty() && filter.connectedClients() == 0;
     }
 
     /** Closes immediately, dropping pending replies. Idempotent. */

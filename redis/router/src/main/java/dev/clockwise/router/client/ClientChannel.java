@@ -14,7 +14,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -28,13 +27,11 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
 
-    /** Grace period before the socket of a rejected client is closed. */
-    private static final long LINGER_SECONDS = 10;
-
     private final Channel channel;
     private final OutputBuffer output;
     private final ClientSession session;
     private boolean receivedData;
+    private boolean lingering;
 
     /** Set when replies can no longer be written. As in Redis, requests already received are still executed. */
     private boolean outputClosed;
@@ -66,8 +63,8 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            if (session.isClosed()) {
-                close();
+            if (lingering || session.isClosed()) {
+                output.whenWritten(this::abort);
             } else {
                 session.onInputClosed();
             }
@@ -128,7 +125,11 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public void writeMessage(ByteBuf message) {
-        writeReply(message);
+        if (lingering) {
+            message.release();
+        } else {
+            writeReply(message);
+        }
     }
 
     @Override
@@ -146,24 +147,6 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
         output.whenWritten(callback);
     }
 
-    /**
-     * Drains the input before closing, because closing a socket with unread data sends a TCP reset that discards the
-     * last reply.
-     */
-    @Override
-    public void closeLingering() {
-        setReading(true);
-        output.whenWritten(() -> {
-            if (channel instanceof DuplexChannel socket && !socket.isInputShutdown()) {
-                Future<?> unused = socket.shutdownOutput();
-                Future<?> timer = channel.eventLoop().schedule(this::abort, LINGER_SECONDS, TimeUnit.SECONDS);
-                channel.closeFuture().addListener(closed -> timer.cancel(false));
-            } else {
-                abort();
-            }
-        });
-    }
-
     @Override
     public void abort() {
         if (outputClosed) {
@@ -179,17 +162,30 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public void setReading(boolean enabled) {
-        if (channel.config().isAutoRead() != enabled) {
+        if (!lingering && channel.config().isAutoRead() != enabled) {
             channel.config().setAutoRead(enabled);
         }
     }
 
     @Override
     public void close() {
-        if (outputClosed) {
+        if (outputClosed || !receivedData) {
             abort();
-        } else {
-            output.whenWritten(this::abort);
+        } else if (!lingering) {
+            // Only a rejected client's session is already closed. That client is usually in the middle of a request.
+            LingeringClose linger =
+                    new LingeringClose(session.isClosed() || !session.requests().isEmpty());
+            channel.pipeline().addFirst(linger);
+            setReading(true);
+            lingering = true;
+            output.whenWritten(() -> {
+                session.close();
+                if (channel instanceof DuplexChannel socket && !socket.isInputShutdown()) {
+                    linger.shutDownOutput(socket);
+                } else {
+                    abort();
+                }
+            });
         }
     }
 

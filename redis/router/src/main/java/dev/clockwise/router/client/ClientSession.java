@@ -298,7 +298,7 @@ public final class ClientSession {
         if (sendError) {
             sink.writeReply(encodeError(kind.code() + " this client " + reason
                     + ": closing the connection; use shorter pipelines, or raise -Xmx"));
-            sink.closeLingering();
+            sink.close();
         } else {
             sink.abort();
         }
@@ -348,10 +348,10 @@ public final class ClientSession {
 
     private void finish() {
         loop.eventLoop().execute(() -> {
-            if (!closed && closingWithError) {
-                close();
-                sink.closeLingering();
-            } else if (!closed) {
+            if (!closed) {
+                if (closingWithError) {
+                    close();
+                }
                 sink.close();
             }
         });

@@ -26,11 +26,6 @@ public interface ReplySink {
     /** Runs a callback once the currently pending bytes are written or the client disconnects. */
     default void whenWritten(Runnable callback) {}
 
-    /** Like {@link #close}, but ensures that a client which is still sending can read its last reply. */
-    default void closeLingering() {
-        close();
-    }
-
     /**
      * Returns whether the sink can accept more output. The sink must call {@link ClientSession#resume} when it becomes
      * writable again.
@@ -40,7 +35,7 @@ public interface ReplySink {
     /** Enables or disables reading from the client. This method is idempotent. */
     void setReading(boolean enabled);
 
-    /** Closes the connection after the pending output is written. */
+    /** Closes the connection after the pending output is delivered, even to a client that is still sending. */
     void close();
 
     /** Closes the connection immediately and discards pending output. */

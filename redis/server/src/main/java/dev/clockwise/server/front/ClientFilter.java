@@ -32,6 +32,11 @@ public final class ClientFilter extends ChannelInboundHandlerAdapter {
         this.rejections = rejections;
     }
 
+    /** Returns the number of open client sockets. Thread-safe. */
+    public int connectedClients() {
+        return connectedClients.get();
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext listener, Object accepted) {
         Channel client = (Channel) accepted;

@@ -1,0 +1,120 @@
+package dev.clockwise.server;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that a client which is still sending receives the reply to every executed command when the router disconnects it. */
+class LingeringCloseTest {
+    private static final Path FILES = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final String PLAINTEXT = "plaintext";
+    private static final String POP = "LPOP jobs\r\n";
+    private static final int IN_FLIGHT = 100;
+    private static final int JOB_BYTES = 5000;
+    private static final int REPLY_BYTES = ("$" + JOB_BYTES + "\r\n\r\n").length() + JOB_BYTES;
+
+    @TempDir
+    private Path folder;
+
+    @AutoClose
+    private RedisServer redis;
+
+    @BeforeEach
+    void startRedis() throws Exception {
+        redis = RedisServer.start();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plaintext, ''", "TLSv1.2, ''", "TLSv1.3, ''", "plaintext, QUIT", "TLSv1.3, QUIT", "plaintext, *x"})
+    void workerReceivesEveryPoppedJob(String protocol, String lastRequest) throws Exception {
+        try (TestServer site = startRouter(protocol);
+                TestClient direct = redis.connect()) {
+            direct.call("RPUSH jobs" + (" " + "j".repeat(JOB_BYTES)).repeat(IN_FLIGHT));
+            CompletableFuture<Void> drained;
+            try (Socket worker = connect(site, protocol)) {
+                worker.getOutputStream().write((POP.repeat(IN_FLIGHT) + lastRequest + "\r\n").getBytes(US_ASCII));
+                await().until(() -> direct.call("LLEN jobs").equals(":0\r\n"));
+                direct.call("RPUSH jobs late");
+                drained = drain(site);
+                await().until(() -> site.listener().clients().all().stream()
+                        .allMatch(client -> client.session().isClosing()));
+
+                for (int job = 0; job < IN_FLIGHT; job++) {
+                    worker.getOutputStream().write(POP.getBytes(US_ASCII));
+                    assertThat(worker.getInputStream().readNBytes(REPLY_BYTES)).hasSize(REPLY_BYTES);
+                }
+                assertThat(worker.getInputStream().readAllBytes())
+                        .asString(US_ASCII)
+                        .matches("|\\+OK\r\n|-ERR Protocol error.*\r\n");
+            }
+            drained.get(1, TimeUnit.MINUTES);
+            assertThat(direct.call("LLEN jobs")).isEqualTo(":1\r\n");
+        }
+    }
+
+    @Test
+    void drainEndsAlthoughAnIdleClientStaysConnected() throws Exception {
+        try (TestServer site = startRouter("TLSv1.3");
+                TestClient idle = new TestClient(connect(site, "TLSv1.3"))) {
+            assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
+
+            drain(site).get(1, TimeUnit.MINUTES);
+
+            assertThat(idle.isClosed()).isTrue();
+        }
+    }
+
+    private static CompletableFuture<Void> drain(TestServer site) {
+        return CompletableFuture.runAsync(() -> site.listener().drain(Duration.ofHours(1)));
+    }
+
+    private TestServer startRouter(String protocol) throws IOException {
+        String tls = protocol.equals(PLAINTEXT)
+                ? ""
+                : ", tls: { certificate: %s, key: %s }"
+                        .formatted(FILES.resolve("server.crt"), FILES.resolve("server.key"));
+        return TestServer.ofDocument(folder, """
+                clockwise: 1
+                admin: off
+                clusters: [{ name: site, listen: "127.0.0.1:0", topology: topology.yaml%s }]
+                """.formatted(tls), List.of(redis.port()));
+    }
+
+    private static Socket connect(TestServer site, String protocol) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port());
+        socket.setSoTimeout(30_000);
+        socket.setTcpNoDelay(true);
+        if (protocol.equals(PLAINTEXT)) {
+            return socket;
+        }
+        JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(FILES.resolve("server.crt").toFile())
+                .build();
+        SSLSocket secure =
+                (SSLSocket) tls.context().getSocketFactory().createSocket(socket, "localhost", site.port(), true);
+        secure.setEnabledProtocols(new String[] {protocol});
+        return secure;
+    }
+}
