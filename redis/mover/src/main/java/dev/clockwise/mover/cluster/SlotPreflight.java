@@ -2,6 +2,7 @@ package dev.clockwise.mover.cluster;
 
 import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.preflight.AofReplayCheck;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.text.Formatting;
@@ -90,6 +91,10 @@ public record SlotPreflight(
         }
         incomingBytes.forEach((target, bytes) ->
                 checkMemory(target, cluster.info(target, "INFO memory"), bytes).ifPresent(findings::add));
+        for (String target : incomingBytes.keySet()) {
+            AofReplayCheck.check(target, cluster.info(target, "INFO"), command -> cluster.execute(target, command))
+                    .ifPresent(findings::add);
+        }
         big.sort(Comparator.comparingLong(BigKey::bytes).reversed());
         findings.sort(Comparator.comparing(PreflightFinding::level));
         return new SlotPreflight(

@@ -76,6 +76,7 @@ final class ServerChecks {
                 }
                 checkMemory(target);
                 checkSettings(target);
+                target.aofReplay().ifPresent(findings::add);
                 if (!target.inTargetCluster()) {
                     checkConflictingKeys(target);
                 }

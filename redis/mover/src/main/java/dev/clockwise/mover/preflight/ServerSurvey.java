@@ -13,6 +13,7 @@ import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param dumpFormat the {@code DUMP} format version; 0 if unknown or if keys are not replicated
  * @param permissions the result of checking which required commands the server allows
  * @param directClients the addresses of clients that access keys without a router
+ * @param aofReplay the finding of {@link AofReplayCheck}, if the server is a target
  */
 record ServerSurvey(
         Node node,
@@ -36,7 +38,8 @@ record ServerSurvey(
         List<ConnectedRouters.RouterEntry> routers,
         List<ClusterReadiness> readiness,
         List<String> directClients,
-        KeySample keys) {
+        KeySample keys,
+        Optional<PreflightFinding> aofReplay) {
 
     private static final Pattern CLOCKWISE_CLIENT_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
 
@@ -74,7 +77,11 @@ record ServerSurvey(
                         .values()),
                 ClusterReadiness.parseAll(clients),
                 directClients(clients),
-                keys);
+                keys,
+                isTarget
+                        ? AofReplayCheck.check(
+                                name(connection.node()), info, line -> connection.call((Object[]) line.split(" ", -1)))
+                        : Optional.empty());
     }
 
     private static @Nullable Boolean readPersistenceEnabled(BlockingNodeClient connection, InfoReply info) {
@@ -150,7 +157,11 @@ record ServerSurvey(
 
     /** Returns the Redis version as a number, such as 602 for 6.2. */
     int versionNumber() {
-        Matcher version = Pattern.compile("([0-9]{1,3})\\.([0-9]{1,3})").matcher(text("redis_version"));
+        return versionNumber(info);
+    }
+
+    static int versionNumber(InfoReply info) {
+        Matcher version = Pattern.compile("([0-9]{1,3})\\.([0-9]{1,3})").matcher(info.text("redis_version"));
         return version.find() ? 100 * Integer.parseInt(version.group(1)) + Integer.parseInt(version.group(2)) : 0;
     }
 

@@ -364,6 +364,7 @@ class PreflightTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                keys);
+                keys,
+                Optional.empty());
     }
 }
