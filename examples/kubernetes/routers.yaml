@@ -27,7 +27,8 @@ spec:
   template:
     metadata: { labels: { app: clockwise, clockwise-store: client } }
     spec:
-      terminationGracePeriodSeconds: 20
+      # Longer than the preStop delay plus the drain time.
+      terminationGracePeriodSeconds: 30
       securityContext: { runAsNonRoot: true, fsGroup: 10001 }
       containers:
         - name: router
@@ -38,6 +39,8 @@ spec:
           ports: [{ name: redis, containerPort: 7379 }, { name: admin, containerPort: 7070 }]
           livenessProbe: { httpGet: { path: /livez, port: admin, scheme: HTTPS }, initialDelaySeconds: 10, timeoutSeconds: 3 }
           readinessProbe: { httpGet: { path: /readyz, port: admin, scheme: HTTPS }, periodSeconds: 5, timeoutSeconds: 3 }
+          # Keeps accepting clients until the Service has stopped sending new connections to this pod.
+          lifecycle: { preStop: { exec: { command: [sleep, "10"] } } }
           volumeMounts:
             - { name: config, mountPath: /etc/clockwise, readOnly: true }
             - { name: tls, mountPath: /etc/clockwise-tls, readOnly: true }
@@ -46,6 +49,13 @@ spec:
         - { name: config, secret: { secretName: clockwise } }
         - { name: tls, secret: { secretName: clockwise-tls } }
         - { name: state, emptyDir: {} }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: clockwise }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: clockwise } }
 ---
 apiVersion: v1
 kind: Service
