@@ -12,6 +12,7 @@ module dev.clockwise.topology {
     exports dev.clockwise.topology;
     exports dev.clockwise.topology.document;
     exports dev.clockwise.topology.file;
+    exports dev.clockwise.topology.secret;
     exports dev.clockwise.topology.store;
     exports dev.clockwise.topology.text to
             dev.clockwise.imports,

@@ -1,17 +1,16 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.router.node.NodeCredentials;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.server.NodeTlsContexts;
-import dev.clockwise.server.document.ClusterSettings;
-import dev.clockwise.server.document.PemFiles;
+import dev.clockwise.server.document.NodeSettings;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** TLS options for connections to Redis nodes: the trusted CAs and the client certificate. */
+/** The passwords and TLS files for connections to Redis nodes. */
 public final class NodeTlsOptions {
 
     @Option(
@@ -32,44 +31,73 @@ public final class NodeTlsOptions {
             description = "Private key for --nodes-certificate (PEM, PKCS #8).")
     private @Nullable Path key;
 
-    /** Returns the node options with these TLS settings applied, if any were specified. */
-    public NodeOptions applyTo(NodeOptions options) {
+    @Option(
+            names = "--nodes-password-file",
+            paramLabel = "FILE",
+            description = "File with the password for nodes whose address has none.")
+    private @Nullable Path passwordFile;
+
+    @Option(names = "--nodes-user", paramLabel = "USER", description = "User for --nodes-password-file.")
+    private @Nullable String user;
+
+    @Option(
+            names = "--sentinel-password-file",
+            paramLabel = "FILE",
+            description = "File with the password for Sentinels.")
+    private @Nullable Path sentinelPasswordFile;
+
+    @Option(names = "--sentinel-user", paramLabel = "USER", description = "User for --sentinel-password-file.")
+    private @Nullable String sentinelUser;
+
+    /** Loaded once, so that all connections of a command can fall back to the files' earlier content. */
+    private @Nullable NodeCredentials credentials;
+
+    /** Returns the node options with these credentials. */
+    public synchronized NodeOptions applyTo(NodeOptions options) {
         if ((certificate == null) != (key == null)) {
             throw new CliException("--nodes-certificate and --nodes-key must be used together, but only "
                     + (key == null ? "--nodes-certificate" : "--nodes-key") + " was given");
         }
-        PemFiles clientIdentity = certificate == null || key == null ? null : new PemFiles(certificate, key);
+        requirePassword("--nodes", user, passwordFile);
+        requirePassword("--sentinel", sentinelUser, sentinelPasswordFile);
         try {
-            return caFile == null && clientIdentity == null
-                    ? options
-                    : options.withTls(NodeTlsContexts.create(caFile, clientIdentity));
+            if (credentials == null) {
+                credentials = settings().applyTo(options).credentials();
+            }
+            return options.withCredentials(credentials);
         } catch (IOException e) {
             throw new CliException(String.valueOf(e.getMessage()), e);
         }
     }
 
+    private static void requirePassword(String prefix, @Nullable String user, @Nullable Path file) {
+        if (user != null && file == null) {
+            throw new CliException(prefix + "-user needs a password: add " + prefix + "-password-file");
+        }
+    }
+
+    private NodeSettings settings() {
+        return new NodeSettings(caFile, certificate, key, user, passwordFile, sentinelUser, sentinelPasswordFile);
+    }
+
     /** Formats the specified options as command-line arguments, each with a leading space. */
     public String toArguments() {
-        return toArguments(caFile, certificate, key);
+        return toArguments(settings());
     }
 
-    /** Formats the node TLS settings of a server document as command-line arguments, each with a leading space. */
-    public static String toArguments(ClusterSettings settings) {
-        Path ca = settings.nodesCa();
-        PemFiles identity = settings.nodesCertificate();
-        return toArguments(
-                ca == null ? null : ca.toAbsolutePath(),
-                identity == null ? null : identity.certificate().toAbsolutePath(),
-                identity == null ? null : identity.key().toAbsolutePath());
+    /** Formats settings as command-line arguments with absolute paths, each with a leading space. */
+    public static String toArguments(NodeSettings settings) {
+        return toArgument("--nodes-ca", settings.ca())
+                + toArgument("--nodes-certificate", settings.certificate())
+                + toArgument("--nodes-key", settings.key())
+                + toArgument("--nodes-user", settings.user())
+                + toArgument("--nodes-password-file", settings.passwordFile())
+                + toArgument("--sentinel-user", settings.sentinelUser())
+                + toArgument("--sentinel-password-file", settings.sentinelPasswordFile());
     }
 
-    private static String toArguments(@Nullable Path caFile, @Nullable Path certificate, @Nullable Path key) {
-        return toArgument("--nodes-ca", caFile)
-                + toArgument("--nodes-certificate", certificate)
-                + toArgument("--nodes-key", key);
-    }
-
-    private static String toArgument(String name, @Nullable Path file) {
-        return file == null ? "" : " " + name + " " + Formatting.shellQuote(file.toString());
+    private static String toArgument(String name, @Nullable Object value) {
+        Object shown = value instanceof Path file ? file.toAbsolutePath() : value;
+        return shown == null ? "" : " " + name + " " + Formatting.shellQuote(shown.toString());
     }
 }

@@ -2,6 +2,7 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.TopologySource;
@@ -70,9 +71,15 @@ final class ApplyOptions {
     }
 
     /** Publishes the new topology and reports the result to {@code messages}. */
-    void apply(TopologyLocation location, Revision before, Revision after, String command, Consumer<String> messages) {
+    void apply(
+            NodeTlsOptions credentials,
+            TopologyLocation location,
+            Revision before,
+            Revision after,
+            String command,
+            Consumer<String> messages) {
         try (TopologySource source = TopologySource.open(location.withSecrets())) {
-            TopologyPublisher publisher = new TopologyPublisher(location, source);
+            TopologyPublisher publisher = new TopologyPublisher(location, source, credentials);
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
                 AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());

@@ -3,6 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.StaleValues;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code --ask} option. Checks whether the nodes that gain keys already store stale values for them. */
@@ -32,6 +34,14 @@ public final class AskOption {
             description = "Which Redis nodes to check for stale values of the keys they gain: all, loopback or"
                     + " none (default: the CLOCKWISE_ASK environment variable, or all).")
     private String scope = "all";
+
+    @Mixin
+    private NodeTlsOptions credentials = new NodeTlsOptions();
+
+    /** Returns the command's credentials for the nodes. */
+    public NodeTlsOptions credentials() {
+        return credentials;
+    }
 
     /** Scans the nodes that gain keys for stale values, skipping the nodes that {@code --ask} excludes. */
     public StaleValues findStaleValues(Movement movement, long version) {
@@ -50,7 +60,12 @@ public final class AskOption {
         probes.values().removeIf(probe -> !probe.join());
         StaleValues staleValues = probes.isEmpty()
                 ? StaleValues.NONE
-                : StaleValues.scan(List.copyOf(probes.keySet()), movement.before(), movement.after(), version);
+                : StaleValues.scan(
+                        List.copyOf(probes.keySet()),
+                        movement.before(),
+                        movement.after(),
+                        version,
+                        credentials::applyTo);
         return new StaleValues(
                 staleValues.found(),
                 targets.stream()

@@ -233,6 +233,7 @@ public final class PlanCommand extends ReportCommand {
             writeOutputs(files, report, movement, after.revision());
             if (applyOptions.shouldApply(report)) {
                 applyOptions.apply(
+                        askOption.credentials(),
                         Objects.requireNonNull(currentLocation()),
                         before.revision(),
                         after.revision(),

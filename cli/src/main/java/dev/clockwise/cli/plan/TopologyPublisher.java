@@ -3,6 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentBackup;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
@@ -34,10 +35,12 @@ public final class TopologyPublisher {
             Pattern.compile("(?s)^((?:--address=|--replace=)?[^-=][^=]*=).*@");
 
     private final TopologyLocation location;
+    private final NodeTlsOptions credentials;
     private final TopologySource source;
 
     /** Creates a publisher. The caller remains responsible for closing the source. */
-    public TopologyPublisher(TopologyLocation location, TopologySource source) {
+    public TopologyPublisher(TopologyLocation location, TopologySource source, NodeTlsOptions credentials) {
+        this.credentials = credentials;
         this.location = location;
         this.source = source;
     }
@@ -112,7 +115,7 @@ public final class TopologyPublisher {
             messages.accept("nothing to apply: " + location + " stays at version " + before.version());
             return;
         }
-        RunningCleanup.find(next.topology(), source).ifPresent(cleanup -> {
+        RunningCleanup.find(next.topology(), source, credentials::applyTo).ifPresent(cleanup -> {
             throw new CliException(
                     "a move is still deleting keys (process " + cleanup.process() + ", connected to node "
                             + cleanup.node().quotedId() + " from " + cleanup.address()

@@ -134,7 +134,7 @@ abstract class ChangeCommand extends StoreCommand {
 
     private ChangeReport replace(TopologySource source, NamedTopology target) {
         Revision current = source.current();
-        TopologyPublisher publisher = new TopologyPublisher(store, source);
+        TopologyPublisher publisher = new TopologyPublisher(store, source, askOption.credentials());
         Revision next = nextRevision(current, target.revision());
         boolean hasChanges = !next.equals(current);
         if (expectedVersion == null && isDraft()) {

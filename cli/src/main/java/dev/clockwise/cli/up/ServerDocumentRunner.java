@@ -86,7 +86,7 @@ final class ServerDocumentRunner {
                                     .collect(Collectors.toMap(
                                             ClusterSettings::name,
                                             cluster -> RouterRegistration.commandTarget(
-                                                    cluster.topology(), NodeTlsOptions.toArguments(cluster))))),
+                                                    cluster.topology(), NodeTlsOptions.toArguments(cluster.nodes()))))),
                     server.clusters().stream()
                             .map(RouterServer.RunningCluster::source)
                             .anyMatch(EmbeddingSource::hasServers));

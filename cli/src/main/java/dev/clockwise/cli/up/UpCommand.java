@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
@@ -175,6 +176,9 @@ public final class UpCommand implements Callable<Integer> {
     @Mixin
     private ReadPolicyOptions reads = new ReadPolicyOptions();
 
+    @Mixin
+    private NodeTlsOptions credentials = new NodeTlsOptions();
+
     @Option(
             names = "--show-keys",
             description = "Show the names of the busiest keys in the admin API instead of their digests."
@@ -243,6 +247,10 @@ public final class UpCommand implements Callable<Integer> {
                 throw new CliException("-c cannot be combined with -t, --nodes, --embedded, --port, --threads or"
                         + " --admin-port: configure these in the server document");
             }
+            if (!credentials.toArguments().isEmpty()) {
+                throw new CliException(
+                        "-c cannot be combined with the --nodes-* and --sentinel-* options: set them under \"nodes\" in the server document");
+            }
             return new ServerDocumentRunner(terminal, config, format).serve(open);
         }
         if (embedded != null && topology.hasTopology()) {
@@ -305,8 +313,9 @@ public final class UpCommand implements Callable<Integer> {
             return null;
         }
         try {
-            Map<String, CommandTarget> targets =
-                    Map.of(listener.clusterName(), RouterRegistration.commandTarget(servedLocation(source), ""));
+            Map<String, CommandTarget> targets = Map.of(
+                    listener.clusterName(),
+                    RouterRegistration.commandTarget(servedLocation(source), credentials.toArguments()));
             return AdminServer.start(
                     options,
                     AdminContext.of(List.of(listener), Version.NUMBER, targets),
@@ -321,8 +330,8 @@ public final class UpCommand implements Callable<Integer> {
         return new RedisListenerOptions(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                         threads,
-                        FleetOptions.of(NodeOptions.of(
-                                        "clockwise-" + ProcessHandle.current().pid()))
+                        FleetOptions.of(credentials.applyTo(NodeOptions.of(
+                                        "clockwise-" + ProcessHandle.current().pid())))
                                 .withReadPolicy(readPolicy))
                 .withClients(ClientOptions.OPEN.withSlowlogUsers(
                         allowSlowlog ? List.of(Authenticator.DEFAULT_USER) : List.of()));
@@ -371,7 +380,9 @@ public final class UpCommand implements Callable<Integer> {
         if (location == null) {
             return new FixedTopologySource(topology.readInlineWithHashTags(terminal));
         }
-        return EmbeddingSource.openByName(location.withSecrets());
+        return location.isCluster()
+                ? ClusterSource.open(location.withSecrets(), credentials::applyTo)
+                : EmbeddingSource.openByName(location.withSecrets());
     }
 
     private void printStartupSummary(

@@ -17,6 +17,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.topology.text",
                         "dev.clockwise.topology.json",
                         "dev.clockwise.topology.tls",
+                        "dev.clockwise.topology.secret",
                         "dev.clockwise.topology.document",
                         "dev.clockwise.topology.store",
                         "dev.clockwise.topology.file",

@@ -5,6 +5,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Keys that a node already stores before a topology change makes it their owner. After the change, the node would serve
@@ -51,8 +53,9 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
      * Samples the target nodes ahead of a topology change. {@code version} is the current topology version. Takes at
      * most two seconds; nodes that fail are reported as unchecked.
      */
-    public static StaleValues scan(List<Node> targets, Placement before, Placement after, long version) {
-        try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, version, options -> options)) {
+    public static StaleValues scan(
+            List<Node> targets, Placement before, Placement after, long version, UnaryOperator<NodeOptions> options) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, version, options)) {
             return new Search(clientFactory, before, after, Set.of(), () -> true).run(targets, Duration.ofSeconds(2));
         }
     }

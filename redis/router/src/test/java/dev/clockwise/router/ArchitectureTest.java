@@ -58,6 +58,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.placement",
                         "dev.clockwise.topology",
                         "dev.clockwise.topology.document",
+                        "dev.clockwise.topology.secret",
                         "dev.clockwise.topology.store",
                         "dev.clockwise.topology.text",
                         "dev.clockwise.wire..",

@@ -12,7 +12,6 @@ import dev.clockwise.server.front.ClientOptions;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,7 +58,8 @@ public final class RouterServer implements AutoCloseable {
         RouterServer server = new RouterServer(ServerThreads.start(document.threads()));
         try {
             for (ClusterSettings settings : document.clusters()) {
-                server.startListener(settings, openSource(settings, sourceOpener));
+                NodeOptions nodes = nodeOptions(settings);
+                server.startListener(settings, nodes, openSource(settings, nodes, sourceOpener));
             }
             return server;
         } catch (IOException | RuntimeException e) {
@@ -69,21 +69,20 @@ public final class RouterServer implements AutoCloseable {
     }
 
     /**
-     * Opens a topology source. A Redis Cluster topology is read from the nodes themselves, so it needs their TLS
-     * settings.
+     * Opens a topology source. A Redis Cluster topology is read from the nodes themselves, so it needs their
+     * credentials.
      */
-    private static TopologySource openSource(ClusterSettings settings, Function<String, TopologySource> sourceOpener)
-            throws IOException {
+    private static TopologySource openSource(
+            ClusterSettings settings, NodeOptions nodes, Function<String, TopologySource> sourceOpener) {
         if (!ClusterAddress.isClusterUri(settings.topology())) {
             return sourceOpener.apply(settings.topology());
         }
-        NodeOptions nodes = nodeOptions(settings);
         return ClusterSource.open(settings.topology(), defaults -> nodes);
     }
 
-    private void startListener(ClusterSettings settings, TopologySource source) throws IOException {
+    private void startListener(ClusterSettings settings, NodeOptions nodes, TopologySource source) throws IOException {
         try {
-            RedisListener listener = RedisListener.start(threads, false, source, listenerOptions(settings));
+            RedisListener listener = RedisListener.start(threads, false, source, listenerOptions(settings, nodes));
             clusters.add(new RunningCluster(settings, source, listener));
             listener.startAnnouncingPresence();
         } catch (IOException | RuntimeException e) {
@@ -92,7 +91,8 @@ public final class RouterServer implements AutoCloseable {
         }
     }
 
-    private static RedisListenerOptions listenerOptions(ClusterSettings settings) throws IOException {
+    private static RedisListenerOptions listenerOptions(ClusterSettings settings, NodeOptions nodes)
+            throws IOException {
         PemFiles tls = settings.tls();
         ClientOptions clientOptions = new ClientOptions(
                 settings.limits(),
@@ -105,7 +105,7 @@ public final class RouterServer implements AutoCloseable {
                 settings.name(),
                 settings.listenAddress(),
                 1,
-                FleetOptions.of(nodeOptions(settings))
+                FleetOptions.of(nodes)
                         .withPolicy(settings.policy())
                         .withChecks(settings.healthChecks())
                         .withReplication(settings.replication())
@@ -120,11 +120,7 @@ public final class RouterServer implements AutoCloseable {
                         + ProcessHandle.current().pid())
                 .withConnectTimeout(settings.timeouts().connect())
                 .withReplyTimeout(settings.timeouts().reply());
-        Path ca = settings.nodesCa();
-        PemFiles clientIdentity = settings.nodesCertificate();
-        return ca == null && clientIdentity == null
-                ? options
-                : options.withTls(NodeTlsContexts.create(ca, clientIdentity));
+        return settings.nodes().applyTo(options);
     }
 
     /** Returns the started {@code clusters} entries, in configuration order. */

@@ -2,22 +2,18 @@ package dev.clockwise.topology.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.clockwise.topology.text.TextDecoder;
-import java.io.BufferedReader;
+import dev.clockwise.topology.secret.ClientTls;
+import dev.clockwise.topology.secret.Credential;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param shown the URI without credentials or options
  * @param members the servers, each as {@code HOST:PORT}
  * @param user the user name, or empty if there is none
+ * @param password the password at the time of parsing, or empty if there is none
+ * @param passwordFile the reloaded password, or null if it does not come from a file
  * @param ca a PEM file of trusted certificates, or null for the JDK's defaults
  * @param identity a PEM file with the client's key and certificate
  * @hidden internal
@@ -41,6 +39,7 @@ public record StoreAddress(
         String path,
         String user,
         String password,
+        @Nullable Credential<String> passwordFile,
         boolean tls,
         @Nullable Path ca,
         @Nullable Path identity) {
@@ -82,10 +81,8 @@ public record StoreAddress(
                 parts.group("scheme").toLowerCase(Locale.ROOT) + parts.group("members") + parts.group("path");
         Map<String, String> options = parseOptions(displayName, parts.group("options"));
         String user = decode(displayName, parts.group("user"));
-        Path passwordFile = file(displayName, options, "password-file");
-        String password = passwordFile == null
-                ? decode(displayName, parts.group("password"))
-                : firstLine(displayName, passwordFile);
+        Credential<String> passwordFile = openPassword(displayName, file(displayName, options, "password-file"));
+        String password = passwordFile == null ? decode(displayName, parts.group("password")) : passwordFile.current();
 
         List<String> members = Stream.of(parts.group("members").split(",", -1))
                 .map(member -> withPort(displayName, member, defaultPort))
@@ -93,7 +90,8 @@ public record StoreAddress(
         Path ca = file(displayName, options, "ca");
         Path identity = file(displayName, options, "identity");
         boolean tls = options.containsKey("tls") || ca != null || identity != null;
-        return new StoreAddress(displayName, members, parts.group("path"), user, password, tls, ca, identity);
+        return new StoreAddress(
+                displayName, members, parts.group("path"), user, password, passwordFile, tls, ca, identity);
     }
 
     private static String withPort(String displayName, String member, int defaultPort) {
@@ -149,13 +147,25 @@ public record StoreAddress(
         return Path.of(name);
     }
 
-    private static String firstLine(String displayName, Path file) {
-        try (InputStream in = TextDecoder.open(Files.newInputStream(file));
-                BufferedReader text = new BufferedReader(new InputStreamReader(in, UTF_8.newDecoder()))) {
-            return Objects.requireNonNullElse(text.readLine(), "");
+    private static @Nullable Credential<String> openPassword(String displayName, @Nullable Path file) {
+        try {
+            return file == null ? null : Credential.password(file);
         } catch (IOException e) {
-            throw new StoreException(
-                    displayName, file + " cannot be read as text: put the password in its first line", e);
+            throw new StoreException(displayName, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Returns the passwords to try, newest first. */
+    List<String> passwords() {
+        return passwordFile == null ? List.of(password) : passwordFile.candidates();
+    }
+
+    /** Loads the TLS files and starts polling them. */
+    public Credential<ClientTls> openTls() {
+        try {
+            return ClientTls.open(ca, identity, null);
+        } catch (IOException e) {
+            throw unusableTlsFiles(e);
         }
     }
 

@@ -10,6 +10,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,11 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
                             + " by its chain");
         }
         return certificates;
+    }
+
+    /** Returns when the leaf certificate expires. */
+    public Instant expiry() {
+        return chain.get(0).getNotAfter().toInstant();
     }
 
     private static PemPair of(List<X509Certificate> chain, String base64) {

@@ -10,6 +10,7 @@ import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.cluster.EndpointType;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeCredentials;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;
@@ -53,6 +54,7 @@ public final class ClusterClient {
 
     private final ClusterAddress address;
     private final MoverClock clock;
+    private final NodeCredentials credentials;
     private final NodeClientFactory clientFactory;
     private final Map<String, AsyncNodeClient> clients = new HashMap<>();
     private List<ClusterMember> members = List.of();
@@ -63,6 +65,8 @@ public final class ClusterClient {
     private ClusterClient(ClusterAddress address, UnaryOperator<NodeOptions> options, MoverClock clock) {
         this.address = address;
         this.clock = clock;
+        credentials =
+                address.withTls(options.apply(NodeOptions.of("clockwise"))).credentials();
         clientFactory = NodeClientFactory.unfenced(defaults ->
                 address.withTls(options.apply(defaults.withReplyTimeout(Duration.ofSeconds(MAX_REPLY_SECONDS)))));
     }
@@ -232,6 +236,23 @@ public final class ClusterClient {
 
     Value send(String server, byte[][] command, int replySeconds) {
         return await(server, client(server).send(command), replySeconds);
+    }
+
+    /** Returns the arguments with which {@code MIGRATE} logs in to a server. */
+    List<String> migrateLogin(String server) {
+        NodeCredentials.Login login = credentials.loginFor(NodeAddress.of(address.node(server)));
+        if (login == null) {
+            return List.of();
+        }
+        // During a rotation, find the password that works. A failed AUTH leaves this connection logged in.
+        List<String> passwords = login.passwords();
+        int index = 0;
+        while (index < passwords.size() - 1
+                && send(server, RespConversions.command("AUTH", login.user(), passwords.get(index)))
+                        instanceof Value.Error) {
+            index++;
+        }
+        return List.of("AUTH2", login.user(), passwords.get(index));
     }
 
     /** Sends a pipeline of commands and returns their replies, which may be errors. */

@@ -5,12 +5,10 @@ import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.cluster.EndpointType;
-import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Sends keys from one primary to another with {@code MIGRATE}. */
@@ -151,10 +149,7 @@ final class KeySender {
     }
 
     private byte[][] command(String port, Database database, List<SizedKey> keys, String... options) {
-        NodeAddress address = NodeAddress.of(cluster.address().node(target.server()));
-        List<String> login = address.password() == null
-                ? List.of()
-                : List.of("AUTH2", Objects.requireNonNullElse(address.user(), "default"), address.password());
+        List<String> login = cluster.migrateLogin(target.server());
         List<Value> names = keys.stream().map(SizedKey::name).toList();
         // MIGRATE requires an empty key argument when the KEYS option is used.
         return RespConversions.command(

@@ -6,6 +6,7 @@ import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,7 +35,8 @@ public record RunningCleanup(Node node, String address, String process) {
     private static final Pattern PROCESS = Pattern.compile(ClientName.MOVER_PREFIX + "(\\d+)");
 
     /** Looks for a running cleanup on the nodes of the next topology, skipping unreachable nodes. */
-    public static Optional<RunningCleanup> find(Topology next, TopologySource source) {
+    public static Optional<RunningCleanup> find(
+            Topology next, TopologySource source, UnaryOperator<NodeOptions> options) {
         Revision current = source.current();
         // A mover that empties a cluster stays connected to the current nodes.
         Topology searched = ClusterReference.isCluster(next) ? current.topology() : next;
@@ -44,8 +47,7 @@ public record RunningCleanup(Node node, String address, String process) {
             return Optional.empty();
         }
         List<RunningCleanup> found = new CopyOnWriteArrayList<>();
-        try (NodeClientFactory clientFactory =
-                NodeClientFactory.open(List.of(), current.version(), options -> options)) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(List.of(), current.version(), options)) {
             BlockingNodeClient.forEachConcurrently(searched.nodes(), node -> {
                 try (BlockingNodeClient connection = new BlockingNodeClient(clientFactory, node, TIMEOUT.toNanos())) {
                     for (ClientEntry client : connection.clients()) {

@@ -3,20 +3,19 @@ package dev.clockwise.router.cluster;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeCredentials;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.secret.ClientTls;
+import dev.clockwise.topology.secret.Credential;
 import dev.clockwise.topology.store.StoreAddress;
 import dev.clockwise.topology.store.StoreException;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ public final class ClusterAddress {
 
     private final StoreAddress parts;
     private final Duration failoverWait;
-    private final @Nullable SslContext tls;
+    private final @Nullable Credential<ClientTls> tls;
 
     /** With {@code verify=seed}, the host name that is accepted in every node's certificate; otherwise null. */
     private final @Nullable String seedName;
@@ -51,7 +50,7 @@ public final class ClusterAddress {
         this.seedName = seedName;
         this.parts = parts;
         this.failoverWait = wait;
-        this.tls = parts.tls() ? readTls(parts) : null;
+        this.tls = parts.ca() == null && parts.identity() == null ? null : parts.openTls();
     }
 
     private static Pattern optionPattern(String name) {
@@ -123,30 +122,6 @@ public final class ClusterAddress {
         return Duration.ofMillis(millis);
     }
 
-    private static @Nullable SslContext readTls(StoreAddress parts) {
-        Path ca = parts.ca();
-        Path identity = parts.identity();
-        if (ca == null && identity == null) {
-            return null;
-        }
-        try {
-            SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-            if (ca != null) {
-                builder.trustManager(ca.toFile());
-            }
-            if (identity != null) {
-                builder.keyManager(identity.toFile(), identity.toFile());
-            }
-            return builder.build();
-        } catch (SSLException | IllegalArgumentException e) {
-            throw new StoreException(
-                    parts.shown(),
-                    "cannot use the TLS files (" + e.getMessage()
-                            + "): use PEM, and put both the certificate and its PKCS #8 key in the identity file",
-                    e);
-        }
-    }
-
     /** Returns the seed servers, each as {@code HOST:PORT}. */
     public List<String> seeds() {
         return parts.members();
@@ -173,13 +148,15 @@ public final class ClusterAddress {
         return parts.tls();
     }
 
-    /** Returns the options with the TLS settings of this URI. */
+    /** Returns the options with the password file and TLS settings of this URI. */
     public NodeOptions withTls(NodeOptions options) {
-        return !hasTls()
-                ? options
-                : options.withTls(new ServerNameSslContext(
-                        tls == null ? options.tlsContext() : tls,
-                        server -> seedName == null ? announcedNames.getOrDefault(server, "") : seedName));
+        UnaryOperator<String> serverNames =
+                server -> seedName == null ? announcedNames.getOrDefault(server, "") : seedName;
+        return options.withCredentials(options.credentials()
+                .withCluster(
+                        new NodeCredentials.Login(parts.user(), parts.password(), parts.passwordFile()),
+                        tls,
+                        context -> new ServerNameSslContext(context, serverNames)));
     }
 
     /** Returns how long a command may wait for a failover. */

@@ -5,12 +5,11 @@ import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import io.netty.channel.EventLoop;
-import io.netty.handler.ssl.SslContext;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Selects the {@link ConnectionPolicy} and TLS settings for each server. During a move into a Redis Cluster, a router has connections to both standalone servers and cluster members. Thread-safe.
+ * Selects the {@link ConnectionPolicy} and credentials for each server. During a move into a Redis Cluster, a router has connections to both standalone servers and cluster members. Thread-safe.
  *
  * @param defaultPolicy the policy for all servers outside the cluster that the topology document refers to
  */
@@ -30,11 +29,8 @@ record ConnectionPolicies(ConnectionPolicy defaultPolicy, ClusterResolver resolv
                         .orElse(defaultPolicy);
     }
 
-    SslContext tlsContextFor(NodeAddress address, NodeOptions options) {
-        return clusterOf(address)
-                .map(cluster -> cluster.secured(options))
-                .orElse(options)
-                .tlsContext();
+    NodeOptions tlsContextFor(NodeAddress address, NodeOptions options) {
+        return clusterOf(address).map(cluster -> cluster.secured(options)).orElse(options);
     }
 
     Handshake.Step handshakeStep(EventLoop loop) {

@@ -1,15 +1,9 @@
 package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +28,7 @@ public final class Dialer {
     private final ConnectionKiller killer = new ConnectionKiller(this);
     private final Map<String, InDoubtConnections> inDoubt;
     private final Handshake.Step lastStep;
-    private Function<NodeAddress, SslContext> tlsContexts;
+    private Function<NodeAddress, NodeOptions> serverOptions;
     private final Function<SentinelAddress, PrimaryTracker> trackers;
 
     /**
@@ -59,12 +53,12 @@ public final class Dialer {
         this.inDoubt = inDoubt;
         this.lastStep = lastStep;
         this.trackers = trackers;
-        this.tlsContexts = address -> options.tlsContext();
+        this.serverOptions = address -> options;
     }
 
-    /** Selects the TLS context by server, instead of using the one in the options. Call this before connecting. */
-    public void setTlsContexts(Function<NodeAddress, SslContext> contexts) {
-        tlsContexts = contexts;
+    /** Selects by server the options that supply passwords and TLS settings. Call this before connecting. */
+    public void setTlsContexts(Function<NodeAddress, NodeOptions> selector) {
+        serverOptions = selector;
     }
 
     /** Returns the tracker for a Sentinel address, or null for any other address. */
@@ -88,7 +82,8 @@ public final class Dialer {
     }
 
     Handshake newHandshake(Node node, NodeAddress address, ConnectionName name, Consumer<Call> channel) {
-        return new Handshake(node, address, name, channel);
+        return new Handshake(
+                node, address, serverOptions.apply(address).credentials().loginFor(address), name, channel);
     }
 
     Handshake.Step lastStep() {
@@ -148,12 +143,19 @@ public final class Dialer {
             link.fail(DisconnectReason.of("the cluster reports no address for this node"));
             return;
         }
+        if (address.tls()) {
+            TlsHandshake.start(address, serverOptions.apply(address), link, tls -> open(address, link, tls, forClient));
+        } else {
+            open(address, link, link, forClient);
+        }
+    }
+
+    private void open(NodeAddress address, NodeLink link, ChannelHandler handler, boolean forClient) {
         if (forClient && !environment.descriptors().tryAcquireForConnection()) {
             link.fail(DisconnectReason.of(DescriptorBudget.EXHAUSTED_MESSAGE));
             return;
         }
-        ChannelFuture connecting = environment.connect(
-                loop, address, options.connectTimeout(), address.tls() ? tlsInitializer(address, link) : link);
+        ChannelFuture connecting = environment.connect(loop, address, options.connectTimeout(), handler);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 link.fail(DisconnectReason.of(NodeLink.describe(done.cause())));
@@ -164,54 +166,5 @@ public final class Dialer {
                         finished.addListener(closed -> environment.descriptors().release());
             }
         });
-    }
-
-    /** Returns an initializer that starts the link after a successful TLS handshake. */
-    private ChannelInitializer<Channel> tlsInitializer(NodeAddress address, NodeLink link) {
-        return new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel channel) {
-                SslHandler tls = tlsContexts.apply(address).newHandler(channel.alloc(), address.host(), address.port());
-                tls.setHandshakeTimeoutMillis(options.connectTimeout().toMillis());
-                channel.pipeline().addLast(tls, new TlsHandshake(link));
-            }
-        };
-    }
-
-    private static final class TlsHandshake extends ChannelInboundHandlerAdapter {
-        private final NodeLink link;
-
-        TlsHandshake(NodeLink link) {
-            this.link = link;
-        }
-
-        @Override
-        public void channelActive(ChannelHandlerContext context) {
-            // Not propagated: the link starts after the TLS handshake.
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof SslHandshakeCompletionEvent handshake) {
-                if (handshake.isSuccess()) {
-                    context.pipeline().replace(this, "link", link);
-                    link.start();
-                } else {
-                    link.fail(NodeLink.tlsFailure(handshake.cause()));
-                    Future<?> unused = context.close();
-                }
-            }
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            link.fail(DisconnectReason.of("the server closed the connection during the TLS handshake"));
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            link.fail(NodeLink.tlsFailure(cause));
-            Future<?> unused = context.close();
-        }
     }
 }

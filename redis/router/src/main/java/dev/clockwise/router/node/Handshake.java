@@ -5,7 +5,7 @@ import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +49,8 @@ public final class Handshake {
 
     private final Node node;
     private final NodeAddress address;
+    private final NodeCredentials.@Nullable Login login;
+    private final List<String> passwords;
     private final ConnectionName name;
     private final NodeClient client;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
@@ -56,22 +58,57 @@ public final class Handshake {
     private String runId = UNKNOWN_RUN_ID;
     private boolean clusterNode;
 
-    Handshake(Node node, NodeAddress address, ConnectionName name, Consumer<Call> channel) {
+    Handshake(
+            Node node,
+            NodeAddress address,
+            NodeCredentials.@Nullable Login login,
+            ConnectionName name,
+            Consumer<Call> channel) {
         this.node = node;
         this.address = address;
+        this.login = login;
+        this.passwords = login == null ? List.of() : login.passwords();
         this.name = name;
         this.client = NodeClient.over(channel);
     }
 
     /** Sends the handshake commands as one pipeline, with {@code version} in the client name. */
     CompletableFuture<Result> run(RedisProtocol protocol, long version, Step lastStep) {
-        String password = address.password();
-        if (password != null) {
-            send(this::rejectIfError, "AUTH", Objects.requireNonNullElse(address.user(), "default"), password);
+        Runnable next = () -> initialize(protocol, version, lastStep);
+        if (login == null) {
+            next.run();
+        } else {
+            authenticate(login, 0, next);
         }
+        return result;
+    }
+
+    /** Tries the passwords from {@code index} on. Only the last one is pipelined with the rest of the handshake. */
+    private void authenticate(NodeCredentials.Login as, int index, Runnable next) {
+        boolean isLast = index == passwords.size() - 1;
+        Consumer<Value> onReply = reply -> {
+            boolean accepted = !(reply instanceof Value.Error);
+            if (accepted && as.file() != null) {
+                as.file().onAccepted(address.toString(), passwords, index);
+            }
+            if (!isLast && accepted) {
+                next.run();
+            } else if (!isLast && reply.toString().startsWith("WRONGPASS")) {
+                authenticate(as, index + 1, next);
+            } else {
+                rejectIfError(reply);
+            }
+        };
+        send(onReply, "AUTH", as.user(), passwords.get(index));
+        if (isLast) {
+            next.run();
+        }
+    }
+
+    private void initialize(RedisProtocol protocol, long version, Step lastStep) {
         if (protocol == RedisProtocol.CONTROL) {
             Step.NONE.run(this);
-            return result;
+            return;
         }
         if (protocol == RedisProtocol.RESP3) {
             send(this::rejectIfError, "HELLO", "3");
@@ -85,7 +122,6 @@ public final class Handshake {
         } else {
             lastStep.run(this);
         }
-        return result;
     }
 
     /**
@@ -107,9 +143,11 @@ public final class Handshake {
     private void rejectIfError(Value reply) {
         if (reply instanceof Value.Error error) {
             // A server that is not Redis may echo the password.
-            String password = address.password();
             String text = error.text();
-            reject(Failure.sanitize(password == null ? text : text.replace(password, "(the password)")));
+            for (String password : passwords) {
+                text = text.replace(password, "(the password)");
+            }
+            reject(Failure.sanitize(text));
         }
     }
 

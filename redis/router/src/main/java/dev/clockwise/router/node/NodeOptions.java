@@ -1,9 +1,13 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.topology.secret.ClientTls;
+import dev.clockwise.topology.secret.Credential;
 import dev.clockwise.wire.Limits;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiting the maximum number of requests queued for one connection
  * @param limits the size limits for replies
  * @param tls the TLS context for {@code rediss://} nodes, or null to use the JVM's default trust store
+ * @param credentials the passwords and certificates that are reloaded from files; set them with the {@code with} methods
  */
 public record NodeOptions(
         String name,
@@ -31,10 +36,33 @@ public record NodeOptions(
         Duration longestBackoff,
         int waiting,
         Limits limits,
-        @Nullable SslContext tls) {
+        @Nullable SslContext tls,
+        NodeCredentials credentials) {
 
     /** A random id that distinguishes this process from earlier runs. */
     private static final String PROCESS_ID = UUID.randomUUID().toString().substring(0, 8);
+
+    /** Creates options without credential files. */
+    public NodeOptions(
+            String name,
+            Duration connectTimeout,
+            Duration replyTimeout,
+            Duration firstBackoff,
+            Duration longestBackoff,
+            int waiting,
+            Limits limits,
+            @Nullable SslContext tls) {
+        this(
+                name,
+                connectTimeout,
+                replyTimeout,
+                firstBackoff,
+                longestBackoff,
+                waiting,
+                limits,
+                tls,
+                NodeCredentials.NONE);
+    }
 
     /**
      * Returns the default options: a 1 s connect timeout, a 5 s reply timeout, reconnect delays from 50 ms to 2 s, and
@@ -54,12 +82,14 @@ public record NodeOptions(
 
     /** Returns a copy with the given reply timeout. */
     public NodeOptions withReplyTimeout(Duration timeout) {
-        return new NodeOptions(name, connectTimeout, timeout, firstBackoff, longestBackoff, waiting, limits, tls);
+        return new NodeOptions(
+                name, connectTimeout, timeout, firstBackoff, longestBackoff, waiting, limits, tls, credentials);
     }
 
     /** Returns a copy with the given connect timeout. */
     public NodeOptions withConnectTimeout(Duration timeout) {
-        return new NodeOptions(name, timeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, tls);
+        return new NodeOptions(
+                name, timeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, tls, credentials);
     }
 
     /**
@@ -73,12 +103,58 @@ public record NodeOptions(
     /** Like {@link #withSslContext}, but with a client-side Netty context, which decides whether hosts are verified. */
     public NodeOptions withTls(SslContext context) {
         return new NodeOptions(
-                name, connectTimeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, context);
+                name,
+                connectTimeout,
+                replyTimeout,
+                firstBackoff,
+                longestBackoff,
+                waiting,
+                limits,
+                context,
+                credentials.withTls(null));
     }
 
-    /** Returns {@link #tls}, or a context with the JVM's default trust store if that is null. */
+    /**
+     * Like {@link #withSslContext}, but with PEM files, which are reloaded when they change.
+     *
+     * @param ca the trusted certificates, or null for the JVM's default trust store
+     * @param certificate the client's certificate chain, or null for none
+     * @param key the client's PKCS #8 key, or null if it is in the certificate file
+     * @throws IOException if a file is unreadable or invalid
+     */
+    public NodeOptions withTlsFiles(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key)
+            throws IOException {
+        return withCredentials(credentials.withTls(ClientTls.open(ca, certificate, key)));
+    }
+
+    /**
+     * Returns a copy with a login for the nodes whose address has no password.
+     *
+     * @param user the user name, or null for the default user
+     * @param file a file whose first line is the password, or null for no login. It is reloaded when it changes.
+     * @throws IOException if the file is unreadable or has no password
+     */
+    public NodeOptions withPasswordFile(@Nullable String user, @Nullable Path file) throws IOException {
+        return withCredentials(credentials.withLogins(NodeCredentials.Login.open(user, file), credentials.sentinels()));
+    }
+
+    /** Like {@link #withPasswordFile}, for Sentinels. */
+    public NodeOptions withSentinelPasswordFile(@Nullable String user, @Nullable Path file) throws IOException {
+        return withCredentials(credentials.withLogins(credentials.nodes(), NodeCredentials.Login.open(user, file)));
+    }
+
+    /** Returns a copy that shares the {@link #credentials} of other options. */
+    public NodeOptions withCredentials(NodeCredentials other) {
+        return new NodeOptions(
+                name, connectTimeout, replyTimeout, firstBackoff, longestBackoff, waiting, limits, tls, other);
+    }
+
+    /** Returns the context from the TLS files, or else {@link #tls}, or else one with the JVM's default trust store. */
     public SslContext tlsContext() {
-        return tls == null ? DefaultTlsHolder.TLS : tls;
+        Credential<ClientTls> files = credentials.tls();
+        return files != null
+                ? credentials.contextOf(files.current())
+                : credentials.tlsCustomizer().apply(tls == null ? DefaultTlsHolder.TLS : tls);
     }
 
     /** Initializes the default context lazily. */

@@ -22,8 +22,13 @@ public final class Sentinels {
     /** Creates an instance whose connections run in the given event loop. */
     public Sentinels(Environment environment, EventLoop loop, NodeOptions options) {
         this.loop = loop;
-        this.dialer =
-                new Dialer(environment, loop, options, new ConcurrentHashMap<>(), Handshake.Step.NONE, this::tracker);
+        this.dialer = new Dialer(
+                environment,
+                loop,
+                options.withCredentials(options.credentials().forSentinels()),
+                new ConcurrentHashMap<>(),
+                Handshake.Step.NONE,
+                this::tracker);
     }
 
     /** Returns a dialer that resolves Sentinel addresses, and shares no state with other dialers. */

@@ -49,7 +49,11 @@ class NodeSecretsTest {
         List<String> why = new ArrayList<>();
         List<Call> calls = new ArrayList<>();
         CompletableFuture<?> unused = new Handshake(
-                        Node.of("a"), address, new ConnectionName("router", () -> 0, () -> {}), calls::add)
+                        Node.of("a"),
+                        address,
+                        NodeCredentials.NONE.loginFor(address),
+                        new ConnectionName("router", () -> 0, () -> {}),
+                        calls::add)
                 .run(RedisProtocol.RESP2, 0, handshake -> {})
                 .thenAccept(
                         result -> why.add(((Handshake.Rejected) result).cause().text()));

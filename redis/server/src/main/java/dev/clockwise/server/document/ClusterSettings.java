@@ -10,7 +10,6 @@ import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
 import dev.clockwise.server.hot.HotKeyOptions;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param allowedNetworks the networks from which clients may connect; empty to allow all
  * @param tls the certificate and key for client connections; null to disable TLS
  * @param insecure whether to allow a non-loopback address without TLS or users
- * @param nodesCa the CA certificates (PEM) for verifying nodes; null for the JDK's trust store
- * @param nodesCertificate the client certificate to present to nodes, or null
+ * @param nodes the credentials for connections to nodes
  */
 public record ClusterSettings(
         String name,
@@ -60,8 +58,7 @@ public record ClusterSettings(
         List<Subnet> allowedNetworks,
         @Nullable PemFiles tls,
         boolean insecure,
-        @Nullable Path nodesCa,
-        @Nullable PemFiles nodesCertificate) {
+        NodeSettings nodes) {
 
     /** The environment variable with the router's default zone, which lets all zones share one configuration. */
     public static final String ZONE_VARIABLE = "CLOCKWISE_ZONE";

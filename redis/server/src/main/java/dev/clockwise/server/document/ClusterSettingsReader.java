@@ -17,7 +17,6 @@ import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +63,6 @@ final class ClusterSettingsReader {
     static ClusterSettings read(Section cluster) {
         requireRedis(cluster);
         FailurePolicy policy = readFailurePolicy(cluster);
-        Section nodesTls = readNodesTls(cluster);
         List<User> users = readUsers(cluster);
         ReplicationOptions replication = readReplication(cluster, policy);
         ClusterSettings settings = new ClusterSettings(
@@ -90,10 +88,7 @@ final class ClusterSettingsReader {
                 cluster.list("allow", ClusterSettingsReader::readSubnet),
                 cluster.pemFiles("tls"),
                 cluster.flag("insecure"),
-                nodesTls.has("ca") ? nodesTls.file("ca") : null,
-                nodesTls.has("certificate") || nodesTls.has("key")
-                        ? new PemFiles(nodesTls.file("certificate"), nodesTls.file("key"))
-                        : null);
+                NodeSettings.read(cluster));
         requireSecure(cluster, settings);
         return settings;
     }
@@ -279,15 +274,6 @@ final class ClusterSettingsReader {
     private static Subnet readSubnet(Value value) {
         String text = value.text("an entry of the \"allow\" list");
         return value.place().check(() -> Subnet.parse(text), "");
-    }
-
-    private static Section readNodesTls(Section cluster) {
-        Section nodes = cluster.subsection("nodes", List.of("tls"));
-        Section tls = nodes.subsection("tls", List.of("ca", "certificate", "key"));
-        if (nodes.has("tls") && !tls.has("certificate") && !tls.has("key")) {
-            Path unused = tls.file("ca");
-        }
-        return tls;
     }
 
     private static void requireSecure(Section section, ClusterSettings cluster) {

@@ -75,7 +75,7 @@ class ServerDocumentTest {
         assertThat(cluster.tls())
                 .isEqualTo(new PemFiles(Path.of("/etc/clockwise/server.crt"), Path.of("/etc/clockwise/server.key")));
         assertThat(cluster.insecure()).isTrue();
-        assertThat(cluster.nodesCa()).isEqualTo(Path.of("/etc/clockwise/nodes-ca.crt"));
+        assertThat(cluster.nodes().ca()).isEqualTo(Path.of("/etc/clockwise/nodes-ca.crt"));
         assertThat(document.clusters().get(1).replication())
                 .isEqualTo(new ReplicationOptions(Acknowledge.PRIMARY, 2, Reads.QUORUM, 256 << 10));
         assertThat(document.clusters().get(1).hotKeys())
@@ -134,7 +134,7 @@ class ServerDocumentTest {
         assertThat(cluster.tls()).isNull();
         assertThat(cluster.insecure()).isFalse();
         assertThat(cluster.isExposed()).isFalse();
-        assertThat(cluster.nodesCa()).isNull();
+        assertThat(cluster.nodes().ca()).isNull();
     }
 
     @Test
