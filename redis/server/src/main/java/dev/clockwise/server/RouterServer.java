@@ -133,8 +133,7 @@ public final class RouterServer implements AutoCloseable {
         clusters.forEach(running -> running.listener().startDraining());
         threads.await(
                 timeout,
-                () -> clusters.stream()
-                        .allMatch(running -> running.listener().clients().all().isEmpty()));
+                () -> clusters.stream().allMatch(running -> running.listener().isDrained()));
         close();
     }
 

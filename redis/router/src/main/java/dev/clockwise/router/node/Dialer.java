@@ -103,6 +103,10 @@ public final class Dialer {
         return meters;
     }
 
+    Environment environment() {
+        return environment;
+    }
+
     MemoryBudget memory() {
         return environment.memory();
     }
@@ -143,10 +147,16 @@ public final class Dialer {
             link.fail(DisconnectReason.of("the cluster reports no address for this node"));
             return;
         }
+        link.resolve(address, resolved -> connect(address, resolved, link, forClient));
+    }
+
+    /** Connects to the resolved address. TLS verifies the host of the original address. */
+    private void connect(NodeAddress address, NodeAddress resolved, NodeLink link, boolean forClient) {
         if (address.tls()) {
-            TlsHandshake.start(address, serverOptions.apply(address), link, tls -> open(address, link, tls, forClient));
+            TlsHandshake.start(
+                    address, serverOptions.apply(address), link, tls -> open(resolved, link, tls, forClient));
         } else {
-            open(address, link, link, forClient);
+            open(resolved, link, link, forClient);
         }
     }
 

@@ -211,6 +211,11 @@ public final class Handshake {
         return address;
     }
 
+    /** Returns whether the channel only tests an address of the node's host name, which may not be the one in use. */
+    public boolean isAddressProbe() {
+        return name.addressProbe;
+    }
+
     public ConnectionRole role() {
         return name.role;
     }
