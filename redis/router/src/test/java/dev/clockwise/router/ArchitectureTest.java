@@ -30,6 +30,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.node",
                         "dev.clockwise.router.sentinel",
                         "dev.clockwise.router.fence",
+                        "dev.clockwise.router.identity",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.cluster",
                         "dev.clockwise.router.client",
