@@ -33,6 +33,7 @@ public final class DedicatedConnection {
     private final FleetLoop loop;
     private final NodeConnection connection;
     private boolean reusable = true;
+    private boolean watchConfirmed;
 
     /** Completes when no CLIENT UNBLOCK for this connection is in flight. */
     private CompletableFuture<?> pendingUnblock = CompletableFuture.completedFuture(null);
@@ -66,6 +67,11 @@ public final class DedicatedConnection {
 
     public boolean isClosed() {
         return connection.isClosed();
+    }
+
+    /** Returns whether the connection is leaving its IP address, which unblocks its command. */
+    public boolean isDraining() {
+        return connection.isDraining();
     }
 
     /** Returns whether the connection is neither ready nor closed. */
@@ -102,6 +108,7 @@ public final class DedicatedConnection {
         Call call = new RelayedCall(watch.pending(), watch.request().frame().retainedDuplicate(), false) {
             @Override
             protected void onReply(ByteBuf reply) {
+                watchConfirmed = !RedisProtocol.isError(reply);
                 if (interceptReply.test(reply)) {
                     reply.release();
                 } else {
@@ -111,6 +118,7 @@ public final class DedicatedConnection {
 
             @Override
             protected void onFailure(Failure failure) {
+                watchConfirmed = false;
                 abort(); // EXEC must not run without the watch
                 if (!interceptFailure.test(failure)) {
                     super.onFailure(failure);
@@ -118,6 +126,11 @@ public final class DedicatedConnection {
             }
         };
         watch.session().send(connection, call.countedAs(CommandKind.KEYLESS));
+    }
+
+    /** Returns whether the connection has closed after a successful WATCH. */
+    public boolean hasLostWatch() {
+        return watchConfirmed && isClosed();
     }
 
     /** Sends UNWATCH, releases the connection, and then runs the callback. */

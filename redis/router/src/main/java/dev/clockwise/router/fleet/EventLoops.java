@@ -2,6 +2,7 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.HostResolver;
 import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.node.NettyVersion;
 import dev.clockwise.router.node.NodeAddress;
@@ -27,9 +28,6 @@ import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.resolver.AddressResolverGroup;
-import io.netty.resolver.dns.DnsAddressResolverGroup;
-import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
@@ -55,8 +53,6 @@ import java.util.random.RandomGenerator;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class EventLoops implements Environment, AutoCloseable {
-    private static final int DNS_TTL_SECONDS = 1;
-
     private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private static final int SHUTDOWN_TIMEOUT_SECONDS = 5;
@@ -69,7 +65,7 @@ public final class EventLoops implements Environment, AutoCloseable {
     private final boolean epoll = !NettyVersion.isMixed() && Epoll.isAvailable();
     private final MemoryBudget memory;
     private final DescriptorBudget descriptors;
-    private final AddressResolverGroup<InetSocketAddress> resolver;
+    private final HostResolver resolver;
 
     private EventLoops(String name, int threads, DescriptorBudget descriptors, MemoryBudget memory) {
         this.memory = memory;
@@ -80,10 +76,8 @@ public final class EventLoops implements Environment, AutoCloseable {
             handlers.put((SingleThreadEventExecutor) loop, handler);
             return handler;
         });
-        this.resolver = new DnsAddressResolverGroup(new DnsNameResolverBuilder()
-                .datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class)
-                .ttl(0, DNS_TTL_SECONDS)
-                .negativeTtl(0));
+        this.resolver = new HostResolver(
+                (EventLoop) group.iterator().next(), epoll ? EpollDatagramChannel.class : NioDatagramChannel.class);
     }
 
     /**
@@ -108,6 +102,11 @@ public final class EventLoops implements Environment, AutoCloseable {
     @Override
     public MemoryBudget memory() {
         return memory;
+    }
+
+    @Override
+    public HostResolver hostResolver() {
+        return resolver;
     }
 
     public EventLoopGroup group() {
@@ -140,7 +139,6 @@ public final class EventLoops implements Environment, AutoCloseable {
         return bootstrap
                 .group(loop)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
-                .resolver(resolver)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_WATER_MARK)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
@@ -174,7 +172,6 @@ public final class EventLoops implements Environment, AutoCloseable {
     /** Closes all channels and waits for the event loops to stop. */
     @Override
     public synchronized void close() {
-        resolver.close();
         // Netty leaves channels open if a loop is shut down while it is running a task.
         handlers.forEach((loop, handler) -> {
             if (!loop.isShuttingDown()) {

@@ -28,9 +28,13 @@ final class CallQueue implements PendingCalls.Listener {
     /** Whether calls are waiting for a failover to finish. */
     private boolean paused;
 
+    /** Whether the channel is about to be replaced by one to another address. */
+    private boolean draining;
+
     /** Whether the server may hold state for this connection, such as a WATCH. */
     private boolean stateful;
 
+    private final boolean exclusive;
     private final Dialer dialer;
     private final long replyTimeoutNanos;
     private final NodeErrors errors;
@@ -59,7 +63,9 @@ final class CallQueue implements PendingCalls.Listener {
             ConnectionName name,
             StaleWriteGuard guard,
             MemoryBudget.Account account,
+            boolean exclusive,
             Runnable onExpiry) {
+        this.exclusive = exclusive;
         this.errors = errors;
         this.dialer = dialer;
         this.replyTimeoutNanos = dialer.options().replyTimeout().toNanos();
@@ -102,6 +108,19 @@ final class CallQueue implements PendingCalls.Listener {
         this.paused = paused;
     }
 
+    void setDraining(boolean draining) {
+        this.draining = draining;
+    }
+
+    boolean isDraining() {
+        return draining;
+    }
+
+    /** A call that depends on the server-side state of an exclusive connection cannot wait for the next channel. */
+    private boolean isPaused() {
+        return paused || (draining && !(exclusive && stateful));
+    }
+
     boolean isStateful() {
         return stateful;
     }
@@ -111,7 +130,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     boolean isWritable() {
-        if (!serving || paused || guard.isWaiting()) {
+        if (!serving || isPaused() || guard.isWaiting()) {
             return calls.waitingBytes() < HIGH_WATER_MARK_BYTES;
         }
         return link == null || link.isWritable();
@@ -143,7 +162,7 @@ final class CallQueue implements PendingCalls.Listener {
             call.fail(errors.notSent(cause));
         } else if (!reserveMemory(call)) {
             call.fail(errors.outOfMemory(call.size()));
-        } else if (serving && link != null && !paused && !guard.mustWait()) {
+        } else if (serving && link != null && !isPaused() && !guard.mustWait()) {
             send(link, call);
             stateful = true;
         } else if (calls.waitingCount() >= dialer.options().waiting()) {
@@ -204,7 +223,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     void sendWaiting(NodeLink channel) {
-        while (calls.waitingCount() > 0 && !paused && !channel.isClosed()) {
+        while (calls.waitingCount() > 0 && !isPaused() && !channel.isClosed()) {
             Call call = Objects.requireNonNull(calls.pollWaiting());
             if (call.isAbandoned()) {
                 call.fail(errors.notSent(cause));

@@ -47,6 +47,12 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     private final List<Runnable> onSettled = new ArrayList<>();
 
     private final @Nullable PrimaryTracker tracker;
+    private final HostBinding host;
+
+    /** The IP address to dial instead of the one that the host name's other connections use, or null. */
+    private @Nullable String fixedIp;
+
+    private @Nullable Handshake lastHandshake;
     private State state = State.IDLE;
     private @Nullable NodeLink latestLink;
 
@@ -76,9 +82,32 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         this.guard = new StaleWriteGuard(node, dialer, protocol, killer != null);
         // A shared connection is never evicted.
         MemoryBudget.Account account = dialer.memory().openAccount(dialer.loop(), killer != null ? this::abort : null);
-        this.queue = new CallQueue(errors, dialer, name, guard, account, this::closeIfDrained);
+        this.queue = new CallQueue(errors, dialer, name, guard, account, killer != null, this::closeIfDrained);
         this.calls = queue.calls();
         this.tracker = dialer.tracker(errors.address());
+        this.host = new HostBinding(this, dialer);
+    }
+
+    /** Returns an exclusive connection to one IP address of the host, with this handshake or only authentication. */
+    Connector copyFor(String ip, boolean control) {
+        ConnectionName copiedName = new ConnectionName(dialer.options().name(), name::currentVersion, () -> {});
+        copiedName.role = name.role;
+        copiedName.addressProbe = true;
+        Connector copy = new Connector(
+                node,
+                control ? RedisProtocol.CONTROL : protocol,
+                dialer,
+                copiedName,
+                versions,
+                new NodeObserver() {},
+                id -> {});
+        copy.fixedIp = ip;
+        return copy;
+    }
+
+    /** Returns whether the connection may write, and so must pass all checks of the handshake. */
+    boolean isFenced() {
+        return name.role.isFenced() && protocol != RedisProtocol.CONTROL;
     }
 
     CallQueue queue() {
@@ -93,6 +122,12 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     @Nullable
     Handshake handshake() {
         return handshake;
+    }
+
+    /** Returns the most recent handshake, even if its channel is closed; null if no channel was opened. */
+    @Nullable
+    Handshake lastHandshake() {
+        return lastHandshake;
     }
 
     void setPushListener(PushListener listener) {
@@ -120,6 +155,12 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             settled.complete(null);
         }
         return settled;
+    }
+
+    void send(Call call) {
+        if (queue.add(call)) {
+            sendWaiting();
+        }
     }
 
     /** Sends the waiting calls as soon as that is safe, and connects first if necessary. */
@@ -157,7 +198,11 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
 
     @Override
     public void onPrimaryChanged() {
-        DisconnectReason reason = DisconnectReason.of("the Sentinels have chosen another primary");
+        switchServer(DisconnectReason.of("the Sentinels have chosen another primary"));
+    }
+
+    /** Replaces the channel, or closes the connection if its server-side state would be lost. */
+    void switchServer(DisconnectReason reason) {
         NodeLink old = latestLink;
         if (old == null || state == State.CLOSED) {
             return;
@@ -173,6 +218,15 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     @Override
+    public void resolve(NodeLink opening, NodeAddress server, Consumer<NodeAddress> connect) {
+        if (fixedIp != null) {
+            connect.accept(server.withServer(fixedIp, server.port()));
+        } else if (!opening.isClosed()) {
+            host.resolve(opening, server, connect);
+        }
+    }
+
+    @Override
     public void onConnected(NodeLink opened) {
         if (state != State.CONNECTING) {
             opened.close();
@@ -182,6 +236,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         queue.attach(opened);
         Handshake started = dialer.newHandshake(node, errors.address(), name, call -> queue.sendAhead(opened, call));
         handshake = started;
+        lastHandshake = started;
         CompletableFuture<?> unused = started.run(protocol, queue.oldestRoutingVersion(versions), dialer.lastStep())
                 .thenAccept(result -> afterHandshake(opened, started, result))
                 .exceptionally(opened::failWithException);
@@ -228,7 +283,10 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             if (!opened.isClosed()) {
                 replaceChannel(opened, queue.cause()); // a mover may kill a channel with an outdated name
             }
+        } else if (fixedIp != null) {
+            serve(opened); // it sends no writes, and the guard's connection would wait for this one's result
         } else {
+            host.onAccepted(completed);
             guard.onHandshakeAccepted(completed);
             serveWhenSafe(opened);
         }
@@ -257,6 +315,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     private void detach(DisconnectReason reason) {
+        host.onDetached();
         queue.detach(reason);
         link = null;
         if (handshake != null) {
@@ -290,7 +349,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             state = State.READY;
             queue.setDown(false);
             failures = 0;
-            queue.startServing(name.role.isFenced() && protocol != RedisProtocol.CONTROL);
+            queue.startServing(isFenced());
             if (!isExclusive()) {
                 queue.scheduleRename();
             }
@@ -311,6 +370,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
                 && name.mayHaveBeenFenced()) {
             replaceChannel(closedLink, queue.cause());
             return;
+        }
+        if (!queue.isClosed()) {
+            host.onFailure();
         }
         if (isExclusive()) {
             queue.close();
@@ -361,8 +423,11 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     private void leaveTrackerIfClosed() {
-        if (tracker != null && state == State.CLOSED) {
-            tracker.unregister(this);
+        if (state == State.CLOSED) {
+            host.close();
+            if (tracker != null) {
+                tracker.unregister(this);
+            }
         }
     }
 

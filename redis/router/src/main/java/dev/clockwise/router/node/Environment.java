@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the router's clock, timers, randomness and network. Simulations replace it with a virtual clock and network.
@@ -42,6 +43,11 @@ public interface Environment {
     /** Returns the file descriptor budget for clients. */
     default DescriptorBudget descriptors() {
         return DescriptorBudget.unlimited();
+    }
+
+    /** Returns the resolver for host names, or null if {@link #connect} accepts them directly. */
+    default @Nullable HostResolver hostResolver() {
+        return null;
     }
 
     /** Starts connecting to a node in the given event loop, with a timeout. */

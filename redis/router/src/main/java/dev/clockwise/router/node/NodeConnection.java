@@ -153,6 +153,11 @@ public final class NodeConnection {
         return queue.isClosed();
     }
 
+    /** Returns whether the connection is leaving its IP address, which unblocks its command. */
+    public boolean isDraining() {
+        return queue.isDraining();
+    }
+
     /** Returns whether a blocking command is in flight. */
     public boolean isBlocked() {
         return calls.hasBlockingCall();
@@ -198,9 +203,7 @@ public final class NodeConnection {
 
     /** Sends a call. It is queued while connecting, and fails immediately if the node is down. */
     public void send(Call call) {
-        if (queue.add(call)) {
-            connector.sendWaiting();
-        }
+        connector.send(call);
     }
 
     /**

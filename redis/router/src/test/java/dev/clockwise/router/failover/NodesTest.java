@@ -8,6 +8,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.testing.MockDns;
 import dev.clockwise.router.testing.ScriptedNode;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
@@ -175,9 +176,11 @@ class NodesTest {
 
     @Test
     void hostNamesAreResolved() throws Exception {
-        try (RedisServer one = RedisServer.start();
+        try (MockDns dns = new MockDns(folder, Duration.ofSeconds(3));
+                RedisServer one = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 TestClient client = fleet.talk()) {
+            dns.writeHostsFile("127.0.0.1 localhost");
             Node named = Node.of("a").withAddress("redis://localhost:" + one.port());
             fleet.change(fleet.topology().with(named));
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");

@@ -210,7 +210,7 @@ public final class BlockingCommands {
                 connection.close(); // a demoted primary closes the connection after UNBLOCKED
             }
             CompletableFuture<?> released = connection.release();
-            if (unblockRequested
+            if ((unblockRequested || connection.isDraining())
                     && RedisProtocol.isError(reply)
                     && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
                 reply.release();

@@ -72,7 +72,7 @@ public final class Transaction {
     /** Set when a queued command was rejected, which makes EXEC fail. */
     private boolean aborted;
 
-    /** Set when a topology change invalidated the watch or separated the keys. EXEC then executes nothing. */
+    /** Set when the watch was invalidated, or a topology change separated the keys. EXEC then executes nothing. */
     private boolean keysMoved;
 
     /** Whether a transaction without WATCH may span several nodes. */
@@ -174,8 +174,18 @@ public final class Transaction {
         }
     }
 
+    /** Treats the watched keys as modified if the node confirmed the watch, but its connection has closed since. */
+    private void checkWatchConnection() {
+        if (pinnedConnection != null && pinnedConnection.hasLostWatch()) {
+            keysMoved = true;
+            node = null;
+            unpin();
+        }
+    }
+
     private void watch(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
+        checkWatchConnection();
         Node target = resolveCommonNode(planner, command);
         if (target == null) {
             command.reply("OK");
@@ -315,6 +325,7 @@ public final class Transaction {
 
     private void exec(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
+        checkWatchConnection();
         openingKeys = keys;
         openingVersion = planner.table().version();
         try {

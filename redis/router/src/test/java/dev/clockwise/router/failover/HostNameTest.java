@@ -1,0 +1,228 @@
+package dev.clockwise.router.failover;
+
+import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static dev.clockwise.router.testing.WatchedPrimary.ask;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.testing.MockDns;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.Warnings;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node has a host name. Two servers listen on its port, at different loopback addresses. */
+class HostNameTest {
+    private static final String NAME = "a.test";
+    private static final String OLD_IP = "127.0.0.2";
+    private static final String NEW_IP = "127.0.0.3";
+    private static final String OK = "+OK\r\n";
+    private static final Duration OFTEN = Duration.ofMillis(30);
+    private static final Duration NEVER = Duration.ofHours(1);
+
+    @TempDir
+    Path folder;
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final List<Integer> ports = FreePorts.take(2);
+    private final int port = ports.get(0);
+    private RedisServer oldServer;
+    private RedisServer newServer;
+    private FaultProxy oldAddress;
+    private FaultProxy newAddress;
+
+    @BeforeEach
+    void startServers() throws Exception {
+        oldServer = closeLater(RedisServer.start());
+        newServer = closeLater(RedisServer.start());
+        ask(oldServer, "SET server old");
+        ask(newServer, "SET server new");
+        oldAddress = closeLater(FaultProxy.start(new InetSocketAddress(OLD_IP, port), oldServer.port()));
+        newAddress = closeLater(FaultProxy.start(new InetSocketAddress(NEW_IP, port), newServer.port()));
+        Warnings.take();
+    }
+
+    @AfterEach
+    void closeResources() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private MockDns startDns(Duration interval, String... addresses) throws IOException {
+        MockDns dns = closeLater(new MockDns(folder, interval));
+        dns.set(NAME, addresses);
+        return dns;
+    }
+
+    private Node node() {
+        return Node.of("a").withAddress("redis://" + NAME + ":" + port);
+    }
+
+    private TestFleet startRouter(String expectedServer) throws IOException {
+        TestFleet fleet = closeLater(TestFleet.ofNodes(folder, List.of(node())));
+        assertServedBy(fleet, expectedServer);
+        return fleet;
+    }
+
+    /** Checks the shared and the dedicated connections of both event loops. */
+    private static void assertServedBy(TestFleet fleet, String server) throws IOException {
+        for (int loop = 0; loop < 2; loop++) {
+            try (TestClient client = fleet.talk()) {
+                assertThat(client.call("GET server")).isEqualTo(bulk(server));
+                client.call("MULTI");
+                client.call("GET server");
+                assertThat(client.call("EXEC")).isEqualTo("*1\r\n" + bulk(server));
+            }
+        }
+    }
+
+    private static void awaitServedBy(TestFleet fleet, String server) {
+        await().untilAsserted(() -> assertServedBy(fleet, server));
+    }
+
+    @Test
+    void editedHostsFileIsFollowed() throws Exception {
+        MockDns dns = startDns(OFTEN);
+        dns.writeHostsFile(OLD_IP + " " + NAME + "\n");
+        TestFleet fleet = startRouter("old");
+        dns.writeHostsFile("# moved\r\n" + NEW_IP + " A.Test\r\n");
+        awaitServedBy(fleet, "new");
+        await().until(() -> oldAddress.openConnections() == 0);
+    }
+
+    @Test
+    void deadFirstAddressIsSkipped() throws Exception {
+        oldAddress.close();
+        startDns(NEVER, OLD_IP, NEW_IP);
+        startRouter("new");
+        assertThat(Warnings.take()).isEmpty();
+    }
+
+    @Test
+    void replicaAmongTheAddressesIsSkipped() throws Exception {
+        ask(oldServer, "REPLICAOF 127.0.0.1 " + ports.get(1));
+        startDns(NEVER, OLD_IP, NEW_IP);
+        startRouter("new");
+    }
+
+    @Test
+    void rotatingAndFlappingAnswersKeepAllConnectionsOnOneServer() throws Exception {
+        MockDns dns = startDns(OFTEN, OLD_IP, NEW_IP);
+        TestFleet fleet = startRouter("old");
+        dns.setByQuery(NAME, query -> query % 3 == 0 ? List.of(OLD_IP, NEW_IP) : List.of(NEW_IP));
+        dns.awaitQueries(10);
+        oldAddress.resetAll();
+        awaitServedBy(fleet, "old");
+        assertThat(newAddress.acceptedCount()).isZero();
+    }
+
+    @Test
+    void lastAnswerStaysInUseWhileDnsFails() throws Exception {
+        MockDns dns = startDns(OFTEN, OLD_IP);
+        TestFleet fleet = startRouter("old");
+        TestClient subscriber = closeLater(fleet.talk());
+        subscriber.call("SUBSCRIBE news");
+        dns.set(NAME);
+        dns.awaitQueries(5);
+        assertThat(Warnings.take()).singleElement().asString().contains("cannot resolve " + NAME);
+        assertThat(ask(oldServer, "PUBLISH news hello")).isEqualTo(":1\r\n");
+        dns.stopAnswering();
+        oldAddress.resetAll();
+        awaitServedBy(fleet, "old");
+    }
+
+    @Test
+    void deadAddressIsLeftAfterOneAnswer() throws Exception {
+        MockDns dns = startDns(NEVER, OLD_IP);
+        TestFleet fleet = startRouter("old");
+        dns.set(NAME, NEW_IP);
+        oldAddress.close();
+        awaitServedBy(fleet, "new");
+    }
+
+    @Test
+    void addressTakenOverByAnotherServerIsLeftAfterOneAnswer() throws Exception {
+        MockDns dns = startDns(NEVER, OLD_IP);
+        TestFleet fleet = startRouter("old");
+        oldAddress.setTarget(closeLater(RedisServer.start()).port());
+        dns.set(NAME, NEW_IP);
+        oldAddress.resetAll();
+        awaitServedBy(fleet, "new");
+    }
+
+    @Test
+    void workingAddressIsKeptUntilItsReplacementPassesTheHandshake() throws Exception {
+        MockDns dns = startDns(OFTEN, OLD_IP);
+        TestFleet fleet = startRouter("old");
+        ask(newServer, "REPLICAOF 127.0.0.1 " + ports.get(1));
+        dns.set(NAME, NEW_IP);
+        Warnings.await(NEW_IP, "it is a replica", OLD_IP + " stays in use");
+        assertServedBy(fleet, "old");
+        ask(newServer, "REPLICAOF NO ONE");
+        awaitServedBy(fleet, "new");
+    }
+
+    @Test
+    void switchFailsNoWriteAndNeverReturnsToTheOldServer() throws Exception {
+        MockDns dns = startDns(OFTEN, OLD_IP);
+        TestFleet fleet = startRouter("old");
+        ask(newServer, "SET counter 1000000000");
+        List<TestClient> clients = List.of(closeLater(fleet.talk()), closeLater(fleet.talk()));
+        dns.set(NAME, NEW_IP);
+        long last = 0;
+        while (last < 1_000_001_000) {
+            for (TestClient client : clients) {
+                client.send("INCR counter\r\n".repeat(50).getBytes(UTF_8));
+                for (int i = 0; i < 50; i++) {
+                    String reply = new String(client.read(), UTF_8);
+                    assertThat(reply).isIn(":" + (last + 1) + "\r\n", ":1000000001\r\n");
+                    last = Long.parseLong(reply.substring(1).trim());
+                }
+            }
+        }
+        assertThat(Warnings.take()).isEmpty();
+    }
+
+    @Test
+    void switchMovesBlockedCommandsAndEndsWatchesAndSubscriptions() throws Exception {
+        MockDns dns = startDns(OFTEN, OLD_IP);
+        TestFleet fleet = startRouter("old");
+        TestClient worker = closeLater(fleet.talk());
+        TestClient watcher = closeLater(fleet.talk());
+        TestClient subscriber = closeLater(fleet.talk());
+        worker.send("BLPOP", "jobs", "0");
+        assertThat(watcher.call("WATCH k")).isEqualTo(OK);
+        subscriber.call("SUBSCRIBE news");
+        await().until(() -> ask(oldServer, "INFO clients").contains("blocked_clients:1"));
+        ask(newServer, "RPUSH jobs first");
+
+        dns.set(NAME, NEW_IP);
+
+        assertThat(new String(worker.read(), UTF_8)).endsWith(bulk("first"));
+        watcher.call("MULTI");
+        watcher.call("SET k 1");
+        assertThat(watcher.call("EXEC")).isEqualTo("*-1\r\n");
+        assertThat(subscriber.isClosed()).isTrue();
+    }
+}

@@ -1,0 +1,125 @@
+package dev.clockwise.router.testing;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+
+/** A name server on loopback and a hosts file. Routers that start while it is open use them instead of the system's. */
+public final class MockDns implements AutoCloseable {
+    private static final int HEADER_BYTES = 12;
+    private static final short TYPE_A = 1;
+    private static final short CLASS_IN = 1;
+    private static final short FLAGS_NOERROR = (short) 0x8580;
+    private static final short FLAGS_NXDOMAIN = (short) 0x8583;
+    private static final short POINTER_TO_QUESTION = (short) 0xc00c;
+
+    private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+    private final Map<String, IntFunction<List<String>>> records = new ConcurrentHashMap<>();
+    private final AtomicInteger queries = new AtomicInteger();
+    private final Path hostsFile;
+    private final Map<String, String> properties;
+    private volatile boolean silent;
+
+    /** Starts the server. Routers resolve each name once per {@code interval}. */
+    public MockDns(Path folder, Duration interval) throws IOException {
+        hostsFile = Files.writeString(folder.resolve("hosts"), "");
+        properties = Map.of(
+                "clockwise.dns.hostsFile", hostsFile.toString(),
+                "clockwise.dns.server", "127.0.0.1:" + socket.getLocalPort(),
+                "clockwise.dns.intervalMillis", Long.toString(interval.toMillis()));
+        properties.forEach(System::setProperty);
+        Thread thread = new Thread(this::serve, "mock-dns");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Sets a name's IPv4 addresses, which rotate with each answer. A name without addresses does not exist. */
+    public void set(String name, String... addresses) {
+        setByQuery(name, query -> List.of(addresses));
+    }
+
+    /** Makes a name's addresses depend on the number of queries so far. */
+    public void setByQuery(String name, IntFunction<List<String>> addresses) {
+        records.put(name, addresses);
+    }
+
+    public void stopAnswering() {
+        silent = true;
+    }
+
+    public void writeHostsFile(String text) throws IOException {
+        Files.writeString(hostsFile, text);
+    }
+
+    /** Waits for this many more queries for IPv4 addresses. */
+    public void awaitQueries(int count) {
+        int target = queries.get() + count;
+        await().until(() -> queries.get() >= target);
+    }
+
+    private void serve() {
+        try {
+            while (true) {
+                DatagramPacket packet = new DatagramPacket(new byte[512], 512);
+                socket.receive(packet);
+                packet.setLength(answer(ByteBuffer.wrap(packet.getData())));
+                if (!silent) {
+                    socket.send(packet);
+                }
+            }
+        } catch (IOException closed) {
+            // The test has ended.
+        }
+    }
+
+    /** Turns a query into its response (RFC 1035, section 4.1), and returns the length. */
+    private int answer(ByteBuffer message) {
+        StringJoiner name = new StringJoiner(".");
+        message.position(HEADER_BYTES);
+        for (int length = message.get(); length > 0; length = message.get()) {
+            byte[] label = new byte[length];
+            message.get(label);
+            name.add(new String(label, US_ASCII));
+        }
+        boolean ipv4 = message.getShort() == TYPE_A;
+        message.putShort(CLASS_IN);
+        int query = queries.addAndGet(ipv4 ? 1 : 0);
+        List<String> addresses = new ArrayList<>(
+                records.getOrDefault(name.toString(), any -> List.of()).apply(query));
+        message.putShort(2, addresses.isEmpty() ? FLAGS_NXDOMAIN : FLAGS_NOERROR);
+        addresses.removeIf(address -> !ipv4);
+        Collections.rotate(addresses, query);
+        message.putShort(6, (short) addresses.size()).putInt(8, 0);
+        for (String address : addresses) {
+            message.putShort(POINTER_TO_QUESTION)
+                    .putShort(TYPE_A)
+                    .putShort(CLASS_IN)
+                    .putInt(0);
+            message.putShort((short) 4).put(NetUtil.createByteArrayFromIpAddressString(address));
+        }
+        return message.position();
+    }
+
+    @Override
+    public void close() {
+        properties.keySet().forEach(System::clearProperty);
+        socket.close();
+    }
+}
