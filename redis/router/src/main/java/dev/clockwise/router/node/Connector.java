@@ -2,10 +2,11 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * {@link CallQueue}. Confined to one event loop.
  */
 final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListener {
+
+    /** An idle channel sends PING within twice this interval, so that the server's {@code timeout} does not close it. */
+    private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(2);
+
+    /** The shortest value of the server's {@code timeout} setting. */
+    private static final Duration MIN_IDLE_TIMEOUT = Duration.ofSeconds(1);
 
     enum State {
         /** Not connected; may connect at any time. */
@@ -60,6 +67,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     private @Nullable NodeLink link;
     private @Nullable Handshake handshake;
     private @Nullable Future<?> reconnect;
+    private @Nullable Future<?> keepalive;
     private int failures;
     private boolean forClient;
 
@@ -315,6 +323,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     private void detach(DisconnectReason reason) {
+        if (keepalive != null) {
+            keepalive.cancel(false);
+        }
         host.onDetached();
         queue.detach(reason);
         link = null;
@@ -353,6 +364,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             if (!isExclusive()) {
                 queue.scheduleRename();
             }
+            if (pushListener == null || name.role != ConnectionRole.OBSERVER) { // subscribers never time out
+                keepalive = BackgroundTasks.repeat(dialer.loop(), KEEPALIVE_INTERVAL, () -> pingIfIdle(opened));
+            }
             observer.onConnected(node);
         }
         queue.sendWaiting(opened);
@@ -360,6 +374,17 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         queue.resumeSenders();
         CallQueue.runAll(onSettled);
         closeIfDrained();
+    }
+
+    private void pingIfIdle(NodeLink channel) {
+        if (isIdle(channel, KEEPALIVE_INTERVAL)) {
+            queue.sendAhead(channel, InternalCall.read(InternalCall.encode("PING"), reply -> {}, failure -> {}));
+        }
+    }
+
+    private boolean isIdle(NodeLink channel, Duration duration) {
+        return calls.unansweredCount() == 0
+                && LoopClock.nanoTime(dialer.loop()) - channel.lastReadNanos() >= duration.toNanos();
     }
 
     @Override
@@ -385,7 +410,11 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         if (inDoubt != null && killer != null) {
             killer.accept(inDoubt);
         }
-        if (!queue.isClosed()) {
+        // If the server has failed rather than closed an idle channel, the next connection attempt reports that.
+        boolean idleTimeout = wasReady
+                && reason.kind() == DisconnectReason.Kind.CLOSED_BY_PEER
+                && isIdle(closedLink, MIN_IDLE_TIMEOUT);
+        if (!queue.isClosed() && !idleTimeout) {
             recordFailure(reason, wasReady);
         }
         queue.retryOrFailCalls(wasReady && !queue.isClosed());
