@@ -18,9 +18,10 @@ import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -33,15 +34,21 @@ final class ClusterMove {
     private final Terminal terminal;
     private final TopologyLocation location;
     private final Settings settings;
-    private final Path recordFile;
+
+    /** Replaces the cluster URI in the topology document; null if the URI was given directly. */
+    private final @Nullable Consumer<String> uriPublisher;
+
+    private String uri;
     private final MoveProgress progress;
     private final ClusterMoveOutput output;
 
-    ClusterMove(Terminal terminal, TopologyLocation location, Settings settings) {
+    ClusterMove(
+            Terminal terminal, TopologyLocation location, Settings settings, @Nullable Consumer<String> uriPublisher) {
         this.terminal = terminal;
         this.location = location;
         this.settings = settings;
-        recordFile = ClusterMoveRecord.file(location);
+        this.uriPublisher = uriPublisher;
+        uri = location.withSecrets();
         progress = new MoveProgress(terminal, List.of());
         output = new ClusterMoveOutput(terminal, location, settings.tlsOptions(), settings.json(), progress);
     }
@@ -58,7 +65,7 @@ final class ClusterMove {
                     + " whole keys: use a rate such as 5000keys/s or 20MB/s; nothing was changed");
         }
         WeightChange change = options.clusterChange();
-        Optional<ClusterMoveRecord> lastMove = ClusterMoveRecord.read(recordFile);
+        Optional<ClusterMoveRecord> lastMove = ClusterMoveRecord.read(ClusterMoveRecord.file(uri));
         return ClusterClient.withCluster(location.withSecrets(), settings.tlsOptions()::applyTo, cluster -> {
             lastMove.map(ClusterMoveRecord::goal)
                     .filter(goal -> options.isCancel()
@@ -92,7 +99,9 @@ final class ClusterMove {
         if (change == null && matchingLastMove.isEmpty()) {
             throw new CliException((lastMove.isEmpty()
                             ? "no move of " + location + " is recorded in "
-                                    + recordFile.toAbsolutePath().getParent() + ", so there is nothing to reverse"
+                                    + ClusterMoveRecord.file(uri)
+                                            .toAbsolutePath()
+                                            .getParent() + ", so there is nothing to reverse"
                             : "the slots have changed since the last move, and --reverse would also undo"
                                     + " that change")
                     + ": specify the change explicitly; nothing was changed");
@@ -106,6 +115,15 @@ final class ClusterMove {
         boolean hasChanges = !(goal.transfers(fullSnapshot).isEmpty()
                 && goal.joining(fullSnapshot).isEmpty()
                 && goal.leaving(fullSnapshot).isEmpty());
+        List<String> missingSeeds = goal.leavers().isEmpty()
+                ? List.of()
+                : ClusterSeeds.missing(uri, goal, readSnapshot(cluster, ClusterSeeds.of(uri)));
+        if (uriPublisher == null && !missingSeeds.isEmpty()) {
+            terminal.warn(
+                    "warning: no seed of " + location + " remains a member, so a router that restarts with this URI"
+                            + " will not find the cluster: add " + String.join(",", missingSeeds)
+                            + " to the routers' seeds, or pass their topology document with -t, which updates them");
+        }
         long bytesPerKey = 0;
         if (hasChanges || !fullSnapshot.openSlots().isEmpty()) {
             SlotPreflight preflight = BusyIndicator.run(
@@ -127,16 +145,28 @@ final class ClusterMove {
         boolean shouldRecord = hasChanges || resumedGoal.isPresent();
         if (shouldRecord) {
             try {
-                new ClusterMoveRecord(goal, false).write(recordFile);
+                record(new ClusterMoveRecord(goal, false), ClusterSeeds.change(uri, missingSeeds, List.of()));
             } catch (IOException e) {
                 throw new CliException(
-                        "cannot write " + recordFile + " (" + e
+                        "cannot write " + ClusterMoveRecord.file(uri) + " (" + e
                                 + "): set CLOCKWISE_STATE to another directory; nothing was changed",
                         e);
             }
         }
         try (MoveReporter reporter = output.startReporter(fullSnapshot, settings.tlsOptions()::applyTo)) {
             return run(mover, shouldRecord ? goal : null, shouldRecord, ClusterMover.Status.MOVED);
+        }
+    }
+
+    /** Records the move and publishes the seeds. The seeds identify the record, so it is written for both URIs first. */
+    private void record(ClusterMoveRecord move, String nextUri) throws IOException {
+        move.write(ClusterMoveRecord.file(uri));
+        if (uriPublisher != null && !nextUri.equals(uri)) {
+            move.write(ClusterMoveRecord.file(nextUri));
+            uriPublisher.accept(nextUri);
+            Files.deleteIfExists(ClusterMoveRecord.file(uri));
+            uri = nextUri;
+            terminal.warn("the seeds in " + location + " are now " + String.join(",", ClusterSeeds.of(uri)));
         }
     }
 
@@ -183,9 +213,15 @@ final class ClusterMove {
             }
             if (recordedGoal != null && result.status() == ClusterMover.Status.MOVED) {
                 try {
-                    new ClusterMoveRecord(recordedGoal, true).write(recordFile);
+                    record(
+                            new ClusterMoveRecord(recordedGoal, true),
+                            ClusterSeeds.change(uri, List.of(), recordedGoal.leavers()));
+                } catch (CliException e) {
+                    terminal.warn(
+                            "warning: the removed servers are still seeds in " + location + ": " + e.getMessage());
                 } catch (IOException e) {
-                    terminal.warn("warning: could not record the completed move in " + recordFile + " (" + e + ")");
+                    terminal.warn("warning: could not record the completed move in " + ClusterMoveRecord.file(uri)
+                            + " (" + e + ")");
                 }
             }
             output.printResult(result, reversible);

@@ -31,10 +31,13 @@ record ClusterMoveRecord(SlotGoal goal, boolean done) {
 
     /** Returns the record file for a cluster, which is identified by its seed hosts. */
     static Path file(TopologyLocation cluster) {
+        return file(cluster.withSecrets());
+    }
+
+    static Path file(String clusterUri) {
         Path directory = RouterSources.stateDirectory();
-        List<String> hosts = ClusterAddress.parse(cluster.withSecrets()).seeds().stream()
-                .sorted()
-                .toList();
+        List<String> hosts =
+                ClusterAddress.parse(clusterUri).seeds().stream().sorted().toList();
         return directory.resolve(
                 "cluster-" + UUID.nameUUIDFromBytes(String.join(",", hosts).getBytes(UTF_8)) + ".move");
     }

@@ -48,6 +48,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -155,7 +156,7 @@ public final class MoveCommand implements Callable<Integer> {
                         Duration.ofSeconds(NumericOptions.parseInt("--patience", routerTimeoutSeconds, 1, 10, "1")));
         TopologyLocation location = targetOptions.resolveStore(terminal);
         if (location.isCluster()) {
-            return moveSlots(location, options);
+            return moveSlots(location, options, null);
         }
         location.files().stream().filter(Files::exists).forEach(TopologyPublisher::requireWritable);
         try (TopologySource source = BusyIndicator.run(
@@ -167,7 +168,10 @@ public final class MoveCommand implements Callable<Integer> {
                     throw new CliException(
                             "a move into a Redis Cluster cannot be reversed, and no later slot move is recorded on this machine: see docs/guides/moving-to-a-cluster.md; nothing was changed");
                 }
-                return moveSlots(resolved, options);
+                return moveSlots(
+                        resolved,
+                        options,
+                        ClusterSeeds.publisher(new TopologyPublisher(location, source, tlsOptions), source, spec));
             }
             replicated = source.current().replication().isPresent();
             progressTopologies = List.of(source.current().topology());
@@ -219,10 +223,10 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    private int moveSlots(TopologyLocation cluster, MoveOptions options) {
+    private int moveSlots(TopologyLocation cluster, MoveOptions options, @Nullable Consumer<String> uriPublisher) {
         ClusterMove.Settings settings =
                 new ClusterMove.Settings(options.throttle(), tlsOptions, allKeys, yes, force, json);
-        return new ClusterMove(terminal, cluster, settings).run(targetOptions, spec);
+        return new ClusterMove(terminal, cluster, settings, uriPublisher).run(targetOptions, spec);
     }
 
     private Preflight runPreflight(TopologySource source, Revision current, Topology after) {

@@ -172,7 +172,7 @@ public final class ClusterSnapshot {
     }
 
     /** Returns the member at an address, even if the cluster lists it under another address. */
-    Optional<ClusterMember> member(String server) {
+    public Optional<ClusterMember> member(String server) {
         return viewOf(server).flatMap(view -> findMember(view.self().id()));
     }
 

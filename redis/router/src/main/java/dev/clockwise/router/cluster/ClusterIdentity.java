@@ -4,8 +4,10 @@ import dev.clockwise.topology.store.StoreException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -27,6 +29,9 @@ public final class ClusterIdentity {
 
     /** The node id of each seed whose last reply showed that it belongs to another cluster. */
     private final Map<String, String> foreignSeeds = new TreeMap<>();
+
+    /** The member seeds whose last poll failed. */
+    private final Set<String> unresponsiveSeeds = new HashSet<>();
 
     ClusterIdentity() {}
 
@@ -67,6 +72,7 @@ public final class ClusterIdentity {
 
     /** Records a seed's view. Returns true if the seed is newly detected as a member of another cluster. */
     boolean recordSeed(String seed, ClusterView view, ClusterView current) {
+        unresponsiveSeeds.remove(seed);
         if (current.isSameCluster(view)) {
             memberSeeds.put(seed, view.self().id());
         } else if (!view.owners().isEmpty()) {
@@ -78,6 +84,14 @@ public final class ClusterIdentity {
 
     void recordUnresponsive(String server) {
         foreignSeeds.remove(server);
+        if (memberSeeds.containsKey(server)) {
+            unresponsiveSeeds.add(server);
+        }
+    }
+
+    /** Returns whether a seed is the address of a member, or an alias at which a member answers. */
+    boolean isMemberSeed(String seed, ClusterView view) {
+        return hasServer(view, seed) || (memberSeeds.containsKey(seed) && !unresponsiveSeeds.contains(seed));
     }
 
     /** Records the view that the router now uses, and removes seeds that are no longer members. */

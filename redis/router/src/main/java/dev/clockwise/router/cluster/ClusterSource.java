@@ -80,6 +80,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private volatile long redirectedAtNanos;
     private volatile long stalledAtNanos;
     private volatile List<String> foreignSeeds = List.of();
+    private volatile boolean staleSeeds;
     private ClusterIdentity identity = new ClusterIdentity();
     private long revalidatedAtNanos;
     private long polledAtNanos;
@@ -155,10 +156,27 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         if (views.isEmpty()) {
             throw new StoreException(address.toString(), "the cluster cannot be read: " + Formatting.list(problems, 3));
         }
-        ClusterView selected = Objects.requireNonNull(views.get(ClusterIdentity.selectSeed(address, views)));
+        String selectedSeed = ClusterIdentity.selectSeed(address, views);
+        ClusterView selected = confirmOwnAddress(selectedSeed, Objects.requireNonNull(views.get(selectedSeed)));
         views.forEach((seed, view) -> recordSeed(seed, view, selected));
         identity.recordAdopted(selected);
         return selected;
+    }
+
+    /** Asks a peer about a seed that reports another address for itself. The seed may have moved, or be an alias. */
+    private ClusterView confirmOwnAddress(String seed, ClusterView view) {
+        return view.members().stream()
+                .filter(peer -> !view.self().server().equals(seed)
+                        && !peer.equals(view.self())
+                        && peer.hasAddress()
+                        && !peer.isSuspected())
+                .findFirst()
+                .map(peer -> CompletableFuture.completedFuture(peer.server())
+                        .thenComposeAsync(server -> poller.fetchView(server, view.endpointType()), loop)
+                        .thenApply(view::withOwnAddressFrom)
+                        .exceptionally(unreachable -> view)
+                        .join())
+                .orElse(view);
     }
 
     private void recordSeed(String seed, ClusterView view, ClusterView current) {
@@ -250,7 +268,11 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         } else if (state.view().isSameCluster(view)) {
             if ((state.members().contains(server) || areMembersUnresponsive())
                     && (!state.isNewerThan(view) || isStale())) {
-                adoptUnlessDisputed(view);
+                boolean answeredAtKnownAddress = state.view()
+                        .findMember(view.self().id())
+                        .filter(known -> known.server().equals(server))
+                        .isPresent();
+                adoptUnlessDisputed(answeredAtKnownAddress ? view.withOwnAddressFrom(state.view()) : view);
             }
         } else if (isStale() && identity.isRebuiltAs(view)) {
             LOG.warn(
@@ -293,6 +315,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         adoptedAtNanos = now();
         state = next;
         identity.recordAdopted(view);
+        staleSeeds = address.seeds().stream().noneMatch(seed -> identity.isMemberSeed(seed, view));
         Revision current = feed.current();
         feed.adopt(next.differsFrom(before) ? current.then(next.topology()) : current);
         feed.tell();
@@ -377,6 +400,15 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
      */
     public List<String> foreignSeeds() {
         return foreignSeeds;
+    }
+
+    /**
+     * Returns whether no seed leads to a member, so that a restarted router would not find the cluster.
+     *
+     * @hidden internal
+     */
+    public boolean hasStaleSeeds() {
+        return staleSeeds;
     }
 
     /** @hidden internal */

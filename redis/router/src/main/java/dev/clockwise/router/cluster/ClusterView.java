@@ -105,6 +105,46 @@ public record ClusterView(
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
+    /**
+     * Returns this view with the queried node at the address that another view has for it. A node that
+     * restarts at a new IP address keeps reporting the old one, while its peers learn the new one.
+     */
+    ClusterView withOwnAddressFrom(ClusterView other) {
+        ClusterMember seen = other.findMember(self.id()).orElse(self);
+        if (seen.ip().equals(self.ip()) || seen.ip().isEmpty() || !seen.hasAddress()) {
+            return this;
+        }
+        ClusterMember corrected = new ClusterMember(
+                self.id(),
+                endpointType == EndpointType.UNKNOWN ? self.server() : seen.server(),
+                seen.ip(),
+                self.hostname(),
+                self.port(),
+                self.busPort(),
+                self.flags(),
+                self.primaryId(),
+                self.epoch(),
+                self.slots());
+        return new ClusterView(
+                corrected,
+                members.stream()
+                        .map(member -> member.equals(self) ? corrected : member)
+                        .toList(),
+                openSlots,
+                endpointType);
+    }
+
+    /** Returns this view with the queried node at the address at which one of the given views' nodes reaches it. */
+    public ClusterView withOwnAddressFromPeers(List<ClusterView> views) {
+        return views.stream()
+                .filter(peer -> peer.findMember(self.id())
+                        .filter(seen -> !seen.equals(peer.self()) && !seen.isSuspected())
+                        .isPresent())
+                .findFirst()
+                .map(this::withOwnAddressFrom)
+                .orElse(this);
+    }
+
     /** Returns all slot owners, including those without an address, plus the healthy primaries that own no slots. */
     public List<ClusterMember> primaries() {
         return members.stream()
