@@ -1,5 +1,6 @@
 package dev.clockwise.cli;
 
+import dev.clockwise.cli.accept.AcceptCommand;
 import dev.clockwise.cli.adopt.AdoptCommand;
 import dev.clockwise.cli.audit.AuditCommand;
 import dev.clockwise.cli.balance.BalanceCommand;
@@ -108,6 +109,7 @@ public final class Clockwise implements Runnable {
                 new PlanCommand(terminal),
                 new MoveCommand(terminal),
                 new RecoverCommand(terminal),
+                new AcceptCommand(terminal),
                 new TopologyCommand(),
                 new AuditCommand(terminal),
                 new HotCommand(terminal),

@@ -47,7 +47,8 @@ public final class ReplicationBootstrap {
     private static String claimIncarnation(NodeClientFactory clientFactory, Node node) {
         try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, TIMEOUT_NANOS)) {
             return client.await(
-                            "EVAL", Incarnation.claim(client.async().withRawErrors(), "", ThreadLocalRandom.current()))
+                            "EVAL",
+                            Incarnation.claim(client.async().withRawErrors(), "", "", ThreadLocalRandom.current()))
                     .name();
         }
     }

@@ -3,18 +3,23 @@ package dev.clockwise.mover.audit;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.ServerIdentities;
+import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicaSet;
+import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.IncarnationNames;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -175,6 +180,7 @@ public final class Audit implements AutoCloseable {
                 .isPresent());
         BlockingNodeClient.forEachConcurrently(
                 all, server -> server.runIfAvailable(() -> server.runId = server.client.infoField("server", "run_id")));
+        excludeUnexpectedData(all);
         Map<String, Server> byRunId = new HashMap<>();
         for (Server candidate : all) {
             Server server =
@@ -184,6 +190,25 @@ public final class Audit implements AutoCloseable {
             }
             server.topologyNodes.add(candidate.client.node());
             byNode.put(candidate.client.node().id(), server);
+        }
+    }
+
+    /** Records a problem for each server whose data is not its node's, because those keys would look like stray keys. */
+    private void excludeUnexpectedData(List<Server> all) {
+        List<Server> reachable =
+                all.stream().filter(server -> server.runId != null).toList();
+        Map<AsyncNodeClient, Verdict> verdicts = new ServerIdentities(new IdentityVerifier(Instant.now()), revision)
+                .checkAll(
+                        clientFactory,
+                        reachable.stream().map(server -> server.client.async()).toList());
+        for (Server server : reachable) {
+            Verdict verdict = verdicts.get(server.client.async());
+            if (verdict == null || !verdict.isTrusted()) {
+                server.runId = null;
+                server.problem = verdict == null
+                        ? AsyncNodeClient.describe(server.client.node()) + " is busy or still loading its data"
+                        : verdict.problemAndRemedy();
+            }
         }
     }
 
@@ -217,7 +242,7 @@ public final class Audit implements AutoCloseable {
                     .ifPresent(member -> server.runIfAvailable(() -> {
                         String name = "node " + server.client.node().quotedId();
                         if (!readStateField(server, "incarnation").equals(member.incarnation())
-                                || !Incarnation.matchesRunId(member, String.valueOf(server.runId))) {
+                                || !IncarnationNames.matchesRunId(member, String.valueOf(server.runId))) {
                             throw new MoveException(name
                                     + " has restarted or was flushed: wait for its resync, or run clockwise recover");
                         }

@@ -198,6 +198,7 @@ final class LeftoverRemover {
             }
             if (!sources.isEmpty()) {
                 servers.requireDistinctPrimaries(unreachable.keySet());
+                servers.requireOwnData(lastMoveRevision, sources);
                 if (ownersHoldSoleCopy && known.equals(KnownKeys.NONE)) {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new Durability(job).ensurePersisted(sources, servers.targets());

@@ -101,6 +101,7 @@ final class Move implements Cutover.Copy {
         waiter.setPeriodicTask(this::checkLiveness);
         servers.requireDistinctPrimaries(Set.of());
         barrier.requireRouters(startRevision.version());
+        servers.verifyAndMark(startRevision);
 
         stats.beginStep(Step.CLEAN);
         if (clusterSteps == null) {

@@ -1,6 +1,7 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
+import dev.clockwise.inspect.ServerIdentities;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
@@ -10,6 +11,7 @@ import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.RespConversions;
@@ -107,6 +109,37 @@ final class MoveConnections implements AutoCloseable {
                                 + " are the same server: use one address for it");
             }
         }
+    }
+
+    /**
+     * Verifies that each server has the data that a revision expects, and is not a foreign server that has taken the
+     * address since an earlier step. Call this before writing.
+     */
+    List<Verdict> requireOwnData(Revision revision, List<AsyncNodeClient> subset) {
+        ServerIdentities identities = new ServerIdentities(job.identityVerifier(), revision);
+        List<AsyncNodeClient> standalone =
+                subset.stream().filter(client -> !client.isClusterMember()).toList();
+        List<Verdict> verdicts = job.waiter().awaitAll(standalone, identities::check);
+        for (Verdict verdict : verdicts) {
+            if (!verdict.isTrusted()) {
+                throw new MoveException(identities.describe(verdict));
+            }
+            job.identityVerifier().record(revision, verdict.withStatus(Verdict.Status.VERIFIED));
+        }
+        return verdicts;
+    }
+
+    /** Verifies all servers of an unreplicated move, and marks them for their nodes before and after the move. */
+    void verifyAndMark(Revision copying) {
+        job.waiter()
+                .awaitAll(
+                        requireOwnData(copying, all()),
+                        verdict -> job.identityVerifier()
+                                .updateMark(
+                                        copying,
+                                        verdict,
+                                        connectionTo(verdict.node()).withRawErrors(),
+                                        false));
     }
 
     /**

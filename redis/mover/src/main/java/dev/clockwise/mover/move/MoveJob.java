@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -15,7 +16,8 @@ record MoveJob(
         MoveOptions options,
         MoveWaiter waiter,
         MoveStats stats,
-        MovePublisher publisher) {
+        MovePublisher publisher,
+        IdentityVerifier identityVerifier) {
 
     static MoveJob of(TopologySource source, Environment environment, MoveOptions options, MoveWaiter waiter) {
         MoveStats stats = new MoveStats(options.listener(), waiter);
@@ -25,7 +27,8 @@ record MoveJob(
                 options,
                 waiter,
                 stats,
-                new MovePublisher(source, options.command(), waiter, stats));
+                new MovePublisher(source, options.command(), waiter, stats),
+                new IdentityVerifier(environment.now()));
     }
 
     /**
@@ -37,7 +40,7 @@ record MoveJob(
     }
 
     MoveJob withoutForce() {
-        return new MoveJob(source, environment, options.withForce(false), waiter, stats, publisher);
+        return new MoveJob(source, environment, options.withForce(false), waiter, stats, publisher, identityVerifier);
     }
 
     NodeClientFactory newClientFactory(Revision revision, ClusterMembers members) {

@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.ServerIdentities;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Participants;
@@ -10,6 +11,7 @@ import dev.clockwise.mover.preflight.SyncStateChecks;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.Resync;
 import dev.clockwise.topology.document.Member;
@@ -72,7 +74,7 @@ final class ReplicatedMove implements Cutover.Copy {
         Map<String, Incarnation> incarnations;
         try (MoveConnections servers = new MoveConnections(job, current, participants)) {
             servers.requireDistinctPrimaries(Set.of());
-            incarnations = new ReplicationSteps(job, servers).claimIncarnations(current);
+            incarnations = new ReplicationSteps(job, servers).claimIncarnations(copying);
         }
         boolean mixedFormats = incarnations.values().stream()
                         .map(Incarnation::dumpFormat)
@@ -136,6 +138,7 @@ final class ReplicatedMove implements Cutover.Copy {
     private void run(boolean mixedFormats) {
         job.waiter().setPeriodicTask(this::checkLiveness);
         requireRouters();
+        servers.requireOwnData(startRevision, servers.all());
         if (mixedFormats) {
             replicationSteps.requireUpgradedRouters();
         }
@@ -214,23 +217,22 @@ final class ReplicatedMove implements Cutover.Copy {
             job.waiter()
                     .awaitIgnoringStop(CompletableFuture.allOf(servers.all().stream()
                             .map(client ->
-                                    deleteReplicationState(client, stable).handle((done, error) -> true))
+                                    deleteReplicationState(job, client, stable).handle((done, error) -> true))
                             .toArray(CompletableFuture<?>[]::new)));
         }
     }
 
-    /** Deletes one server's state, unless it is a current member under another address. */
-    private static CompletableFuture<?> deleteReplicationState(AsyncNodeClient client, Revision stable) {
-        return client.execute("HGET", ReservedKeys.REPLICATION, "incarnation").thenCompose(name -> {
-            boolean inUse = stable.replication().stream()
-                    .flatMap(replicationState -> replicationState.members().stream())
-                    .anyMatch(member -> member.incarnation().equals(name.toString()));
-            return inUse
-                    ? CompletableFuture.completedFuture(name)
-                    : client.execute(Stream.concat(
-                                    Stream.of("UNLINK"),
-                                    ReservedKeys.ALL.stream().filter(key -> key.startsWith(ReservedKeys.REPLICATION)))
-                            .toList());
-        });
+    /** Deletes one server's state, unless another server, or a current member, has taken its address. */
+    private static CompletableFuture<?> deleteReplicationState(MoveJob job, AsyncNodeClient client, Revision stable) {
+        return new ServerIdentities(job.identityVerifier(), stable)
+                .check(client)
+                .thenCompose(verdict -> verdict.status() != Verdict.Status.VERIFIED
+                                || verdict.identity().incarnation().isEmpty()
+                        ? CompletableFuture.completedFuture(null)
+                        : client.execute(
+                                "UNLINK",
+                                ReservedKeys.ALL.stream()
+                                        .filter(key -> key.startsWith(ReservedKeys.REPLICATION))
+                                        .toList()));
     }
 }

@@ -8,6 +8,7 @@ import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationException;
 import dev.clockwise.router.replication.Resync;
@@ -43,7 +44,7 @@ final class ReplicationSteps {
 
     /**
      * Returns each server's incarnation (an id that changes on each restart or flush) by address, assigning new ids as
-     * needed.
+     * needed. Fails before writing anything if a server has unexpected data.
      */
     Map<String, Incarnation> claimIncarnations(Revision revision) {
         Map<String, String> published = new HashMap<>();
@@ -53,6 +54,7 @@ final class ReplicationSteps {
                         .node(member.id())
                         .ifPresent(node -> published.put(MovingKeys.server(node), member.incarnation())));
         List<AsyncNodeClient> clients = servers.all();
+        List<Verdict> verdicts = servers.requireOwnData(revision, clients);
         List<Incarnation> claimed = job.waiter()
                 .awaitAll(
                         clients,
@@ -61,6 +63,7 @@ final class ReplicationSteps {
                                 () -> Incarnation.claim(
                                         client.withRawErrors(),
                                         published.getOrDefault(MovingKeys.server(client.node()), ""),
+                                        verdicts.get(clients.indexOf(client)).obsoleteState(),
                                         job.environment().random())));
         Map<String, Incarnation> byServer = new HashMap<>();
         for (int i = 0; i < clients.size(); i++) {

@@ -138,6 +138,9 @@ public record Preflight(
             });
             if (surveys.size() == participants.all().size()) {
                 findings.addAll(ServerAliasCheck.check(clientFactory, moving, new TreeMap<>(surveys).values()));
+                if (findings.stream().noneMatch(Preflight::isWrongAddress)) {
+                    findings.addAll(IdentityCheck.check(clientFactory, current.thenCopying(after), participants));
+                }
                 findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
                 claimed = cluster != null
                         && ClusterChecks.readClaim(clientFactory, cluster)
@@ -146,8 +149,7 @@ public record Preflight(
             }
         }
         // With a wrong address, further findings may only be symptoms.
-        if (surveys.size() < participants.all().size()
-                || findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
+        if (surveys.size() < participants.all().size() || findings.stream().anyMatch(Preflight::isWrongAddress)) {
             return withoutEstimate(findings);
         }
         Function<Node, ServerSurvey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
@@ -165,6 +167,10 @@ public record Preflight(
             findings.addAll(ClusterChecks.check(cluster, claimed, moving.before(), sources, targets));
         }
         return estimate(sources, participants.targets(), moving).withFindings(findings);
+    }
+
+    private static boolean isWrongAddress(PreflightFinding finding) {
+        return finding.name().equals("same-server") || finding.name().equals("identity");
     }
 
     private static Preflight estimate(List<ServerSurvey> sources, List<Node> targets, MovingKeys moving) {

@@ -77,6 +77,19 @@ final class Keyspace {
                 Optional.ofNullable(fields(key).get(command.word(2)))
                         .map(Resp::text)
                         .orElse(null);
+            case "EXISTS" ->
+                Resp.number(command.from(1).stream().filter(this::has).count());
+            case "HGETALL" ->
+                Resp.texts(fields(key).entrySet().stream()
+                        .flatMap(field -> Stream.of(field.getKey(), field.getValue()))
+                        .toList());
+            case "HMGET" ->
+                Resp.array(command.from(2).stream()
+                        .map(fields(key)::get)
+                        .map(value -> value == null ? "$-1\r\n" : Resp.text(value))
+                        .toList());
+            case "HSET" -> setFields(key, command.from(2));
+            case "HDEL" -> removeFields(key, command.from(2));
             case Command.READ_KEYS ->
                 Resp.array(command.scriptKeys().stream()
                         .limit(PAGE)
@@ -137,6 +150,29 @@ final class Keyspace {
         Map<String, String> fields = new TreeMap<>(fields(key));
         fields.putAll(more);
         keys.put(key, new Stored("hash", "hash", NEVER, Collections.unmodifiableMap(fields)));
+    }
+
+    private String setFields(String key, List<String> pairs) {
+        int before = fields(key).size();
+        for (int i = 0; i < pairs.size(); i += 2) {
+            setField(key, pairs.get(i), pairs.get(i + 1));
+        }
+        return Resp.number(fields(key).size() - (long) before);
+    }
+
+    private String removeFields(String key, List<String> names) {
+        Map<String, String> remaining = new TreeMap<>(fields(key));
+        long removed =
+                names.stream().filter(name -> remaining.remove(name) != null).count();
+        keys.remove(key);
+        if (!remaining.isEmpty()) {
+            setFields(key, remaining);
+        }
+        return Resp.number(removed);
+    }
+
+    int size() {
+        return keys.size();
     }
 
     void setField(String key, String field, String value) {

@@ -48,7 +48,7 @@ final class ModelScript {
         }
         restoreFromBackup();
         if (call.isStep("claim")) {
-            return claim(call.word(INCARNATION), call.word(VERSION));
+            return claim(call.word(INCARNATION), call.word(VERSION), call.word(SINCE));
         }
         if (!incarnation().equals(call.word(INCARNATION))) {
             String refusal = isEvicted(call.word(INCARNATION)) ? restore(call) : Resp.error("LOST incarnation");
@@ -178,10 +178,13 @@ final class ModelScript {
         return null;
     }
 
-    private String claim(String wanted, String published) {
+    private String claim(String wanted, String published, String obsoleteState) {
         String run = wanted.substring(0, MARK);
         if (published.startsWith(run) && isEvicted(published)) {
             return Resp.error("EVICTED state");
+        }
+        if (obsoleteState.equals(incarnation() + " " + version())) {
+            keys.remove(STATE);
         }
         String found = incarnation();
         String previous = field(STATE, "version", "").equals("0") ? field(STATE, "previous", "") : found;

@@ -80,7 +80,8 @@ class ModelScriptTest {
     }
 
     private List<String> claim() {
-        return List.of("claim", "0000000" + world.below(2) + "-" + world.below(100), incarnation);
+        String obsoleteState = world.chance(30) ? incarnation + " " + model.version() : "";
+        return List.of("claim", "0000000" + world.below(2) + "-" + world.below(100), incarnation, obsoleteState);
     }
 
     private List<String> anyStep() {

@@ -117,7 +117,8 @@ final class ModelServer {
                 Resp.text("run_id:" + runId() + "\r\nrole:master\r\ntracking_clients:"
                         + sessions.stream()
                                 .filter(each -> each.tracking != Session.Tracking.OFF)
-                                .count() + "\r\n");
+                                .count() + (command.words().contains("keyspace") ? "\r\ndb0:keys=" + keys.size() : "")
+                        + "\r\n");
             case "CONFIG" -> Resp.texts(List.of("save", ""));
             case "PUBLISH" -> Resp.number(0);
             case "TIME" ->

@@ -55,6 +55,7 @@ public final class Fleet implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private final ObservedFences fences;
+    private final IdentityGuard identities;
     private final MoveWaits waits = new MoveWaits();
 
     /** The table of the highest version that was accepted. It may not be published yet. */
@@ -92,6 +93,8 @@ public final class Fleet implements AutoCloseable {
         // Only a local source can be an outdated copy.
         List<Node> nodesToCheck = source.isRemote() ? List.of() : table().activeOrJoining();
         fences = new ObservedFences(nodesToCheck.stream().map(NodeAddress::of).toList());
+        identities = new IdentityGuard(
+                environment, initial.topology(), options.checks().period() != null, readmission::needsFlush);
         Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
         ConnectionPolicies policies = new ConnectionPolicies(connectionPolicy(handshakeHook), resolver);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
@@ -158,6 +161,8 @@ public final class Fleet implements AutoCloseable {
         }
         return new StandaloneConnectionPolicy(
                 loops.values(),
+                identities,
+                this::tableOf,
                 (loop, roleCheck) -> new Fencing(
                         source,
                         loop,
@@ -282,6 +287,7 @@ public final class Fleet implements AutoCloseable {
             rejectionReason = null;
         }
         acceptedTable = next;
+        identities.onTableAccepted(next);
         if (next.isCluster()) {
             publish(next); // skip step 2, because Redis Cluster has already applied the change
             return;
@@ -387,6 +393,16 @@ public final class Fleet implements AutoCloseable {
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
     public void behind(long version) {
         state.onNewerVersionSeen(version);
+    }
+
+    /**
+     * Returns what this router knows about the data on its servers.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    public IdentityGuard identities() {
+        return identities;
     }
 
     /** Returns the status of each node, ordered by id. */

@@ -19,4 +19,9 @@ public interface Readmission {
      *     checks again.
      */
     CompletionStage<Void> readmit(Fleet fleet, Node node);
+
+    /** Returns whether the cleanup would flush the node's server. */
+    default boolean needsFlush(Node node) {
+        return false;
+    }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,8 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
     private static final String REPLICA_REASON = "it is a replica: point the node's address at the primary";
 
     private final Collection<FleetLoop> loops;
+    private final IdentityGuard identities;
+    private final Function<Handshake, RoutingTable> tables;
     private final BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing;
     private final Set<Endpoint> checksInFlight = ConcurrentHashMap.newKeySet();
 
@@ -38,12 +41,18 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
      * Creates the policy.
      *
      * @param loops the router's event loops; the collection may be filled later, but before any loop connects
+     * @param tables returns the table that a handshake is checked against
      * @param fencing creates a loop's handshake step, which runs the given role check and then checks the topology
      *     version
      */
     StandaloneConnectionPolicy(
-            Collection<FleetLoop> loops, BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing) {
+            Collection<FleetLoop> loops,
+            IdentityGuard identities,
+            Function<Handshake, RoutingTable> tables,
+            BiFunction<EventLoop, Consumer<Handshake>, Handshake.Step> fencing) {
         this.loops = loops;
+        this.identities = identities;
+        this.tables = tables;
         this.fencing = fencing;
     }
 
@@ -55,26 +64,30 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
     @Override
     public void onHealthCheck(FleetLoop loop, Node node) {
         checkRole(loop.connectionTo(node), false);
+        identities.onHealthCheck(loop, node);
     }
 
     /**
-     * Rejects a replica and compares run ids. A DNS name may resolve to the old primary for a while after a failover.
+     * Rejects a replica or a server with the wrong data, and compares run ids. A DNS name may resolve to the old
+     * primary for a while after a failover.
      */
     private void verifyPrimary(Handshake handshake) {
-        CompletableFuture<?> unused = handshake
+        CompletableFuture<?> roleChecked = handshake
                 .client()
                 .info("replication")
                 .thenAccept(info -> {
                     if (isReplica(info)) {
                         handshake.reject(REPLICA_REASON);
                     }
-                })
+                });
+        CompletableFuture<?> unused = CompletableFuture.allOf(
+                        roleChecked, identities.check(handshake, tables.apply(handshake)))
                 .whenComplete((done, error) -> compareRunId(handshake));
     }
 
     private void compareRunId(Handshake handshake) {
         String runId = handshake.runId();
-        if (handshake.isDone() || runId.equals(Handshake.UNKNOWN_RUN_ID)) {
+        if (handshake.isDone() || handshake.isAddressProbe() || runId.equals(Handshake.UNKNOWN_RUN_ID)) {
             return;
         }
         String previousRunId = runIds.put(handshake.address().toString(), runId);

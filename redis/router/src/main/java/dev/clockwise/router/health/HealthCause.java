@@ -36,8 +36,10 @@ public enum HealthCause {
     ISOLATED,
     /** The topology store of a replicated fleet rejects this router's writes, so it cannot publish a failover. */
     STORE_UNWRITABLE,
-    /** The server at a node's address has another node's data, or data that is not known to belong to this fleet. */
+    /** The server at a node's address is not used, because its data is another node's or is of unknown origin. */
     WRONG_SERVER,
+    /** The server at an unreplicated node's address is used, although its data is of unknown origin. */
+    UNVERIFIED_SERVER,
     /** No seed in the address of a Redis Cluster is one of its members, so a restarted router could not find it. */
     STALE_SEEDS,
     /** A password or certificate file is unusable or is rejected, so a new connection or a restart could fail. */

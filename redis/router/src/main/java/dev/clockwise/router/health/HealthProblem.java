@@ -25,7 +25,8 @@ public record HealthProblem(HealthCause cause, Node node, String detail, double 
     /** Returns whether commands to the node itself are failing, as opposed to a replication or discovery problem. */
     public boolean isNodeFault() {
         return switch (cause) {
-            case NODE_DOWN, NODE_FLUSHED, NODE_REFUSES, CLUSTER_DOWN, UNCOVERED_SLOTS, STALE_TOPOLOGY -> !node.isNone();
+            case NODE_DOWN, NODE_FLUSHED, NODE_REFUSES, WRONG_SERVER, CLUSTER_DOWN, UNCOVERED_SLOTS, STALE_TOPOLOGY ->
+                !node.isNone();
             default -> false;
         };
     }

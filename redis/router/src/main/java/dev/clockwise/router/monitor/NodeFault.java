@@ -3,6 +3,7 @@ package dev.clockwise.router.monitor;
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.replication.ReplicationException;
@@ -27,6 +28,8 @@ record NodeFault(HealthCause cause, String detail, boolean failsReads) {
         HealthCause cause = HealthCause.NODE_DOWN;
         if (reason.equals(ReplicationException.DATA_LOST_REASON)) {
             cause = HealthCause.NODE_FLUSHED;
+        } else if (reason.startsWith(Verdict.PROBLEM_PREFIX)) {
+            cause = HealthCause.WRONG_SERVER;
         } else if (reason.startsWith(Fencing.FENCED_REASON_PREFIX)) {
             cause = HealthCause.STALE_TOPOLOGY;
         } else if (NodeAddress.of(node).host().equals(NodeAddress.UNKNOWN_HOST)) {

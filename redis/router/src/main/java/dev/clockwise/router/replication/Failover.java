@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.NodeStatus;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
@@ -120,14 +121,15 @@ final class Failover {
     }
 
     /**
-     * Returns whether the network path to a node's machine works. A refused connection or a detected restart also
-     * proves that it does.
+     * Returns whether the network path to a node's machine works. A refused connection, a detected restart or another
+     * server at the address also proves that it does.
      */
     private boolean isMachineReachable(Membership membership, Holder holder) {
         return isResponding(membership, holder)
                 || hasRestarted(holder)
                 || status(holder)
-                        .filter(status -> status.why().contains("Connection refused"))
+                        .filter(status -> status.why().contains("Connection refused")
+                                || status.why().startsWith(Verdict.PROBLEM_PREFIX))
                         .isPresent();
     }
 

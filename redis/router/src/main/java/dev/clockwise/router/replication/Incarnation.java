@@ -4,14 +4,11 @@ import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.identity.IncarnationNames;
 import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.topology.document.Member;
-import dev.clockwise.topology.document.Revision;
-import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -32,15 +29,17 @@ public record Incarnation(String name, String previous, int dumpFormat) {
     private static final int DUMP_FOOTER_BYTES = 10;
 
     /**
-     * Returns a server's incarnation, assigning a new one if it has none for its current run id. The client must not
-     * reconnect.
+     * Returns a server's incarnation, assigning a new one if it has none for its current run id. This makes the
+     * server's data count as the node's, so its identity must have been checked. The client must not reconnect.
      *
      * @param published the incarnation in the topology document, or an empty string; it stays valid after eviction
+     * @param obsoleteState a replication state that is discarded if the server still has it, or an empty string
      */
-    public static CompletableFuture<Incarnation> claim(NodeClient client, String published, RandomGenerator random) {
-        String suffix = HexFormat.of().toHexDigits(random.nextInt());
+    public static CompletableFuture<Incarnation> claim(
+            NodeClient client, String published, String obsoleteState, RandomGenerator random) {
         return runId(client)
-                .thenCompose(runId -> ReplicationScript.claim(client, runIdHash(runId) + "-" + suffix, published))
+                .thenCompose(runId -> ReplicationScript.claim(
+                        client, IncarnationNames.next(runId, published, random), published, obsoleteState))
                 .thenCompose(reply -> {
                     List<Value> names = ((Value.Values) reply).values();
                     return dumpFormat(client)
@@ -69,7 +68,7 @@ public record Incarnation(String name, String previous, int dumpFormat) {
     public static CompletableFuture<ReplicationScript.Report> verify(
             NodeClient client, Membership membership, Holder holder) {
         return runId(client)
-                .thenCompose(runId -> matchesRunId(holder.member(), runId)
+                .thenCompose(runId -> IncarnationNames.matchesRunId(holder.member(), runId)
                         ? ReplicationScript.recordVersion(client, membership, holder)
                         : CompletableFuture.failedFuture(ReplicationException.dataLost()))
                 .exceptionally(error -> {
@@ -98,19 +97,10 @@ public record Incarnation(String name, String previous, int dumpFormat) {
                         return; // the fence check fails too, with a more helpful message
                     } else if (failed != null && !failed.serverRejectsOlderCopies()) {
                         handshake.reject(failed.text());
-                    } else if (!matchesRunId(holder.member(), handshake.runId())) {
+                    } else if (!IncarnationNames.matchesRunId(holder.member(), handshake.runId())) {
                         handshake.reject(ReplicationException.dataLost().text());
                     }
                 });
-    }
-
-    /** Returns whether the server has not restarted since the member's incarnation was assigned. */
-    public static boolean matchesRunId(Member member, String runId) {
-        return member.incarnation().startsWith(runIdHash(runId));
-    }
-
-    private static String runIdHash(String runId) {
-        return HexFormat.of().toHexDigits((int) Revision.digest(RespConversions.toArgument(runId)));
     }
 
     private static CompletableFuture<String> runId(NodeClient client) {

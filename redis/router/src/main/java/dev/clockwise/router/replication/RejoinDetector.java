@@ -159,7 +159,16 @@ final class RejoinDetector {
     private CompletableFuture<?> probe(Membership membership, Holder holder, FailureHistory history) {
         NodeConnection connection =
                 loop.openExclusive(holder.node(), RedisProtocol.RESP2).asObserver();
-        return Incarnation.claim(NodeClient.over(connection), holder.member().incarnation(), loop.random())
+        return fleet.identities()
+                .checkReplicated(membership.revision(), connection)
+                .thenCompose(verdict -> verdict.isTrusted()
+                        ? Incarnation.claim(
+                                NodeClient.over(connection),
+                                holder.member().incarnation(),
+                                verdict.obsoleteState(),
+                                loop.random())
+                        : CompletableFuture.failedFuture(
+                                new ReplicationException(ReplicationException.Kind.DATA_LOST, verdict.problem())))
                 .whenComplete((incarnation, error) -> connection.close())
                 .thenCompose(incarnation -> {
                     if (membership.version() != version) {

@@ -111,8 +111,9 @@ public final class ReplicationScript {
      * Stores an incarnation unless the server has one for its current run id. Returns the current and the previous
      * incarnation.
      */
-    static CompletableFuture<Value> claim(NodeClient client, String incarnation, String publishedIncarnation) {
-        return evalUnversioned(client, "claim", incarnation, publishedIncarnation);
+    static CompletableFuture<Value> claim(
+            NodeClient client, String incarnation, String publishedIncarnation, String obsoleteState) {
+        return evalUnversioned(client, "claim", incarnation, publishedIncarnation, obsoleteState);
     }
 
     private static CompletableFuture<Value> evalUnversioned(NodeClient client, String... arguments) {

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -173,13 +174,20 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     }
 
     @Override
+    public boolean needsFlush(Node node) {
+        return Stream.of(writesByOwner, deferredDeletes)
+                .map(byNode -> byNode.get(node.id()))
+                .anyMatch(writes -> writes != null && writes.hasOverflowed());
+    }
+
+    @Override
     public CompletionStage<Void> readmit(Fleet fleet, Node node) {
         FleetLoop controlLoop = fleet.controlLoop();
         // Another loop may be about to write to a fallback, so wait for all loops first.
         return awaitInFlight(fleet, List.of())
                 .thenComposeAsync(done -> deleteReroutedKeys(fleet, node), controlLoop.eventLoop())
                 .thenComposeAsync(done -> deleteForOtherOwners(fleet, node), controlLoop.eventLoop())
-                .thenComposeAsync(done -> runDeferredDeletes(controlLoop, node), controlLoop.eventLoop());
+                .thenComposeAsync(done -> runDeferredDeletes(fleet, node), controlLoop.eventLoop());
     }
 
     /**
@@ -210,12 +218,12 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     }
 
     /** Runs the deletes that were deferred while this node was ejected. */
-    private CompletableFuture<Void> runDeferredDeletes(FleetLoop controlLoop, Node node) {
+    private CompletableFuture<Void> runDeferredDeletes(Fleet fleet, Node node) {
         ReroutedWrites deferred = deferredDeletes.remove(node.id());
         if (deferred == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return deferred.deleteOnOwner(controlLoop, node).whenComplete((done, error) -> {
+        return deferred.deleteOnOwner(fleet, node).whenComplete((done, error) -> {
             if (error != null) {
                 deferredDeletes.merge(node.id(), deferred, (later, earlier) -> later.merge(earlier, node));
             }
@@ -235,7 +243,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
                 .toList();
         return awaitInFlight(fleet, fallbacks)
                 .thenComposeAsync(done -> deleteOnFallbacks(fleet, writes, fallbacks), controlLoop.eventLoop())
-                .thenComposeAsync(done -> writes.deleteOnOwner(controlLoop, node), controlLoop.eventLoop())
+                .thenComposeAsync(done -> writes.deleteOnOwner(fleet, node), controlLoop.eventLoop())
                 .thenRun(() -> {
                     if (writes.isCleared()) {
                         writesByOwner.remove(node.id(), writes);

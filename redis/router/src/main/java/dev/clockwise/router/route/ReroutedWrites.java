@@ -1,6 +1,7 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -202,19 +203,26 @@ final class ReroutedWrites {
     }
 
     /** Deletes all rerouted keys on the recovering node, or flushes it after an overflow. */
-    CompletableFuture<Void> deleteOnOwner(FleetLoop loop, Node returning) {
+    CompletableFuture<Void> deleteOnOwner(Fleet fleet, Node returning) {
+        FleetLoop loop = fleet.controlLoop();
         if (loop.table().isSwitching()) {
             return cutoverInProgress();
         }
         NodeConnection connection = loop.connectionTo(returning);
         boolean flush = hasOverflowed();
+        if (flush && !fleet.identities().isTrusted(connection)) {
+            // The connection predates the overflow. The next handshake rejects the server, and reports why.
+            String reason = "the server must be verified before it is flushed";
+            connection.drop(reason);
+            return CompletableFuture.failedFuture(new IllegalStateException(reason));
+        }
         CompletableFuture<?> deleted = flush
                 ? NodeClient.over(connection).execute(FLUSHALL)
                 : delete(connection, trackedKeys(allFallbackIds()));
         return deleted.thenRun(() -> clear(flush));
     }
 
-    private synchronized boolean hasOverflowed() {
+    synchronized boolean hasOverflowed() {
         return overflowed;
     }
 

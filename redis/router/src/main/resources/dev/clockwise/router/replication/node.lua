@@ -97,9 +97,11 @@ local function isEvicted(incarnation)
 end
 
 -- An incarnation starts with a hash of the run id, and is kept if that matches. ARGV[3] is the published one, if any.
+-- ARGV[4] may name the incarnation and version of another node. They are then discarded, and the server counts as empty.
 if step == 'claim' then
   local run = ARGV[2]:sub(1, 8)
   if ARGV[3]:sub(1, 8) == run and isEvicted(ARGV[3]) then return {err = 'EVICTED state'} end
+  if found[1] and found[1] .. ' ' .. found[2] == ARGV[4] then found = {} end
   if not found[1] or found[1]:sub(1, 8) ~= run then
     -- Skip an incarnation that was never published, because it does not identify the data.
     local previous = found[2] == '0' and call('HGET', state, 'previous') or found[1] or ''

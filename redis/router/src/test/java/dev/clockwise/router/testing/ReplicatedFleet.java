@@ -167,7 +167,8 @@ public final class ReplicatedFleet implements AutoCloseable {
     private String claimIncarnation(String id) throws IOException {
         try (TestClient direct = server(id).connect()) {
             String runId = direct.call("INFO server").replaceFirst("(?s).*\\brun_id:(\\w+).*", "$1");
-            String name = HexFormat.of().toHexDigits((int) Revision.digest(runId.getBytes(ISO_8859_1))) + "-00000001";
+            String name = HexFormat.of().toHexDigits((int) Revision.digest(runId.getBytes(ISO_8859_1))) + "-"
+                    + runId.substring(0, 8);
             assertThat(ask(direct, "EVAL", ReplicationScript.source(), "0", "claim", name, ""))
                     .contains(bulk(name));
             return name;

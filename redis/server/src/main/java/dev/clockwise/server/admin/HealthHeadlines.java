@@ -31,6 +31,7 @@ public final class HealthHeadlines {
     private static final int MAX_DETAIL_LENGTH = 300;
     private static final int MAX_LISTED_NAMES = 5;
     private static final String GUIDE = "docs/guides/failures.md";
+    private static final String IDENTITY_GUIDE = GUIDE + "#a-server-has-unexpected-data";
     private static final String CLUSTER_REPAIRS = "docs/reference/redis-cluster.md#repairs";
 
     /** A problem, and the router that reports it. */
@@ -205,7 +206,16 @@ public final class HealthHeadlines {
                 headline(
                         "wrong-server",
                         describeNodes("has the wrong server.", "have the wrong servers."),
-                        describeCause(),
+                        describeUnexpectedData()
+                                + "Such a server is neither used nor changed. Do not empty it unless you know whose keys it has. See "
+                                + IDENTITY_GUIDE + ".",
+                        "");
+            case UNVERIFIED_SERVER ->
+                headline(
+                        "unverified-server",
+                        describeNodes("has an unverified server.", "have unverified servers."),
+                        describeUnexpectedData() + "Clients are using this server, and may be missing their keys. See "
+                                + IDENTITY_GUIDE + ".",
                         "");
             case STALE_SEEDS ->
                 headline(
@@ -429,6 +439,16 @@ public final class HealthHeadlines {
     private String describeCause() {
         return "Cause: "
                 + Formatting.truncate(worst.detail(), MAX_DETAIL_LENGTH).replaceFirst("\\.$", "") + ". ";
+    }
+
+    /** Lists each server, because the correct addresses can be derived only from all of them. */
+    private String describeUnexpectedData() {
+        return reports.stream()
+                .map(report -> report.problem().detail())
+                .distinct()
+                .limit(MAX_LISTED_NAMES)
+                .map(detail -> "Found " + Formatting.truncate(detail, 2 * MAX_DETAIL_LENGTH) + ". ")
+                .collect(Collectors.joining());
     }
 
     private String describeBlockage() {

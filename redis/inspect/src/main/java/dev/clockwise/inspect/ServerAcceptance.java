@@ -1,0 +1,95 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.IncarnationNames;
+import dev.clockwise.router.identity.ServerIdentity;
+import dev.clockwise.router.identity.Verdict;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
+
+/**
+ * Declares that the server at a node's address is that node's, whatever data it has. The server is inspected and marked
+ * over one connection, so the operator's decision cannot apply to another server. Methods block, and throw
+ * {@link MoveException}.
+ */
+public final class ServerAcceptance implements AutoCloseable {
+
+    private final NodeClientFactory factory;
+    private final Revision revision;
+    private final BlockingNodeClient client;
+    private final ServerIdentities identities;
+
+    /** Prepares connections that ignore fences, because a server of another fleet may have any fence. */
+    public ServerAcceptance(Revision revision, Node node, UnaryOperator<NodeOptions> options) {
+        this.factory = NodeClientFactory.unfenced(options);
+        this.revision = revision;
+        this.client = new BlockingNodeClient(factory, node, Long.MAX_VALUE);
+        this.identities = new ServerIdentities(new IdentityVerifier(Instant.now()), revision);
+    }
+
+    /** Checks the server against the other servers of the fleet, and fails if it must not be accepted. */
+    public Verdict inspect() {
+        List<AsyncNodeClient> others = revision.topology().nodes().stream()
+                .filter(other -> !other.equals(client.node()))
+                .map(factory::newClient)
+                .toList();
+        identities.checkEach(others);
+        Verdict verdict = client.await("INFO", identities.check(client.async()));
+        if (memberOf(verdict.otherNode())
+                .filter(other ->
+                        IncarnationNames.matchesRunId(other, verdict.identity().runId()))
+                .isPresent()) {
+            throw new MoveException(AsyncNodeClient.describe(client.node()) + " points to the running server of node "
+                    + verdict.otherNode().quotedId() + ", and replicas need distinct servers: correct the address");
+        }
+        return verdict;
+    }
+
+    /** Returns whether the node is replicated, so that an accepted server is resynced. */
+    public boolean isReplicated() {
+        return memberOf(client.node()).isPresent();
+    }
+
+    /** Accepts the server that {@link #inspect} has checked. Routers notice that within a few seconds. */
+    public void accept(Verdict verdict) {
+        Optional<Member> member = memberOf(client.node());
+        if (member.isEmpty()) {
+            client.await(
+                    "HSET",
+                    identities
+                            .verifier()
+                            .accept(revision, verdict, client.async().withRawErrors()));
+        } else if (!verdict.isTrusted()) {
+            // Replication state that was loaded from disk is kept, so that a recovery can use an old backup.
+            ServerIdentity identity = verdict.identity();
+            client.await(
+                    "EVAL",
+                    Incarnation.claim(
+                            client.async().withRawErrors(),
+                            member.get().incarnation(),
+                            identity.hasCurrentIncarnation() ? identity.replicationState() : verdict.obsoleteState(),
+                            ThreadLocalRandom.current()));
+        }
+    }
+
+    private Optional<Member> memberOf(Node node) {
+        return revision.replication().flatMap(replication -> replication.member(node.id()));
+    }
+
+    @Override
+    public void close() {
+        factory.close();
+    }
+}

@@ -1,0 +1,85 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.ServerIdentity;
+import dev.clockwise.router.identity.Verdict;
+import dev.clockwise.router.identity.Verdict.Status;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.topology.document.Revision;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Applies an {@link IdentityVerifier} to the connections of a command, such as a move or an audit. */
+public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
+
+    /** The time in which a running router restores a mark that was flushed or evicted. */
+    private static final long RESTORE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Checks one server, and records it if it is trusted. Writes nothing. */
+    public CompletableFuture<Verdict> check(AsyncNodeClient client) {
+        return client.infoField("server", "run_id")
+                .thenCompose(runId ->
+                        ServerIdentity.read(client, () -> runId, verifier.isReplicated(revision, client.node())))
+                .thenApply(identity -> {
+                    Verdict verdict = verifier.check(revision, client.node(), identity, false);
+                    if (verdict.isTrusted()) {
+                        verifier.record(revision, verdict);
+                    }
+                    return verdict;
+                });
+    }
+
+    /**
+     * Checks the servers together, so that a node without a mark is not trusted if the others have marks. Blocks.
+     *
+     * @return the verdict on each server that has answered
+     */
+    public Map<AsyncNodeClient, Verdict> checkAll(NodeClientFactory factory, List<AsyncNodeClient> clients) {
+        Map<AsyncNodeClient, Verdict> verdicts = checkEach(clients);
+        // The first servers were checked before the fleet id was known.
+        verdicts.replaceAll((client, verdict) -> verifier.check(revision, client.node(), verdict.identity(), false));
+        if (verdicts.values().stream().anyMatch(this::lacksExpectedMark)) {
+            factory.delay(RESTORE_WAIT_NANOS).join();
+            verdicts.putAll(checkEach(List.copyOf(verdicts.keySet())));
+            verdicts.replaceAll(
+                    (client, verdict) -> lacksExpectedMark(verdict) ? verdict.withStatus(Status.UNVERIFIED) : verdict);
+        }
+        return verdicts;
+    }
+
+    Map<AsyncNodeClient, Verdict> checkEach(List<AsyncNodeClient> clients) {
+        Map<AsyncNodeClient, CompletableFuture<Verdict>> pending = new LinkedHashMap<>();
+        clients.forEach(client -> pending.put(client, check(client)));
+        Map<AsyncNodeClient, Verdict> verdicts = new LinkedHashMap<>();
+        pending.forEach((client, verdict) -> {
+            if (verdict.handle((result, error) -> error == null).join()) {
+                verdicts.put(client, verdict.join());
+            }
+        });
+        return verdicts;
+    }
+
+    private boolean lacksExpectedMark(Verdict verdict) {
+        return verdict.status() == Status.UNMARKED
+                && verifier.fleetWasMarked()
+                && verdict.identity().markReadable()
+                && isInTopology(verdict);
+    }
+
+    /** Describes why a server is not trusted, and what to do. */
+    public String describe(Verdict verdict) {
+        return isInTopology(verdict)
+                ? verdict.problemAndRemedy()
+                : verdict.problem() + ": check that address, or use an empty server for node "
+                        + verdict.node().quotedId();
+    }
+
+    private boolean isInTopology(Verdict verdict) {
+        return Endpoint.of(verdict.node()).isIn(revision.topology());
+    }
+}

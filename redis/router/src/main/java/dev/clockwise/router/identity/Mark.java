@@ -1,0 +1,84 @@
+package dev.clockwise.router.identity;
+
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.node.NodeClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An update of a server's mark: the fields that say whose data an unreplicated server has. They are stored in the hash
+ * {@link ReservedKeys#REPLICATION}, which earlier releases already hide from clients and never copy.
+ *
+ * <p>Besides the fields that are constants here, there is one field {@code node SCOPE ID} for each node at the server.
+ * The scope is a hash of all node ids of the topology, which separates topologies that share the server. The value is
+ * {@link #CONFIRMED}, or else the run id under which the field is provisional. A provisional field does not keep other
+ * nodes away, because they may share the server under another address, or the address may come from a stale DNS answer.
+ */
+final class Mark {
+
+    /** The field with a unique id that the servers of a fleet share. It starts with its creation time. */
+    static final String FLEET = "fleet";
+
+    /** The field by which a router tells other processes that the server's data is of unknown origin. */
+    static final String UNVERIFIED = "unverified";
+
+    /** The field with the run id under which an operator has accepted the server. */
+    static final String ACCEPTED = "accepted";
+
+    static final String CONFIRMED = "confirmed";
+
+    /** A server at {@code maxmemory} allows {@code HSET} in a script that has already run another write command. */
+    private static final String SET_WHEN_FULL_SCRIPT =
+            "redis.call('PERSIST', KEYS[1]) return redis.call('HSET', KEYS[1], unpack(ARGV))";
+
+    private final Map<String, String> stored;
+    private final Map<String, String> toSet = new TreeMap<>();
+    private final Set<String> toRemove = new TreeSet<>();
+
+    Mark(ServerIdentity identity) {
+        this.stored = identity.fields();
+    }
+
+    static String nodeField(String scope, String nodeId) {
+        return "node " + scope + " " + nodeId;
+    }
+
+    void set(String field, String value) {
+        if (!value.equals(stored.get(field))) {
+            toSet.put(field, value);
+        }
+    }
+
+    void setIfAbsent(String field, String value) {
+        set(field, stored.getOrDefault(field, value));
+    }
+
+    void remove(String field) {
+        if (stored.containsKey(field)) {
+            toRemove.add(field);
+        }
+    }
+
+    /** Sends the changes, if there are any. New fields are written first, so that the server is never unmarked. */
+    CompletableFuture<?> write(NodeClient client) {
+        CompletableFuture<?> set = toSet.isEmpty() ? CompletableFuture.completedFuture(null) : writeNewFields(client);
+        return toRemove.isEmpty()
+                ? set
+                : set.thenCompose(done -> client.execute("HDEL", ReservedKeys.REPLICATION, List.copyOf(toRemove)));
+    }
+
+    private CompletableFuture<?> writeNewFields(NodeClient client) {
+        List<String> pairs = new ArrayList<>();
+        toSet.forEach((field, value) -> pairs.addAll(List.of(field, value)));
+        return client.execute("HSET", ReservedKeys.REPLICATION, pairs)
+                .exceptionallyCompose(
+                        error -> NodeClient.CommandFailure.of(error).error().startsWith("OOM ")
+                                ? client.execute("EVAL", SET_WHEN_FULL_SCRIPT, 1, ReservedKeys.REPLICATION, pairs)
+                                : CompletableFuture.failedFuture(error));
+    }
+}

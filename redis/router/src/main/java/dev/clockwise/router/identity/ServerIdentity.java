@@ -1,0 +1,150 @@
+package dev.clockwise.router.identity;
+
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.Value;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * What a server says about its data.
+ *
+ * @param runId the run id, or {@link Handshake#UNKNOWN_RUN_ID}
+ * @param keys the number of keys in all databases, without reserved keys; negative if it is unknown
+ * @param fields the fields of the {@link Mark} and of the replication state
+ * @param markReadable false if the server's ACL denies reading the mark
+ */
+public record ServerIdentity(String runId, long keys, Map<String, String> fields, boolean markReadable) {
+
+    private static final Pattern DENIED = Pattern.compile("NOPERM|WRONGTYPE|ERR unknown command");
+    private static final List<String> REPLICATION_FIELDS = List.of("incarnation", "version", "previous");
+
+    /**
+     * Reads the identity in one round trip, without writing anything. What the server's ACL denies counts as missing.
+     *
+     * @param runId called after the replies have arrived
+     * @param replicated whether to read only the fields of a replicated node, whose state may be large
+     */
+    public static CompletableFuture<ServerIdentity> read(
+            NodeClient client, Supplier<String> runId, boolean replicated) {
+        // Count the keys first. A process that has found the server empty marks it before it stores any key.
+        CompletableFuture<Long> keys = query(client, "EXISTS", ReservedKeys.ALL)
+                .thenCombine(query(client, "INFO", "keyspace"), ServerIdentity::countKeys);
+        if (!replicated) {
+            return keys.thenCombine(queryMark(client), (count, mark) -> ofMark(runId.get(), count, mark));
+        }
+        return readReplicationFields(client, ReservedKeys.REPLICATION)
+                .thenCombine(
+                        readReplicationFields(client, ReservedKeys.REPLICATION + ":floors"),
+                        (state, backup) -> state.isEmpty() ? backup : state)
+                .thenCombine(keys, (fields, count) -> new ServerIdentity(runId.get(), count, fields, true));
+    }
+
+    /** Like {@link #read}, but with a single command that does not count the keys. */
+    public static CompletableFuture<ServerIdentity> readMark(NodeClient client, String runId) {
+        return queryMark(client).thenApply(mark -> ofMark(runId, -1, mark));
+    }
+
+    private static long countKeys(Value reservedKeys, Value keyspace) {
+        if (keyspace instanceof Value.Nothing) {
+            return -1;
+        }
+        InfoReply info = InfoReply.parse(keyspace.toString());
+        long all = info.fields().keySet().stream()
+                .filter(field -> field.startsWith("db"))
+                .mapToLong(info::number)
+                .sum();
+        return Math.max(0, all - (reservedKeys instanceof Value.Number count ? count.number() : 0));
+    }
+
+    private static CompletableFuture<Value> queryMark(NodeClient client) {
+        return query(client, "HGETALL", ReservedKeys.REPLICATION);
+    }
+
+    private static ServerIdentity ofMark(String runId, long keys, Value mark) {
+        Map<String, String> fields = new HashMap<>();
+        RespConversions.mapOf(RespConversions.listOf(mark))
+                .forEach((field, value) -> fields.put(field, value.toString()));
+        return new ServerIdentity(runId, keys, fields, !(mark instanceof Value.Nothing));
+    }
+
+    private static CompletableFuture<Map<String, String>> readReplicationFields(NodeClient client, String key) {
+        return query(client, "HMGET", key, REPLICATION_FIELDS).thenApply(reply -> {
+            Map<String, String> fields = new HashMap<>();
+            List<Value> values = RespConversions.listOf(reply);
+            for (int i = 0; i < values.size(); i++) {
+                if (values.get(i) instanceof Value.Text text) {
+                    fields.put(REPLICATION_FIELDS.get(i), text.toString());
+                }
+            }
+            return fields;
+        });
+    }
+
+    private static CompletableFuture<Value> query(NodeClient client, Object... command) {
+        return client.send(RespConversions.command(command)).thenApply(reply -> {
+            if (reply instanceof Value.Error error && !isDenial(error.text())) {
+                throw client.toException(command[0].toString(), error.text());
+            }
+            return reply instanceof Value.Error ? new Value.Nothing() : reply;
+        });
+    }
+
+    /** Returns whether an error reply is permanent, unlike {@code LOADING} or {@code BUSY}. */
+    static boolean isDenial(String error) {
+        return DENIED.matcher(error).lookingAt();
+    }
+
+    String field(String name) {
+        return fields.getOrDefault(name, "");
+    }
+
+    boolean isEmpty() {
+        return keys == 0;
+    }
+
+    boolean hasRunId() {
+        return !runId.equals(Handshake.UNKNOWN_RUN_ID);
+    }
+
+    /** Returns whether a node field of the mark is present, and is confirmed or was loaded from an earlier run. */
+    boolean hasBindingField(String nodeField) {
+        return !fields.getOrDefault(nodeField, runId).equals(runId);
+    }
+
+    /** Returns the stored incarnation, or an empty string. */
+    public String incarnation() {
+        return field("incarnation");
+    }
+
+    /** Returns the highest topology version that the incarnation has seen; 0 if it was never used. */
+    long replicationVersion() {
+        return field("version").matches("[0-9]{1,19}") ? Long.parseUnsignedLong(field("version")) : 0;
+    }
+
+    /** Returns whether the data descends from the same node as the given incarnation. */
+    boolean hasLineageOf(String otherIncarnation) {
+        String lineage = IncarnationNames.lineageOf(otherIncarnation);
+        return !lineage.isEmpty()
+                && (lineage.equals(IncarnationNames.lineageOf(incarnation()))
+                        || (replicationVersion() == 0
+                                && lineage.equals(IncarnationNames.lineageOf(field("previous")))));
+    }
+
+    /** Returns whether the incarnation was assigned since the server last started. */
+    public boolean hasCurrentIncarnation() {
+        return IncarnationNames.matchesRunId(incarnation(), runId);
+    }
+
+    /** Returns the argument that makes a claim discard this replication state, unless it has changed. */
+    public String replicationState() {
+        return incarnation() + " " + field("version");
+    }
+}

@@ -1,0 +1,58 @@
+package dev.clockwise.router.identity;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.text.Formatting;
+
+/**
+ * The result of checking the server at a node's address.
+ *
+ * @param otherNode the other node that the server has been used for, or {@link Node#NONE}
+ */
+public record Verdict(Status status, Node node, Node otherNode, ServerIdentity identity) {
+
+    /** The prefix of every {@link #problem}, by which health classifies a rejected connection. */
+    public static final String PROBLEM_PREFIX = "unexpected data: ";
+
+    /** How the server's data relates to the node. */
+    public enum Status {
+        /** The server is empty, or its data is known to be the fleet's. */
+        VERIFIED,
+        /** The server has no mark, and no other server was seen for the node. This is how existing fleets start. */
+        UNMARKED,
+        /** The server has keys of unknown origin. Nothing may be deleted from it automatically. */
+        UNVERIFIED,
+        /** The server has the data of another node, which is configured at another address. It must not be used. */
+        MISPLACED
+    }
+
+    /** Returns a copy with another status. */
+    public Verdict withStatus(Status newStatus) {
+        return new Verdict(newStatus, node, otherNode, identity);
+    }
+
+    /** Returns whether keys may be copied from, overwritten on and deleted from the server. */
+    public boolean isTrusted() {
+        return status == Status.VERIFIED || status == Status.UNMARKED;
+    }
+
+    /** Returns the replication state that a claim must discard because it is another node's, or an empty string. */
+    public String obsoleteState() {
+        return otherNode.isNone() ? "" : identity.replicationState();
+    }
+
+    /** Describes why the server is not trusted. */
+    public String problem() {
+        return PROBLEM_PREFIX + "the server at " + NodeAddress.of(node)
+                + (status == Status.MISPLACED
+                        ? " has the data of node " + otherNode.quotedId() + ", whose address is "
+                                + NodeAddress.of(otherNode)
+                        : " has keys that are not known to belong to this fleet");
+    }
+
+    /** Describes why the server is not trusted, and what to do. */
+    public String problemAndRemedy() {
+        return problem() + ": correct the address, the DNS record or the data files of node " + node.quotedId()
+                + ", or, if this server is right, run clockwise accept " + Formatting.shellQuote(node.id());
+    }
+}

@@ -1,0 +1,152 @@
+package dev.clockwise.router.identity;
+
+import static dev.clockwise.router.testing.ReplicatedFleet.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.Router;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which servers a replicated fleet of three nodes and two copies resyncs. */
+@Tag("long")
+class ReplicatedIdentityTest {
+
+    private static final int KEYS = 100;
+
+    @TempDir
+    Path folder;
+
+    private ReplicatedFleet fleet;
+    private Path snapshot;
+
+    @BeforeEach
+    void startFleet() throws Exception {
+        snapshot = Files.createDirectory(folder.resolve("snapshot"));
+        fleet = ReplicatedFleet.of(folder, 3, 2);
+        fleet.fill(KEYS, "v");
+    }
+
+    @AfterEach
+    void stopFleet() {
+        fleet.close();
+    }
+
+    @Test
+    void unrelatedServerIsLeftUntouchedUntilItIsEmpty() throws Exception {
+        try (RedisServer foreign = RedisServer.start("--dir", snapshot.toString());
+                TestClient client = foreign.connect()) {
+            for (int i = 0; i < 500; i++) {
+                client.call("SET foreign" + i + " x");
+            }
+            client.call("SAVE");
+        }
+        restartFromSnapshot("a");
+
+        assertRejected("a", "not known to belong to this fleet");
+        assertThat(fleet.at("a", "DBSIZE")).isEqualTo(":500\r\n");
+
+        fleet.at("a", "FLUSHALL");
+        fleet.awaitCalm();
+        fleet.assertPlaced(KEYS, "v");
+    }
+
+    @Test
+    void serverOfAnotherFleetWithTheSameNodeIdsIsLeftUntouched() throws Exception {
+        try (ReplicatedFleet other = ReplicatedFleet.of(Files.createDirectory(folder.resolve("other")), 3, 2)) {
+            other.fill(KEYS, "other");
+            other.snapshot("a", snapshot);
+        }
+        restartFromSnapshot("a");
+
+        assertRejected("a", "not known to belong to this fleet");
+    }
+
+    @Test
+    void backupOfAnotherNodeIsRejectedAndNamed() throws Exception {
+        fleet.snapshot("b", snapshot);
+        restartFromSnapshot("a");
+
+        assertRejected("a", "has the data of node \"b\"");
+    }
+
+    @Test
+    void ownBackupFromBeforeAnEarlierRestartRejoins() throws Exception {
+        fleet.snapshot("a", snapshot);
+        stop("a");
+        fleet.start("a");
+        fleet.awaitCalm();
+        fleet.fill(KEYS, "new");
+
+        restartFromSnapshot("a");
+
+        fleet.awaitCalm();
+        fleet.assertPlaced(KEYS, "new");
+    }
+
+    /** This is the state after lagging DNS has led one node to the new, empty server of another. */
+    @Test
+    void runningServerWhoseNodeIsInSyncElsewhereIsReused() throws Exception {
+        try (RedisServer former = fleet.server("a")) {
+            String incarnation = fleet.member("a").incarnation();
+            changeAddress(fleet.startElsewhere("a"));
+            await(() -> !fleet.member("a").incarnation().equals(incarnation));
+            fleet.awaitCalm();
+            stop("b");
+            fleet.fill(KEYS, "new");
+
+            changeAddress(Node.of("b").withAddress("redis://127.0.0.1:" + former.port()));
+
+            fleet.awaitCalm();
+            try (TestClient client = former.connect()) {
+                assertThat(client.call("GET " + fleet.keyAt("k", "b", "a"))).contains("new");
+            }
+        }
+    }
+
+    private void changeAddress(Node node) throws Exception {
+        Revision current = fleet.router.revision();
+        Topology changed = current.topology().with(node);
+        fleet.router.serve(current.then(changed));
+    }
+
+    private void stop(String id) {
+        fleet.kill(id);
+        fleet.awaitState(id, Member.State.OUT_OF_SYNC);
+    }
+
+    private void restartFromSnapshot(String id) throws Exception {
+        stop(id);
+        fleet.start(id, "--dir", snapshot.toString());
+    }
+
+    /** Checks that a new router reports the server, and that repeated connections have written nothing to it. */
+    private void assertRejected(String id, String reason) throws IOException {
+        try (TopologySource source = TopologySource.open(fleet.router.file());
+                Router router = Router.connect(source);
+                TestClient direct = fleet.server(id).connect()) {
+            await(() -> fleet.member(id).isInSync()
+                    || !router.health().problems(HealthCause.WRONG_SERVER).isEmpty());
+            assertThat(router.health().problems(HealthCause.WRONG_SERVER))
+                    .singleElement()
+                    .satisfies(problem -> assertThat(problem.detail()).contains(reason));
+            await(() -> direct.call("INFO stats").matches("(?s).*total_connections_received:\\d\\d.*"));
+            assertThat(direct.call("INFO persistence")).contains("rdb_changes_since_last_save:0");
+            assertThat(fleet.member(id).state()).isEqualTo(Member.State.OUT_OF_SYNC);
+        }
+    }
+}

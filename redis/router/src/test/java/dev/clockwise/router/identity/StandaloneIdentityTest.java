@@ -1,0 +1,317 @@
+package dev.clockwise.router.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.Router;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.FixedTopologySource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the marks of an unreplicated fleet. Each node's address is a proxy, which can be pointed at another server. */
+@Tag("every-redis")
+class StandaloneIdentityTest {
+
+    private static final FleetOptions OPTIONS =
+            FleetOptions.of(NodeOptions.of("test")).withChecks(new Checks(Checks.SHORTEST, 2, 2));
+
+    @RegisterExtension
+    final Resources resources = new Resources();
+
+    @TempDir
+    Path folder;
+
+    private RedisServer serverA;
+    private RedisServer serverB;
+    private FaultProxy addressA;
+    private FaultProxy addressB;
+
+    @BeforeEach
+    void startServersWithUnmarkedData() throws Exception {
+        serverA = startNonempty("--dir", folder.toString());
+        serverB = startNonempty();
+        addressA = resources.add(FaultProxy.start(serverA.port()));
+        addressB = resources.add(FaultProxy.start(serverB.port()));
+    }
+
+    @Test
+    void swappedServersAreRejectedUntilTheAddressesAreCorrect() throws Exception {
+        Router running = connectAndAwaitMarks(OPTIONS);
+        redirect(addressA, serverB.port());
+        redirect(addressB, serverA.port());
+
+        for (Router router : List.of(running, connect(OPTIONS))) {
+            awaitCauses(router, HealthCause.WRONG_SERVER, HealthCause.WRONG_SERVER);
+            assertThatThrownBy(() -> write(router, "a"))
+                    .hasMessageContaining("127.0.0.1:" + addressA.port() + " has the data of node \"b\"");
+        }
+        assertThat(call(serverB, "KEYS k*")).isEqualTo("*0\r\n");
+
+        awaitWrite(connect(OPTIONS, node('a', addressB), node('b', addressA)), "a", serverA);
+        redirect(addressA, serverA.port());
+        awaitWrite(running, "a", serverA);
+    }
+
+    @Test
+    void swappedServerStaysRejectedWhenANodeIsAdded() throws Exception {
+        TestFleet fleet = resources.add(TestFleet.of(
+                folder, List.of(addressA.port(), addressB.port()), options -> options.withChecks(OPTIONS.checks())));
+        awaitMark(serverA, "a");
+        awaitMark(serverB, "b");
+        redirect(addressA, serverB.port());
+        redirect(addressB, serverA.port());
+        fleet.await("a", NodeState.DOWN);
+
+        RedisServer serverC = startNonempty();
+        fleet.change(fleet.topology().plus(TestFleet.node('c', serverC.port())));
+
+        awaitMark(serverC, "c");
+        assertThatThrownBy(() -> fleet.awaitDone("a")).hasMessageContaining("has the data of node \"b\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FLUSHALL", "DEL " + ReservedKeys.REPLICATION})
+    void lostMarkIsRestored(String command) throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS);
+        call(serverA, command);
+        addressA.resetAll();
+
+        awaitWrite(router, "a", serverA);
+        awaitMark(serverA, "a");
+        awaitCauses(router);
+    }
+
+    @Test
+    void fullServerIsMarked() throws Exception {
+        call(serverA, "CONFIG SET maxmemory 1");
+
+        awaitCauses(connectAndAwaitMarks(OPTIONS), HealthCause.NODE_REFUSES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-hgetall", "-hset", "-exists", "-info"})
+    void narrowAclNeitherStopsNorDegradesTheFleet(String rule) throws Exception {
+        RedisServer replacement = startNonempty();
+        for (RedisServer server : List.of(serverA, serverB, replacement)) {
+            call(server, "ACL SETUSER default " + rule);
+        }
+        Router router = connect(OPTIONS);
+        awaitWrite(router, "a", serverA);
+        awaitCauses(router);
+
+        redirect(addressA, replacement.port());
+        awaitWrite(router, "a", replacement);
+    }
+
+    @Test
+    void promotedReplicaAndEmptyServerAreVerifiedByEveryRouter() throws Exception {
+        List<Router> routers = List.of(connectAndAwaitMarks(OPTIONS), connect(OPTIONS));
+        call(serverA, "CONFIG SET repl-diskless-sync-delay 0");
+        RedisServer replica = resources.add(RedisServer.start("--replicaof", "127.0.0.1", "" + serverA.port()));
+        awaitMark(replica, "a");
+        call(replica, "REPLICAOF NO ONE");
+
+        for (RedisServer next : List.of(replica, resources.add(RedisServer.start()))) {
+            redirect(addressA, next.port());
+            for (Router router : routers) {
+                awaitWrite(router, "a", next);
+                awaitCauses(router);
+            }
+        }
+    }
+
+    @Test
+    void emptyServerThatWasBrieflyReachedThroughAnotherNodesAddressIsNotRejected() throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS);
+        RedisServer restartedB = resources.add(RedisServer.start());
+        redirect(addressA, restartedB.port());
+        awaitWrite(router, "a", restartedB);
+
+        redirect(addressA, serverA.port());
+        redirect(addressB, restartedB.port());
+
+        awaitWrite(router, "b", restartedB);
+        awaitCauses(router);
+    }
+
+    @Test
+    void nodesMayShareAServerUnderTwoAddresses() throws Exception {
+        redirect(addressB, serverA.port());
+        connect(OPTIONS);
+        awaitMark(serverA, "a");
+        awaitMark(serverA, "b");
+
+        Router second = connect(OPTIONS);
+        awaitWrite(second, "a", serverA);
+        awaitWrite(second, "b", serverA);
+    }
+
+    @Test
+    void topologiesWithOverlappingIdsMayShareServers() throws Exception {
+        connectAndAwaitMarks(OPTIONS);
+        Router renamed = connect(OPTIONS, node('b', addressA), node('c', addressB));
+        awaitMark(serverA, "b");
+
+        awaitWrite(renamed, "b", serverA);
+        awaitWrite(connect(OPTIONS), "b", serverB);
+        awaitCauses(renamed);
+    }
+
+    @Test
+    void unknownServerIsServedAndReportedByRunningAndNewRouters() throws Exception {
+        Router running = connectAndAwaitMarks(OPTIONS);
+        RedisServer foreign = startNonempty();
+        redirect(addressA, foreign.port());
+
+        for (Router router : List.of(running, connect(OPTIONS))) {
+            awaitWrite(router, "a", foreign);
+            awaitCauses(router, HealthCause.UNVERIFIED_SERVER);
+        }
+        call(foreign, "FLUSHALL");
+        awaitCauses(running);
+    }
+
+    @Test
+    void serverOfAnotherFleetWithTheSameIdsIsReported() throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS);
+        RedisServer twin = startNonempty();
+        connect(OPTIONS, TestFleet.node('a', twin.port()), TestFleet.node('b', twin.port()));
+        awaitMark(twin, "a");
+
+        redirect(addressA, twin.port());
+
+        awaitCauses(router, HealthCause.UNVERIFIED_SERVER);
+    }
+
+    @Test
+    void rerouteFlushesARestoredServerButNotAnUnknownOne() throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS.withPolicy(FailurePolicy.REROUTE));
+        call(serverA, "SAVE");
+        redirect(addressA, FreePorts.take());
+        awaitWrite(router, "a", serverB);
+        String megabyte = "k".repeat(1 << 20);
+        for (int i = 0; i < 65; i++) { // more than the router can track
+            router.delete(keyOf(router, "a", i + megabyte)).join();
+        }
+
+        RedisServer foreign = startNonempty();
+        redirect(addressA, foreign.port());
+        awaitCauses(router, HealthCause.WRONG_SERVER);
+        assertThat(call(foreign, "DBSIZE")).isEqualTo(":1\r\n");
+        awaitWrite(router, "a", serverB);
+
+        RedisServer restored = resources.add(RedisServer.start("--dir", folder.toString()));
+        redirect(addressA, restored.port());
+        awaitWrite(router, "a", restored);
+        assertThat(call(restored, "EXISTS existing")).isEqualTo(":0\r\n");
+    }
+
+    @Test
+    void rerouteDeletesOnlyItsTrackedKeysOnAnUnknownServer() throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS.withPolicy(FailurePolicy.REROUTE));
+        redirect(addressA, FreePorts.take());
+        awaitWrite(router, "a", serverB);
+        RedisServer foreign = startNonempty();
+        call(foreign, "SET " + keyOf(router, "a", "k") + " stale");
+
+        redirect(addressA, foreign.port());
+
+        await().until(() -> call(foreign, "KEYS k*").equals("*0\r\n"));
+        assertThat(call(foreign, "EXISTS existing")).isEqualTo(":1\r\n");
+    }
+
+    private RedisServer startNonempty(String... options) throws Exception {
+        RedisServer server = resources.add(RedisServer.start(options));
+        call(server, "SET existing 1");
+        return server;
+    }
+
+    private static Node node(char id, FaultProxy address) {
+        return TestFleet.node(id, address.port());
+    }
+
+    private Router connect(FleetOptions options) {
+        return connect(options, node('a', addressA), node('b', addressB));
+    }
+
+    private Router connect(FleetOptions options, Node first, Node second) {
+        return resources.add(Router.connect(new FixedTopologySource(Topology.of(first, second)), options));
+    }
+
+    private Router connectAndAwaitMarks(FleetOptions options) {
+        Router router = connect(options);
+        awaitMark(serverA, "a");
+        awaitMark(serverB, "b");
+        return router;
+    }
+
+    private static void awaitMark(RedisServer server, String id) {
+        await().untilAsserted(() -> assertThat(call(server, "HGETALL " + ReservedKeys.REPLICATION))
+                .contains(" " + id + "\r\n$9\r\nconfirmed"));
+    }
+
+    private static void redirect(FaultProxy address, int port) throws IOException {
+        address.setTarget(port);
+        address.resetAll();
+    }
+
+    private static String keyOf(Router router, String id, String prefix) {
+        return IntStream.range(0, 1000)
+                .mapToObj(i -> prefix + i)
+                .filter(key ->
+                        router.fleet().table().placement().owner(key).id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void write(Router router, String id) {
+        router.set(keyOf(router, id, "k"), "written").join();
+    }
+
+    /** Waits until a write to a key of the given node arrives at the expected server. */
+    private static void awaitWrite(Router router, String id, RedisServer expected) {
+        await().ignoreExceptions().untilAsserted(() -> {
+            write(router, id);
+            assertThat(call(expected, "DEL " + keyOf(router, id, "k"))).isEqualTo(":1\r\n");
+            write(router, id);
+        });
+    }
+
+    private static void awaitCauses(Router router, HealthCause... causes) {
+        await().untilAsserted(() -> assertThat(router.health().problems())
+                .extracting(HealthProblem::cause)
+                .isEqualTo(List.of(causes)));
+    }
+
+    private static String call(RedisServer server, String line) throws IOException {
+        try (TestClient client = server.connect()) {
+            return client.call(line);
+        }
+    }
+}
