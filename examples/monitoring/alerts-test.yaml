@@ -186,3 +186,15 @@ tests:
             exp_annotations:
               summary: "cache has a hot key."
               description: "Run clockwise hot for the key and a remedy."
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_certificate_expiry_timestamp_seconds{cluster="cache",file="router.crt"}', values: 1210200x19 }
+    alert_rule_test:
+      - { alertname: ClockwiseCertificateExpiring, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseCertificateExpiring
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: cache, file: router.crt }
+            exp_annotations:
+              summary: "A certificate of cache expires within 14 days."
+              description: "Renew router.crt. The routers reload it without a restart."

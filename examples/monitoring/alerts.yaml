@@ -110,3 +110,10 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }} has a hot key."
           description: "Run clockwise hot for the key and a remedy."
+      - alert: ClockwiseCertificateExpiring
+        expr: min by (cluster, file) (clockwise_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate of {{ $labels.cluster }} expires within 14 days."
+          description: "Renew {{ $labels.file }}. The routers reload it without a restart."

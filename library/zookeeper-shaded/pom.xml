@@ -80,10 +80,6 @@
                   </includes>
                 </relocation>
                 <relocation>
-                  <pattern>dev.clockwise.topology.text</pattern>
-                  <shadedPattern>dev.clockwise.shaded.zookeeper.text</shadedPattern>
-                </relocation>
-                <relocation>
                   <pattern>org.apache.zookeeper</pattern>
                   <shadedPattern>dev.clockwise.shaded.zookeeper.org.apache.zookeeper</shadedPattern>
                 </relocation>
@@ -116,7 +112,6 @@
                     <include>dev/clockwise/topology/store/ZooKeeperStore*</include>
                     <include>dev/clockwise/topology/store/EnsembleStore*</include>
                     <include>dev/clockwise/topology/store/StoreAddress*</include>
-                    <include>dev/clockwise/topology/text/*</include>
                   </includes>
                 </filter>
                 <!-- Curator contains its own copy of Guava, apart from these classes. -->

@@ -10,6 +10,7 @@ import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeLists;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
@@ -50,6 +51,9 @@ public final class CheckCommand extends ReportCommand {
 
     @Mixin
     private TopologyOptions topology = new TopologyOptions();
+
+    @Mixin
+    private NodeTlsOptions credentials = new NodeTlsOptions();
 
     @Option(
             names = "--balance",
@@ -106,6 +110,7 @@ public final class CheckCommand extends ReportCommand {
         Set<FindingName> acceptedFindings = parseAccepted();
         BigDecimal maxBalance = NumericOptions.parseDecimal("--balance", balance, 1, 1000, "1.25");
         BigDecimal utilizationPercent = NumericOptions.parseDecimal("--utilization", utilization, 0, 100, "70");
+        topology.setCredentials(credentials);
         NamedTopology named = topology.read(terminal);
         Map<String, BigDecimal> sizeById = NodeValues.parse("--size", sizes, named.topology());
         Map<String, BigDecimal> loadById = loadOptions.isGiven()
@@ -125,7 +130,7 @@ public final class CheckCommand extends ReportCommand {
                 terminal,
                 "checking",
                 () -> location != null && location.isCluster()
-                        ? CheckReport.ofCluster(location, input.withLoad(loadById), acceptedFindings)
+                        ? CheckReport.ofCluster(location, credentials, input.withLoad(loadById), acceptedFindings)
                         : CheckReport.of(named, input.withLoad(loadById), acceptedFindings));
         print(new CheckText(report, terminal)::print, out -> new CheckJson(report, out).write());
         return report.unacceptedCount() == 0 ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +42,9 @@ record CheckReport(
     }
 
     /** Runs the checks that apply to Redis Cluster. */
-    static CheckReport ofCluster(TopologyLocation location, CheckInput input, Set<FindingName> accepted) {
-        List<CheckFinding> findings = ClusterCheck.findings(location, input);
+    static CheckReport ofCluster(
+            TopologyLocation location, NodeTlsOptions credentials, CheckInput input, Set<FindingName> accepted) {
+        List<CheckFinding> findings = ClusterCheck.findings(location, credentials, input);
         return new CheckReport(location.toString(), true, input, findings, List.of(), List.of(), accepted);
     }
 

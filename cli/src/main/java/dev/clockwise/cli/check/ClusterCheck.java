@@ -2,6 +2,7 @@ package dev.clockwise.cli.check;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.mover.cluster.ClusterClient;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
@@ -9,7 +10,6 @@ import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /**
  * The checks for Redis Cluster. Most other checks do not apply, because a cluster has no topology document and a failed
@@ -19,9 +19,9 @@ final class ClusterCheck {
     private ClusterCheck() {}
 
     /** Queries all cluster nodes and returns the findings. */
-    static List<CheckFinding> findings(TopologyLocation location, CheckInput input) {
+    static List<CheckFinding> findings(TopologyLocation location, NodeTlsOptions credentials, CheckInput input) {
         List<CheckFinding> findings = ClusterClient.withCluster(
-                location.withSecrets(), UnaryOperator.identity(), cluster -> checkNodes(cluster, input));
+                location.withSecrets(), credentials::applyTo, cluster -> checkNodes(cluster, input));
         // Redis Cluster does not store weights, so expect equal shares unless node capacities or measured loads were
         // given.
         if (input.sizes().isEmpty() && input.load() == null) {

@@ -9,7 +9,12 @@ public record NamedTopology(String name, Revision revision) {
 
     /** Reads a topology from a file or store. */
     public static NamedTopology read(TopologyLocation location) {
-        return new NamedTopology(location.displayName(), location.read());
+        return read(location, new NodeTlsOptions());
+    }
+
+    /** Like {@link #read(TopologyLocation)}, with credentials for a Redis Cluster. */
+    public static NamedTopology read(TopologyLocation location, NodeTlsOptions credentials) {
+        return new NamedTopology(location.displayName(), location.read(credentials));
     }
 
     /** Names a revision after its version, such as {@code version 4}. */
@@ -26,9 +31,9 @@ public record NamedTopology(String name, Revision revision) {
     }
 
     /** Returns the primaries and their slots if this topology refers to a Redis Cluster, and otherwise this topology. */
-    public NamedTopology withClusterResolved() {
+    public NamedTopology withClusterResolved(NodeTlsOptions credentials) {
         return ClusterReference.uriOf(topology())
-                .map(uri -> new NamedTopology(name, new TopologyLocation(uri).read()))
+                .map(uri -> new NamedTopology(name, new TopologyLocation(uri).read(credentials)))
                 .orElse(this);
     }
 }

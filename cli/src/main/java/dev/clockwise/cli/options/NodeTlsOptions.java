@@ -7,6 +7,9 @@ import dev.clockwise.server.document.NodeSettings;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -87,17 +90,30 @@ public final class NodeTlsOptions {
 
     /** Formats settings as command-line arguments with absolute paths, each with a leading space. */
     public static String toArguments(NodeSettings settings) {
-        return toArgument("--nodes-ca", settings.ca())
-                + toArgument("--nodes-certificate", settings.certificate())
-                + toArgument("--nodes-key", settings.key())
-                + toArgument("--nodes-user", settings.user())
-                + toArgument("--nodes-password-file", settings.passwordFile())
-                + toArgument("--sentinel-user", settings.sentinelUser())
-                + toArgument("--sentinel-password-file", settings.sentinelPasswordFile());
+        return arguments(settings)
+                .map(argument -> " " + Formatting.shellQuote(argument))
+                .collect(Collectors.joining());
     }
 
-    private static String toArgument(String name, @Nullable Object value) {
+    /** Returns the specified options as unquoted arguments. */
+    public Stream<String> arguments() {
+        return arguments(settings());
+    }
+
+    private static Stream<String> arguments(NodeSettings settings) {
+        return Stream.of(
+                        option("--nodes-ca", settings.ca()),
+                        option("--nodes-certificate", settings.certificate()),
+                        option("--nodes-key", settings.key()),
+                        option("--nodes-user", settings.user()),
+                        option("--nodes-password-file", settings.passwordFile()),
+                        option("--sentinel-user", settings.sentinelUser()),
+                        option("--sentinel-password-file", settings.sentinelPasswordFile()))
+                .flatMap(List::stream);
+    }
+
+    private static List<String> option(String name, @Nullable Object value) {
         Object shown = value instanceof Path file ? file.toAbsolutePath() : value;
-        return shown == null ? "" : " " + name + " " + Formatting.shellQuote(shown.toString());
+        return shown == null ? List.of() : List.of(name, shown.toString());
     }
 }

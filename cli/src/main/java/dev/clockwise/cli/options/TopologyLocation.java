@@ -113,6 +113,10 @@ public final class TopologyLocation {
 
     /** Reads the document once. Files are read directly, which supports pipes and avoids loading the store clients. */
     public Revision read() {
+        return read(new NodeTlsOptions());
+    }
+
+    Revision read(NodeTlsOptions credentials) {
         if (stdin != null) {
             return TopologyDocument.parseRevision(
                     DocumentFile.read(stdin.claim("a topology"), StandardInput.NAME), StandardInput.NAME);
@@ -125,7 +129,8 @@ public final class TopologyLocation {
                 throw TopologyOptions.withImportAdvice(e);
             }
         }
-        try (TopologySource source = isCluster() ? ClusterSource.open(withSecrets()) : TopologySource.open(text)) {
+        try (TopologySource source =
+                isCluster() ? ClusterSource.open(withSecrets(), credentials::applyTo) : TopologySource.open(text)) {
             return isCluster() ? prepareClusterForDisplay(source.current()) : source.current();
         }
     }

@@ -46,6 +46,8 @@ public final class TopologyOptions {
                     + " Commands other than up default to the topology of a local clockwise up.")
     private @Nullable TopologyLocation location;
 
+    private NodeTlsOptions credentials = new NodeTlsOptions();
+
     @Option(
             names = "--nodes",
             paramLabel = "LIST",
@@ -144,6 +146,11 @@ public final class TopologyOptions {
         return BusyIndicator.run(terminal, "reading the topology", () -> read(terminal, true));
     }
 
+    /** Sets the credentials for reading a Redis Cluster, in addition to those in its URI. */
+    public void setCredentials(NodeTlsOptions value) {
+        credentials = value;
+    }
+
     private NamedTopology read(Terminal terminal, boolean placementIsTarget) {
         if (location != null && nodes != null) {
             throw new CliException("-t and --nodes are mutually exclusive");
@@ -155,9 +162,9 @@ public final class TopologyOptions {
             throw new CliException("--placement requires --nodes: in a topology file, set the \"placement\" field");
         }
         if (location != null) {
-            NamedTopology document = NamedTopology.read(location);
+            NamedTopology document = NamedTopology.read(location, credentials);
             location = location.resolve(document.revision());
-            return document.withClusterResolved();
+            return document.withClusterResolved(credentials);
         }
         if (nodes == null) {
             throw new CliException("no topology: specify -t FILE or --nodes ID[=W],…");

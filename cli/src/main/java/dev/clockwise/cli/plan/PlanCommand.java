@@ -338,6 +338,7 @@ public final class PlanCommand extends ReportCommand {
                 throw new CliException("no change to plan: specify BEFORE and AFTER, or a topology with --add,"
                         + " --remove, --weight, --zone or --address, or -t with --placement");
             }
+            topology.setCredentials(askOption.credentials());
             return topology.readBeforeChange(terminal);
         }
         if (topology.isGiven() || !changeOptions.isEmpty() || documents.size() != 2) {
@@ -349,7 +350,8 @@ public final class PlanCommand extends ReportCommand {
     }
 
     private NamedTopology read(TopologyLocation document) {
-        return BusyIndicator.run(terminal, "reading the topology", () -> NamedTopology.read(document));
+        return BusyIndicator.run(
+                terminal, "reading the topology", () -> NamedTopology.read(document, askOption.credentials()));
     }
 
     private NamedTopology resolveAfter(NamedTopology before) {

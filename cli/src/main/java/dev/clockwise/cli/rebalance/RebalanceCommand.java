@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -52,6 +53,9 @@ public final class RebalanceCommand extends ReportCommand {
     @Mixin
     private LoadOptions loadOptions = new LoadOptions();
 
+    @Mixin
+    private NodeTlsOptions credentials = new NodeTlsOptions();
+
     @Option(
             names = "--move",
             description = "Run clockwise move with the proposed weights, including its checks and confirmation prompt.")
@@ -76,7 +80,7 @@ public final class RebalanceCommand extends ReportCommand {
         Topology topology = BusyIndicator.run(
                         terminal,
                         "reading the topology",
-                        () -> NamedTopology.read(store).withClusterResolved())
+                        () -> NamedTopology.read(store, credentials).withClusterResolved(credentials))
                 .topology();
         TopologyOptions.requireActiveNode(topology);
         MeasuredLoad load = loadOptions.measure(topology, terminal);
@@ -93,8 +97,10 @@ public final class RebalanceCommand extends ReportCommand {
                         .toArray(String[]::new));
     }
 
-    private static Stream<String> moveArguments(String topology, RebalanceProposal proposal) {
-        return Stream.concat(Stream.of("move", "-t", topology), proposal.weightOptions().stream());
+    private Stream<String> moveArguments(String topology, RebalanceProposal proposal) {
+        return Stream.concat(
+                Stream.concat(Stream.of("move", "-t", topology), credentials.arguments()),
+                proposal.weightOptions().stream());
     }
 
     private @Nullable String moveCommandLine(RebalanceProposal proposal) {

@@ -18,6 +18,8 @@ import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.ClusterSettings;
 import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.server.document.ServerDocumentReloader;
+import dev.clockwise.topology.secret.Reloadable;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,8 +43,9 @@ final class ServerDocumentRunner {
     }
 
     @SuppressWarnings("try") // some try-with-resources variables are never referenced
-    int serve(boolean openBrowser) throws InterruptedException {
-        ServerDocument document = ServerDocument.read(file);
+    int serve(boolean openBrowser) throws IOException, InterruptedException {
+        Reloadable<ServerDocument> documents = ServerDocumentReloader.open(file);
+        ServerDocument document = documents.current();
         if (openBrowser && document.admin() == null) {
             throw new CliException(
                     "--open requires the admin endpoint, but " + file + " has \"admin: off\"; nothing was started");
@@ -56,6 +59,7 @@ final class ServerDocumentRunner {
                         document.clusters().stream()
                                 .map(ClusterSettings::topology)
                                 .toList())) {
+            applyReloads(documents, server, admin);
             WebPageLauncher.announce(terminal, admin, openBrowser);
             warnIfInsecure(document);
             server.clusters().forEach(this::printListener);
@@ -65,8 +69,23 @@ final class ServerDocumentRunner {
             server.drain(document.drainTimeout());
         } catch (IOException e) {
             throw new CliException(e.getMessage() + "; nothing was started", e);
+        } finally {
+            documents.close();
         }
         return ExitCodes.OK;
+    }
+
+    private static void applyReloads(
+            Reloadable<ServerDocument> documents, RouterServer server, @Nullable AdminServer admin) {
+        if (admin != null) {
+            admin.addSecretFile(documents);
+        }
+        documents.watch(document -> {
+            server.setUsers(document);
+            if (admin != null && document.admin() != null) {
+                admin.setTokens(document.admin().tokens());
+            }
+        });
     }
 
     private @Nullable AdminServer startAdmin(@Nullable AdminSettings settings, RouterServer server) {

@@ -43,13 +43,13 @@ class TlsFilesLogTest {
                     .asString()
                     .contains("the private key does not match the certificate");
 
-            put("server.key", "tls.key");
+            put("other.crt", "tls.crt");
             refreshThrice(tls);
             assertThat(lines(logs, out)).singleElement().asString().contains("reloaded the TLS certificate");
 
             Files.delete(key);
             refreshThrice(tls);
-            put("server.key", "tls.key");
+            put("other.key", "tls.key");
             refreshThrice(tls);
             Files.delete(key);
             refreshThrice(tls);
@@ -63,7 +63,8 @@ class TlsFilesLogTest {
 
     private static void refreshThrice(TlsFiles tls) {
         for (int i = 0; i < 3; i++) {
-            tls.refresh();
+            tls.files().poll();
+            tls.files().logChanges();
         }
     }
 

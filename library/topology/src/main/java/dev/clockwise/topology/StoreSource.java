@@ -2,6 +2,7 @@ package dev.clockwise.topology;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.secret.Reloadable;
 import dev.clockwise.topology.store.Scheduler;
 import dev.clockwise.topology.store.SchedulerThread;
 import dev.clockwise.topology.store.Store;
@@ -165,6 +166,11 @@ public final class StoreSource implements TopologySource {
     @Override
     public String name() {
         return store.name();
+    }
+
+    @Override
+    public List<Reloadable<?>> secretFiles() {
+        return store.secretFiles();
     }
 
     @Override

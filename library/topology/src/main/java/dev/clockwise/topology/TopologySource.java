@@ -3,6 +3,7 @@ package dev.clockwise.topology;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.file.FileStore;
+import dev.clockwise.topology.secret.Reloadable;
 import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,6 +95,16 @@ public interface TopologySource extends AutoCloseable {
     /** Like {@link #mayPublish}, but yields a one-line reason if this process cannot publish, and empty if it can. */
     default CompletionStage<Optional<String>> publishProblem() {
         return mayPublish().thenApply(allowed -> allowed ? Optional.empty() : Optional.of(name() + ": is read-only"));
+    }
+
+    /**
+     * Returns the password and certificate files that this source reloads.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    default List<Reloadable<?>> secretFiles() {
+        return List.of();
     }
 
     /**

@@ -8,15 +8,18 @@ import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
 import dev.clockwise.router.hot.KeySampleSink;
+import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.server.front.ClientAcceptor;
 import dev.clockwise.server.front.ClientFilter;
 import dev.clockwise.server.front.RejectionCounters;
 import dev.clockwise.server.front.TlsFiles;
+import dev.clockwise.server.front.User;
 import dev.clockwise.server.hot.HotKeyDetector;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.secret.Reloadable;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -26,6 +29,8 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +56,7 @@ public final class RedisListener implements AutoCloseable {
     private final ClientAcceptor acceptor;
     private final ClientFilter filter;
     private final Channel channel;
+    private final List<Reloadable<?>> secretFiles = new ArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean draining;
 
@@ -98,8 +104,12 @@ public final class RedisListener implements AutoCloseable {
         channel = bound.channel();
         TlsFiles tls = options.clients().tls();
         if (tls != null) {
-            tls.watch(threads.certificateReloader());
+            secretFiles.add(tls.files());
         }
+        options.fleet().nodes().credentials().files().forEach(secretFiles::add);
+        secretFiles.addAll(source.secretFiles());
+        var unused = BackgroundTasks.repeat(
+                channel.eventLoop(), Duration.ofSeconds(1), () -> secretFiles.forEach(Reloadable::logChanges));
     }
 
     /**
@@ -200,6 +210,16 @@ public final class RedisListener implements AutoCloseable {
      */
     public StaleValues staleValues() {
         return staleValueMonitor.latest();
+    }
+
+    /** Returns the reloaded files of this listener, its node connections and its topology source. */
+    public List<Reloadable<?>> secretFiles() {
+        return List.copyOf(secretFiles);
+    }
+
+    /** Replaces the users, and disconnects the clients of removed ones. Does nothing if authentication is disabled. */
+    public void setUsers(List<User> users) {
+        acceptor.setUsers(users, clients());
     }
 
     /** Returns the connected clients. */

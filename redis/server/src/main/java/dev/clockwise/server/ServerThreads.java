@@ -7,8 +7,6 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -18,10 +16,8 @@ import java.util.function.BooleanSupplier;
  *
  * @param loops the event loops for client and node connections
  * @param passwordExecutor a small pool that verifies passwords and rejects tasks when its queue is full
- * @param certificateReloader the executor that reloads TLS certificates
  */
-record ServerThreads(EventLoops loops, ExecutorService passwordExecutor, ScheduledExecutorService certificateReloader)
-        implements AutoCloseable {
+record ServerThreads(EventLoops loops, ExecutorService passwordExecutor) implements AutoCloseable {
 
     private static final long POLL_MILLIS = 10;
     private static final int MAX_QUEUED_PASSWORDS = 1024;
@@ -39,8 +35,7 @@ record ServerThreads(EventLoops loops, ExecutorService passwordExecutor, Schedul
         passwordExecutor.allowCoreThreadTimeOut(true);
         return new ServerThreads(
                 EventLoops.start("clockwise", loops, OpenFileLimits.remainingBudget(loops), MemoryBudget.PROCESS),
-                passwordExecutor,
-                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("clockwise-files", true)));
+                passwordExecutor);
     }
 
     /** Polls until the condition is true or the timeout expires. */
@@ -57,7 +52,7 @@ record ServerThreads(EventLoops loops, ExecutorService passwordExecutor, Schedul
     @Override
     public void close() {
         passwordExecutor.shutdownNow();
-        certificateReloader.shutdownNow();
+
         loops.close();
     }
 }

@@ -210,10 +210,12 @@ class TlsTest {
                                 HotKeyOptions.DEFAULT))) {
             int port = listener.address().getPort();
             Files.copy(FILES.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
-            tls.refresh();
+            tls.files().poll();
+            tls.files().poll();
             connect(port, "server.crt").close();
             Files.copy(FILES.resolve("other.key"), key, StandardCopyOption.REPLACE_EXISTING);
-            tls.refresh();
+            tls.files().poll();
+            tls.files().poll();
             connect(port, "other.crt").close();
             assertThatThrownBy(() -> connect(port, "server.crt")).isInstanceOf(SSLHandshakeException.class);
         }

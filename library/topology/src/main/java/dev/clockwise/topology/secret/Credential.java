@@ -63,7 +63,7 @@ public final class Credential<T> extends Reloadable<T> {
 
     /** Returns the values to try, newest first. */
     public List<T> candidates() {
-        T unused = current();
+        logChanges();
         synchronized (lock) {
             return List.copyOf(candidates);
         }

@@ -111,11 +111,16 @@ public sealed class Reloadable<T> permits Credential {
 
     /** Returns the last good value without blocking. */
     public final T current() {
+        logChanges();
+        return value;
+    }
+
+    /** Logs the result of the last reload, unless that has been done. */
+    public final void logChanges() {
         Runnable log = pendingLog.getAndSet(null);
         if (log != null) {
             log.run();
         }
-        return value;
     }
 
     /** Sets the listener, which receives the current value and each later one. */
@@ -134,7 +139,7 @@ public sealed class Reloadable<T> permits Credential {
             reload();
         }
         if (listener != null) {
-            T unused = current();
+            logChanges();
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.clockwise.topology.store;
 
+import dev.clockwise.topology.secret.ClientTls;
+import dev.clockwise.topology.secret.Credential;
+import dev.clockwise.topology.secret.Reloadable;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -12,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,10 +42,18 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
     }
 
     final StoreAddress address;
+    final @Nullable Credential<ClientTls> tls;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     EnsembleStore(StoreAddress address) {
         this.address = address;
+        this.tls = address.tls() ? address.openTls() : null;
+    }
+
+    @Override
+    public List<Reloadable<?>> secretFiles() {
+        return Stream.<Reloadable<?>>concat(Stream.ofNullable(address.passwordFile()), Stream.ofNullable(tls))
+                .toList();
     }
 
     /** Makes one attempt to read the latest content at a path. */
@@ -225,6 +237,7 @@ abstract sealed class EnsembleStore implements Store permits EtcdStore, ZooKeepe
     @Override
     public void close() {
         closed.countDown();
+        secretFiles().forEach(Reloadable::close);
         disconnect();
     }
 }

@@ -3,6 +3,8 @@ package dev.clockwise.topology.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.secret.ClientTls;
+import dev.clockwise.topology.secret.Credential;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,7 +14,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
@@ -31,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class EtcdGateway {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FALLBACK_RETRY_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * The gRPC codes INVALID_ARGUMENT, PERMISSION_DENIED and RESOURCE_EXHAUSTED. etcd 3.4 uses the first for wrong or
@@ -42,7 +48,15 @@ final class EtcdGateway {
             Pattern.compile("invalid auth token|user name is empty|revision .* is old");
 
     private final StoreAddress address;
-    private final HttpClient http;
+    private final @Nullable Credential<ClientTls> tls;
+    private final Map<ClientTls, HttpClient> tlsClients = new ConcurrentHashMap<>();
+    private volatile HttpClient http;
+
+    /** The newest password and TLS settings at the last login. */
+    private volatile List<?> loginSecrets = List.of();
+
+    /** When to try the newest secrets again; null if the last login used them. */
+    private volatile @Nullable Long retryAtNanos;
 
     /** Increases after a failed request, and selects the member that receives the requests. */
     private final AtomicInteger generation;
@@ -50,7 +64,7 @@ final class EtcdGateway {
     /** The auth token: null before authenticating, and empty if authentication is disabled. */
     private volatile @Nullable String token;
 
-    EtcdGateway(StoreAddress address) {
+    EtcdGateway(StoreAddress address, @Nullable Credential<ClientTls> tls) {
         if (address.tls() && address.members().stream().anyMatch(host -> host.contains("_"))) {
             throw new StoreException(
                     address.shown(),
@@ -60,9 +74,18 @@ final class EtcdGateway {
         this.address = address;
         generation = new AtomicInteger(
                 ThreadLocalRandom.current().nextInt(address.members().size()));
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-        http = (address.tls() ? builder.sslContext(EtcdTls.createContext(address)) : builder).build();
+        this.tls = tls;
+        http = tls == null ? clientBuilder().build() : clientFor(tls.current());
+    }
+
+    private static HttpClient.Builder clientBuilder() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+    }
+
+    private HttpClient clientFor(ClientTls settings) {
+        return tlsClients.computeIfAbsent(
+                settings,
+                unused -> clientBuilder().sslContext(settings.context()).build());
     }
 
     /** Returns a number that changes after a failed request. A stream that was opened before then may be dead. */
@@ -75,10 +98,18 @@ final class EtcdGateway {
         int attempted = generation.get();
         try {
             String authorization = token;
-            if (authorization == null && !address.user().isEmpty()) {
-                authorization = send(request(attempted, "auth/authenticate", loginBody(), null))
-                        .text("token");
+            List<?> secrets = List.of(address.passwords().get(0), tls == null ? "" : tls.current());
+            Long retryAt = retryAtNanos;
+            if (authorization == null
+                    || !secrets.equals(loginSecrets)
+                    || (retryAt != null && System.nanoTime() - retryAt > 0)) {
+                retryAtNanos = null;
+                if (tls != null) {
+                    http = selectClient(attempted, tls);
+                }
+                authorization = address.user().isEmpty() ? "" : logIn(attempted);
                 token = authorization;
+                loginSecrets = secrets;
             }
             return send(request(attempted, method, json, authorization));
         } catch (IOException e) {
@@ -98,10 +129,58 @@ final class EtcdGateway {
                 request(generation.get(), method, json, token), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
     }
 
-    private String loginBody() {
+    /** Returns the client with the newest TLS settings that the member accepts. */
+    private HttpClient selectClient(int attempted, Credential<ClientTls> files)
+            throws IOException, InterruptedException {
+        List<ClientTls> candidates = files.candidates();
+        tlsClients.keySet().retainAll(candidates);
+        for (int i = 0; ; i++) {
+            HttpClient client = clientFor(candidates.get(i));
+            try {
+                if (candidates.size() > 1) {
+                    // Any response proves that TLS works. This path does not exist, so it needs no login.
+                    HttpResponse<String> unused = exchange(client, request(attempted, "", "", null));
+                    onAccepted(files, candidates, i);
+                }
+                return client;
+            } catch (IOException e) {
+                if (i == candidates.size() - 1 || e.getCause() instanceof TimeoutException) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns a token for the newest password that etcd accepts. */
+    private String logIn(int attempted) throws IOException, InterruptedException {
+        List<String> passwords = address.passwords();
+        for (int i = 0; ; i++) {
+            try {
+                EtcdResponse response =
+                        send(request(attempted, "auth/authenticate", loginBody(passwords.get(i)), null));
+                onAccepted(address.passwordFile(), passwords, i);
+                return response.text("token");
+            } catch (StoreException e) {
+                if (i == passwords.size() - 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private <T> void onAccepted(@Nullable Credential<T> credential, List<T> tried, int index) {
+        if (credential != null) {
+            credential.onAccepted(address.shown(), tried, index);
+        }
+        if (index > 0) {
+            retryAtNanos = System.nanoTime() + FALLBACK_RETRY_INTERVAL.toNanos();
+        }
+    }
+
+    private String loginBody(String password) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (Json json = new Json(bytes)) {
-            json.object(() -> json.text("name", address.user()).text("password", address.password()));
+            json.object(() -> json.text("name", address.user()).text("password", password));
         }
         return bytes.toString(UTF_8);
     }
@@ -135,10 +214,15 @@ final class EtcdGateway {
      * enabled.
      */
     private EtcdResponse send(HttpRequest request) throws IOException, InterruptedException {
+        return parseResponse(exchange(http, request));
+    }
+
+    private static HttpResponse<String> exchange(HttpClient client, HttpRequest request)
+            throws IOException, InterruptedException {
         // HttpRequest's own timeout covers only the headers. Waiting on the future covers the body too.
-        Future<HttpResponse<String>> response = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+        Future<HttpResponse<String>> response = client.sendAsync(request, HttpResponse.BodyHandlers.ofString());
         try {
-            return parseResponse(response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+            return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(
                     e.getCause() instanceof SSLException tls ? "TLS: " + tls.getMessage() : "no connection", e);

@@ -33,7 +33,7 @@ public final class EtcdStore extends EnsembleStore {
 
     private EtcdStore(StoreAddress address) {
         super(address);
-        gateway = new EtcdGateway(address);
+        gateway = new EtcdGateway(address, tls);
     }
 
     /** Opens the store at an {@code etcd://HOSTS/KEY} address. */

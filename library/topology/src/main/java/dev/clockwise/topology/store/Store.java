@@ -3,6 +3,7 @@ package dev.clockwise.topology.store;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.secret.Reloadable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +81,16 @@ public interface Store extends AutoCloseable {
      */
     default Optional<String> writeProblem() {
         return mayReplace() ? Optional.empty() : Optional.of(name() + ": is read-only");
+    }
+
+    /**
+     * Returns the password and certificate files that this store reloads.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    default List<Reloadable<?>> secretFiles() {
+        return List.of();
     }
 
     /** Returns whether other processes may be able to reach this store while this one cannot. Defaults to true. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,8 @@ public final class ZooKeeperStore extends EnsembleStore {
     private final CuratorFramework curator;
     private final int maxWriteBytes;
     private long watchedSessionId;
+    private @Nullable ZooKeeper authenticatedSession;
+    private final Set<String> sessionPasswords = new HashSet<>();
 
     private ZooKeeperStore(StoreAddress address) {
         super(address);
@@ -68,9 +71,7 @@ public final class ZooKeeperStore extends EnsembleStore {
                 .connectionTimeoutMs(SESSION_TIMEOUT_MILLIS)
                 .retryPolicy(new RetryNTimes(0, 0))
                 .zkClientConfig(config);
-        if (!address.user().isEmpty()) {
-            builder.authorization("digest", (address.user() + ":" + address.password()).getBytes(UTF_8));
-        }
+
         curator = builder.build();
         curator.start();
     }
@@ -289,12 +290,26 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     private ZooKeeper session() throws IOException, InterruptedException {
         try {
-            return curator.getZookeeperClient().getZooKeeper();
+            return authenticate(curator.getZookeeperClient().getZooKeeper());
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
             throw new IOException("no connection", e);
         }
+    }
+
+    /** Adds new passwords to a session. It has the permissions of all of them, and a wrong one is not an error. */
+    private synchronized ZooKeeper authenticate(ZooKeeper session) {
+        if (!session.equals(authenticatedSession)) {
+            authenticatedSession = session;
+            sessionPasswords.clear();
+        }
+        for (String password : address.passwords()) {
+            if (!password.isEmpty() && sessionPasswords.add(password)) {
+                session.addAuthInfo("digest", (address.user() + ":" + password).getBytes(UTF_8));
+            }
+        }
+        return session;
     }
 
     @Override

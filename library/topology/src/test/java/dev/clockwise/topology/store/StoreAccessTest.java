@@ -13,6 +13,7 @@ import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RunningPeer;
 import dev.clockwise.testkit.ZooKeeperEnsemble;
+import dev.clockwise.topology.secret.Reloadable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -105,6 +106,73 @@ class StoreAccessTest {
         }
     }
 
+    private static void rewrite(Store store, Path file, String content) throws IOException {
+        Files.writeString(file, content);
+        store.secretFiles().forEach(Reloadable::poll);
+        store.secretFiles().forEach(Reloadable::poll);
+    }
+
+    private static List<String> problems(Store store) {
+        return store.secretFiles().stream().flatMap(Reloadable::problems).toList();
+    }
+
+    private static Store asRoot(Ensemble ensemble, Path passwordFile) {
+        return open(ensemble.storeUri("/site").replace("://", "://root@") + "?password-file=" + passwordFile);
+    }
+
+    @Test
+    void zooKeeperPasswordRotates(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("password"), "s3cret");
+        try (Ensemble ensemble = ZooKeeperEnsemble.start(1);
+                CuratorFramework admin = CuratorFrameworkFactory.newClient(
+                        "127.0.0.1:" + ensemble.ports().get(0), new RetryNTimes(3, 100));
+                Store store = asRoot(ensemble, file)) {
+            admin.start();
+            admin.create()
+                    .withACL(Arrays.asList(
+                            right("root", ZooDefs.Perms.ALL),
+                            new ACL(ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE)))
+                    .forPath("/site");
+            assertThat(store.read()).isPresent();
+            rewrite(store, file, "next");
+            assertThat(store.read()).isPresent();
+            Id next = new Id("digest", DigestAuthenticationProvider.generateDigest("root:next"));
+            admin.setACL()
+                    .withACL(Arrays.asList(new ACL(ZooDefs.Perms.ALL, next)))
+                    .forPath("/site");
+            assertThat(store.read()).isPresent();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void etcdPasswordRotates(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("password"), "s3cret");
+        try (EtcdEnsemble ensemble = EtcdEnsemble.start(1);
+                Store store = asRoot(ensemble, file)) {
+            enableAuth(ensemble);
+            assertThat(write(store, null, 1, "one")).isTrue();
+            rewrite(store, file, "next");
+            assertThat(store.read()).isPresent();
+            assertThat(problems(store))
+                    .singleElement()
+                    .asString()
+                    .contains("previous value")
+                    .doesNotContain("s3cret");
+            new EtcdGateway(StoreAddress.parse(ensemble.storeUri("/site").replace("://", "://root:s3cret@"), 1), null)
+                    .call("auth/user/changepw", "{\"name\":\"root\",\"password\":\"next\"}");
+            assertThat(store.read()).isPresent();
+            assertThat(problems(store)).isEmpty();
+        }
+    }
+
+    private static void enableAuth(EtcdEnsemble ensemble) throws IOException, InterruptedException {
+        ensemble.call("auth/user/add", "{\"name\":\"root\",\"password\":\"s3cret\"}");
+        ensemble.call("auth/role/add", "{\"name\":\"root\"}");
+        ensemble.call("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+        ensemble.call("auth/enable", "{}");
+    }
+
     private static ACL right(String user, int permissions) throws GeneralSecurityException {
         return new ACL(permissions, new Id("digest", DigestAuthenticationProvider.generateDigest(user + ":s3cret")));
     }
@@ -147,12 +215,8 @@ class StoreAccessTest {
             for (int i = 0; i < 200; i++) {
                 original.call("kv/put", "{\"key\":\"AQ==\"}");
             }
-            for (EtcdEnsemble ensemble : List.of(original, restored)) {
-                ensemble.call("auth/user/add", "{\"name\":\"root\",\"password\":\"s3cret\"}");
-                ensemble.call("auth/role/add", "{\"name\":\"root\"}");
-                ensemble.call("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
-                ensemble.call("auth/enable", "{}");
-            }
+            enableAuth(original);
+            enableAuth(restored);
             AtomicReference<String> streamed = new AtomicReference<>("");
             router.watch(new Store.Watcher() {
                 @Override
@@ -256,6 +320,7 @@ class StoreAccessTest {
                             ZooKeeperServerMain.class.getName(),
                             "./zoo.cfg"));
             bothSidesAreChecked("zk://127.0.0.1:" + port + "/site");
+            assertIdentityIsReloaded("zk://127.0.0.1:" + port + "/site", server.directory());
         }
     }
 
@@ -281,6 +346,7 @@ class StoreAccessTest {
                             "--client-cert-auth",
                             "--trusted-ca-file=trusted.pem"));
             bothSidesAreChecked("etcd://" + member + "/site");
+            assertIdentityIsReloaded("etcd://" + member + "/site", server.directory());
         }
     }
 
@@ -299,6 +365,20 @@ class StoreAccessTest {
             try (EnsembleStore store = (EnsembleStore) open(wrong)) {
                 assertThatThrownBy(() -> store.tryRead("/site"), wrong).isInstanceOf(IOException.class);
             }
+        }
+    }
+
+    private static void assertIdentityIsReloaded(String name, Path folder) throws IOException {
+        Path identity = Files.copy(pem("stranger"), folder.resolve("identity.pem"));
+        try (Store store = open(name + "?ca=" + pem("server") + "&identity=" + identity)) {
+            assertThatThrownBy(() -> ((EnsembleStore) store).tryRead("/site")).isInstanceOf(IOException.class);
+            rewrite(store, identity, Files.readString(pem("client")));
+            await().ignoreExceptions().until(() -> store.read().isPresent());
+            rewrite(store, identity, Files.readString(pem("stranger")));
+            assertThat(store.read()).isPresent();
+            rewrite(store, identity, "broken");
+            assertThat(store.read()).isPresent();
+            assertThat(problems(store)).anyMatch(problem -> problem.startsWith("cannot reload"));
         }
     }
 

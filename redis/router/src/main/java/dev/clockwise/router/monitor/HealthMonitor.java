@@ -15,7 +15,10 @@ import dev.clockwise.router.sentinel.SentinelStatus;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.secret.Reloadable;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +46,7 @@ public final class HealthMonitor {
     private final FleetLoop loop;
     private final WriteProbe probe;
     private final StoreProbe storeProbe;
+    private final CredentialMonitor credentials;
     private @Nullable Future<?> probeTimer;
     private @Nullable Future<?> storeProbeTimer;
     private @Nullable Cached cached;
@@ -58,6 +62,20 @@ public final class HealthMonitor {
         this.loop = router.fleet().controlLoop();
         this.probe = new WriteProbe(loop);
         this.storeProbe = new StoreProbe(router.fleet(), source);
+        this.credentials = new CredentialMonitor(router.fleet());
+        source.secretFiles().forEach(credentials::add);
+    }
+
+    /** Also reports the problems of a file other than those for the nodes and the topology source. */
+    public void addSecretFile(Reloadable<?> file) {
+        credentials.add(file);
+    }
+
+    /** Returns the expiry time of each certificate file. */
+    public Map<Path, Instant> certificateExpiry() {
+        Map<Path, Instant> expiry = new HashMap<>();
+        credentials.files().map(Reloadable::expiry).forEach(expiry::putAll);
+        return expiry;
     }
 
     /** Creates and starts a monitor for an embedded router. */
@@ -73,7 +91,10 @@ public final class HealthMonitor {
         loop.eventLoop().execute(storeProbe::probe);
         Duration period = loop.options().checks().period();
         if (period != null) {
-            probeTimer = BackgroundTasks.repeat(loop.eventLoop(), period, probe::probeAll);
+            probeTimer = BackgroundTasks.repeat(loop.eventLoop(), period, () -> {
+                probe.probeAll();
+                credentials.probeAll();
+            });
         }
     }
 
@@ -117,6 +138,7 @@ public final class HealthMonitor {
             addSentinelProblems(node, knownProblems);
         }
         addTopologyProblems(table, knownProblems);
+        credentials.addProblems(table, knownProblems);
         Inputs inputs = new Inputs(table, faults, knownProblems);
         if (cached == null
                 || !cached.inputs().equals(inputs)

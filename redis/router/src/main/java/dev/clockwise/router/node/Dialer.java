@@ -94,7 +94,7 @@ public final class Dialer {
         return writeBatcher;
     }
 
-    EventLoop loop() {
+    public EventLoop loop() {
         return loop;
     }
 
@@ -111,7 +111,7 @@ public final class Dialer {
         return environment.memory();
     }
 
-    NodeOptions options() {
+    public NodeOptions options() {
         return options;
     }
 

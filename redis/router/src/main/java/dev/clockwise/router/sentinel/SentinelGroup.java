@@ -105,7 +105,10 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     SentinelStatus status() {
-        return new SentinelStatus(unreachable.values().stream().sorted().toList(), disagreement);
+        return new SentinelStatus(
+                unreachable.values().stream().sorted().toList(),
+                disagreement,
+                links.stream().flatMap(SentinelLink::rejection).toList());
     }
 
     private synchronized void notifyListeners(Consumer<FailoverListener> event) {

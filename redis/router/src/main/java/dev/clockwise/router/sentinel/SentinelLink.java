@@ -1,6 +1,7 @@
 package dev.clockwise.router.sentinel;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.ConnectionProbe;
 import dev.clockwise.router.node.Dialer;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
@@ -14,10 +15,10 @@ import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class SentinelLink implements PushListener {
     private final BiConsumer<String, String> onEvent;
     private @Nullable NodeConnection connection;
     private int sentinelCount;
+    private final ConnectionProbe probe;
     private CompletableFuture<SentinelAnswer> lastQuery =
             CompletableFuture.failedFuture(new IllegalStateException("not queried yet"));
 
@@ -40,10 +42,18 @@ final class SentinelLink implements PushListener {
         this.name = name;
         this.dialer = dialer;
         this.onEvent = onEvent;
+        this.probe = new ConnectionProbe(
+                address.toString(), dialer.loop(), dialer.options(), () -> open(RedisProtocol.CONTROL));
+    }
+
+    /** Returns why the Sentinel rejects new connections, if it does. Thread-safe. */
+    Stream<String> rejection() {
+        return Stream.ofNullable(probe.rejection()).map(reason -> "Sentinel " + address + ": " + reason);
     }
 
     /** Queries the Sentinel, or returns the query that is already in flight. */
     CompletableFuture<SentinelAnswer> query() {
+        probe.runIfDue();
         if (lastQuery.isDone()) {
             NodeConnection current = ensureConnected();
             // During a failover, the leader reports the new epoch early, and only GET-MASTER-ADDR-BY-NAME has the new
@@ -65,16 +75,15 @@ final class SentinelLink implements PushListener {
         return sentinelCount;
     }
 
+    private NodeConnection open(RedisProtocol protocol) {
+        Node node = Node.of("Sentinel").withAddress(address.uriOf(address.host(), address.port()));
+        return NodeConnection.exclusive(node, protocol, dialer, any -> 0, id -> {});
+    }
+
     private NodeConnection ensureConnected() {
         NodeConnection current = connection;
         if (current == null || current.isClosed()) {
-            String uri = NodeAddress.format(
-                    address.toString(),
-                    address.tls(),
-                    Objects.requireNonNullElse(address.user(), ""),
-                    Objects.requireNonNullElse(address.password(), ""));
-            NodeConnection fresh = NodeConnection.exclusive(
-                    Node.of("Sentinel").withAddress(uri), RedisProtocol.RESP3, dialer, any -> 0, id -> {});
+            NodeConnection fresh = open(RedisProtocol.RESP3);
             fresh.setPushListener(this);
             CompletableFuture<?> unused = NodeClient.over(fresh)
                     .execute("PSUBSCRIBE", "*")

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unreachable a one-line error for each unreachable Sentinel
  * @param disagreement a line that lists the primary that each Sentinel reports; null if they agree
+ * @param rejections a line for each Sentinel that rejects new connections
  */
 public record SentinelStatus(
-        List<String> unreachable, @Nullable String disagreement) {
+        List<String> unreachable, @Nullable String disagreement, List<String> rejections) {
 
-    static final SentinelStatus HEALTHY = new SentinelStatus(List.of(), null);
+    static final SentinelStatus HEALTHY = new SentinelStatus(List.of(), null, List.of());
 }

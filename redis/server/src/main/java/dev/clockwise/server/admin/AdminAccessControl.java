@@ -13,14 +13,18 @@ final class AdminAccessControl {
 
     private static final String BEARER_PREFIX = "Bearer ";
 
-    /**
-     * The SHA-256 digest of the admin token, or null if no token is required. Comparing digests keeps the comparison
-     * time independent of the input.
-     */
-    private final byte @Nullable [] tokenDigest;
+    private final boolean requiresToken;
+
+    /** The SHA-256 digests of the tokens. Comparing digests keeps the comparison time independent of the input. */
+    private volatile List<byte[]> tokenDigests;
 
     AdminAccessControl(@Nullable String token) {
-        this.tokenDigest = token == null ? null : digest(token);
+        requiresToken = token != null;
+        tokenDigests = token == null ? List.of() : List.of(digest(token));
+    }
+
+    void setTokens(List<String> tokens) {
+        tokenDigests = tokens.stream().map(AdminAccessControl::digest).toList();
     }
 
     /**
@@ -34,12 +38,12 @@ final class AdminAccessControl {
     AdminResponse check(HttpRequest request, boolean isPublicPath, List<String> allowedMethods) {
         HttpHeaders headers = request.headers();
         String method = request.method().name();
-        if (tokenDigest != null && !isPublicPath && !hasValidToken(tokenDigest, headers.get("Authorization"))) {
+        if (requiresToken && !isPublicPath && !hasValidToken(headers.get("Authorization"))) {
             return AdminResponse.error(
                             401, "a valid admin token is required: send the header Authorization: Bearer TOKEN")
                     .withHeader("WWW-Authenticate", "Bearer");
         }
-        if (tokenDigest == null && !isIpOrLocalhost(headers.get("Host"))) {
+        if (!requiresToken && !isIpOrLocalhost(headers.get("Host"))) {
             return AdminResponse.error(421, "the Host header must be an IP address or localhost");
         }
         if (!allowedMethods.contains(method)) {
@@ -65,11 +69,11 @@ final class AdminAccessControl {
         return origin == null || origin.endsWith("://" + headers.get("Host"));
     }
 
-    private static boolean hasValidToken(byte[] expectedDigest, @Nullable String authorization) {
+    private boolean hasValidToken(@Nullable String authorization) {
         boolean bearer =
                 authorization != null && authorization.regionMatches(true, 0, BEARER_PREFIX, 0, BEARER_PREFIX.length());
         String presented = bearer && authorization != null ? authorization.substring(BEARER_PREFIX.length()) : "";
-        return MessageDigest.isEqual(expectedDigest, digest(presented.trim()));
+        return tokenDigests.stream().anyMatch(expected -> MessageDigest.isEqual(expected, digest(presented.trim())));
     }
 
     /**

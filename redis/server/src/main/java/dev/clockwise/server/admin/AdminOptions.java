@@ -56,7 +56,9 @@ public record AdminOptions(
     public static AdminOptions of(AdminSettings settings) throws IOException {
         PemFiles tls = settings.tls();
         return new AdminOptions(
-                settings.address(), settings.token(), tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()));
+                settings.address(),
+                settings.tokens().isEmpty() ? null : settings.tokens().get(0),
+                tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()));
     }
 
     /** Creates options for the loopback address, without a token or TLS. */

@@ -6,6 +6,7 @@ import dev.clockwise.server.OpenFileLimits;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
+import dev.clockwise.topology.secret.Reloadable;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -104,8 +105,18 @@ public final class AdminServer implements AutoCloseable {
         var unusedTicks = BackgroundTasks.repeat(
                 scheduler, Duration.ofSeconds(1), () -> collectors.values().forEach(FleetCollector::tick));
         if (tls != null) {
-            tls.watch(scheduler);
+            addSecretFile(tls.files());
         }
+    }
+
+    /** Includes a reloaded file in the health and metrics of every fleet. */
+    public void addSecretFile(Reloadable<?> file) {
+        monitors.forEach(monitor -> monitor.addSecretFile(file));
+    }
+
+    /** Replaces the accepted tokens. This never changes whether a token is required. */
+    public void setTokens(List<String> tokens) {
+        accessControl.setTokens(tokens);
     }
 
     private void registerApiEndpoints(AdminContext context) {

@@ -63,6 +63,13 @@ final class MetricsScrape {
 
     private void addHealthMetrics() {
         gauge(
+                "clockwise_certificate_expiry_timestamp_seconds",
+                "Unix time at which the certificate in a configured file expires. For a CA file, the latest expiry of its certificates.",
+                (scrape, out) -> scrape.cluster()
+                        .monitor()
+                        .certificateExpiry()
+                        .forEach((file, expiry) -> out.put(expiry.getEpochSecond(), "file", file.toString())));
+        gauge(
                 "clockwise_readable_ratio",
                 "Fraction of the key space that this router can read, from 0 to 1.",
                 (scrape, out) -> out.put(scrape.health().readableShare()));

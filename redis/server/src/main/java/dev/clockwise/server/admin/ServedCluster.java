@@ -24,6 +24,7 @@ final class ServedCluster {
         this.target = target;
         this.listener = listener;
         monitor = new HealthMonitor(listener.router(), listener.source(), this::shares);
+        listener.secretFiles().forEach(monitor::addSecretFile);
     }
 
     /**

@@ -267,8 +267,11 @@ final class ClusterSettingsReader {
                     "name",
                     "duplicate user name " + name + " (first defined on line " + line + "): rename or remove one");
         }
-        String hash = fields.require("a user", "password").secret("password of user " + name);
-        return new User(name, fields.placeOf("password").check(() -> PasswordHash.parse(hash), ""));
+        List<String> hashes = user.secrets("password", "password of user " + name);
+        return new User(
+                name,
+                fields.placeOf("password")
+                        .check(() -> hashes.stream().map(PasswordHash::parse).toList(), ""));
     }
 
     private static Subnet readSubnet(Value value) {

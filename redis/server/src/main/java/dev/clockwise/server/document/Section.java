@@ -4,6 +4,7 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
+import dev.clockwise.topology.document.Value.Sequence;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,6 +156,18 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
         }
         Section files = subsection(name, List.of("certificate", "key"));
         return new PemFiles(files.file("certificate"), files.file("key"));
+    }
+
+    /** Returns a required secret, which may be a list of two during a rotation. */
+    List<String> secrets(String name, String label) {
+        Value value = fields.require(sectionLabel, name);
+        List<Value> items = value instanceof Sequence list ? list.items() : List.of(value);
+        if (items.isEmpty() || items.size() > 2) {
+            throw error(
+                    name,
+                    label + " must have 1 or 2 values (had " + items.size() + "): list only the old and the new one");
+        }
+        return items.stream().map(item -> item.secret(label)).toList();
     }
 
     /** Maps each item of a list with {@code reader}. Returns an empty list if the field is absent. */

@@ -1,6 +1,5 @@
 package dev.clockwise.server.document;
 
-import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -39,29 +38,28 @@ final class ServerDocumentReader {
         }
         Section admin = server.subsection("admin", ADMIN_FIELDS);
         InetSocketAddress address = admin.address("address", DEFAULT_ADMIN_ADDRESS);
-        Value token = admin.fields().find("token");
-        String secret = token == null ? null : token.secret("admin.token");
-        if (secret != null && secret.length() < 16) {
+        List<String> tokens = admin.has("token") ? admin.secrets("token", "admin.token") : List.of();
+        if (tokens.stream().anyMatch(token -> token.length() < 16)) {
             throw admin.error(
                     "token",
                     "admin.token must have at least 16 characters (value not shown): generate one with"
                             + " openssl rand -base64 24");
         }
-        if (secret != null && !secret.matches("[!-~]*")) {
+        if (tokens.stream().anyMatch(token -> !token.matches("[!-~]*"))) {
             throw admin.error(
                     "token",
                     "admin.token must be visible ASCII without whitespace (value not shown): generate"
                             + " one with openssl rand -base64 24");
         }
         PemFiles tls = admin.pemFiles("tls");
-        if (!address.getAddress().isLoopbackAddress() && (secret == null || tls == null)) {
+        if (!address.getAddress().isLoopbackAddress() && (tokens.isEmpty() || tls == null)) {
             throw admin.error(
                     "address",
                     "the non-loopback admin.address " + formatAddress(address)
                             + " requires both admin.token and admin.tls: add admin."
-                            + (secret == null ? "token" : "tls") + ", or listen on 127.0.0.1");
+                            + (tokens.isEmpty() ? "token" : "tls") + ", or listen on 127.0.0.1");
         }
-        return new AdminSettings(address, secret, tls);
+        return new AdminSettings(address, tokens, tls);
     }
 
     private static List<ClusterSettings> readClusters(Section server, @Nullable AdminSettings admin) {

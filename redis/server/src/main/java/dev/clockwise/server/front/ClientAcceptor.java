@@ -4,6 +4,7 @@ import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.command.session.Authenticator;
+import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.wire.Limits;
@@ -24,6 +25,7 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
 
     private final ClientOptions options;
     private final Limits limits;
+    private final Authenticator authenticator;
     private final RejectionCounters rejections = new RejectionCounters();
     private final Map<EventLoop, LoopServices> servicesByLoop = new HashMap<>();
 
@@ -35,7 +37,7 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
     public ClientAcceptor(RedisRouter router, ClientOptions options, Executor passwordExecutor) {
         this.options = options;
         this.limits = options.limits().parserLimits();
-        Authenticator authenticator = options.users().isEmpty()
+        authenticator = options.users().isEmpty()
                 ? Authenticator.NONE
                 : new PasswordAuthenticator(options.users(), passwordExecutor, rejections);
         ClientPolicy clientPolicy = new ClientPolicy(
@@ -52,6 +54,19 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
                             loop,
                             router.newCommandHandler(loop, clientPolicy),
                             new TimeoutSweep(loop.eventLoop(), options.limits().shortestTimeout())));
+        }
+    }
+
+    /** Replaces the users. Clients of removed users are closed at once, as by {@code ACL DELUSER}. */
+    public void setUsers(List<User> users, ClientRegistry clients) {
+        if (authenticator instanceof PasswordAuthenticator passwords) {
+            passwords.setUsers(users);
+            clients.all()
+                    .forEach(client -> client.session().loop().eventLoop().execute(() -> {
+                        if (client.session().requests().isLoggedIn() && !passwords.hasUser(client.user())) {
+                            client.session().close();
+                        }
+                    }));
         }
     }
 

@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -22,8 +23,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,8 +57,9 @@ public final class PasswordAuthenticator implements Authenticator {
             boolean throttled,
             CompletableFuture<Result> result) {}
 
-    private final Map<String, PasswordHash> hashes = new HashMap<>();
-    private final PasswordHash unknownUserHash;
+    private record UserPassword(String user, String hash) {}
+
+    private volatile Map<String, List<PasswordHash>> hashes = Map.of();
     private final SecretKeySpec fingerprintKey;
     private final Executor executor;
     private final RejectionCounters rejections;
@@ -62,8 +67,8 @@ public final class PasswordAuthenticator implements Authenticator {
     private final LongSupplier clock;
     private final Executor delayedExecutor;
 
-    /** The fingerprint of the correct password, for each user who has logged in. */
-    private final Map<String, String> verifiedFingerprints = new HashMap<>();
+    /** The fingerprint of each configured password that has been used to log in. */
+    private final Map<UserPassword, String> verifiedFingerprints = new HashMap<>();
 
     /**
      * Recent fingerprints that were counted as failures. The value is true once a slow hash has confirmed the failure.
@@ -100,16 +105,34 @@ public final class PasswordAuthenticator implements Authenticator {
             Executor delayedExecutor) {
         this.clock = clock;
         this.delayedExecutor = delayedExecutor;
-        users.forEach(user -> hashes.put(user.name(), user.password()));
         this.executor = executor;
         this.rejections = rejections;
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
         fingerprintKey = new SecretKeySpec(random, FINGERPRINT_ALGORITHM);
-        unknownUserHash = users.stream()
-                .map(User::password)
-                .max((a, b) -> Integer.compare(a.iterations(), b.iterations()))
-                .orElseThrow();
+        setUsers(users);
+    }
+
+    /** Replaces the users. Passwords that remain need no new slow hash. */
+    synchronized void setUsers(List<User> users) {
+        hashes = users.stream().collect(Collectors.toMap(User::name, User::passwords));
+        verifiedFingerprints
+                .keySet()
+                .removeIf(verified -> passwordsOf(verified.user).noneMatch(verified::equals));
+        failedFingerprints.clear();
+    }
+
+    private Stream<UserPassword> passwordsOf(String user) {
+        return hashes.getOrDefault(user, List.of()).stream().map(hash -> new UserPassword(user, hash.text()));
+    }
+
+    private boolean isVerified(String user, String fingerprint) {
+        return passwordsOf(user).map(verifiedFingerprints::get).anyMatch(fingerprint::equals);
+    }
+
+    @Override
+    public boolean hasUser(String user) {
+        return hashes.containsKey(user);
     }
 
     @Override
@@ -143,7 +166,7 @@ public final class PasswordAuthenticator implements Authenticator {
         // Count the attempt as failed before hashing. A cached correct password succeeds immediately, so an attacker
         // can recognize a wrong guess without waiting for the hash.
         if (!throttled
-                && !fingerprint.equals(verifiedFingerprints.get(user))
+                && !isVerified(user, fingerprint)
                 && failedFingerprints.putIfAbsent(fingerprint, false) == null) {
             failedLogins.recordFailure(address, now);
             if (failedFingerprints.size() > MAX_CACHED_FAILURES) {
@@ -164,11 +187,10 @@ public final class PasswordAuthenticator implements Authenticator {
      * throttled, every new wrong password is hashed, so that timing does not reveal which users exist.
      */
     private boolean tryDecideFromCache(Attempt attempt) {
-        String verified = verifiedFingerprints.get(attempt.user);
-        if (attempt.fingerprint.equals(verified)) {
+        if (isVerified(attempt.user, attempt.fingerprint)) {
             attempt.result.complete(Result.ACCEPTED);
         } else if (failedFingerprints.getOrDefault(attempt.fingerprint, false)
-                || (attempt.throttled && (verified != null || !hashes.containsKey(attempt.user)))) {
+                || (attempt.throttled && passwordsOf(attempt.user).allMatch(verifiedFingerprints::containsKey))) {
             attempt.result.complete(Result.REJECTED);
         }
         return attempt.result.isDone();
@@ -213,27 +235,45 @@ public final class PasswordAuthenticator implements Authenticator {
                 return;
             }
         }
-        boolean matches = matches(attempt.user, attempt.password);
+        Map<String, List<PasswordHash>> checked = hashes;
+        PasswordHash match = findMatch(checked, attempt);
         synchronized (this) {
-            if (matches) {
-                verifiedFingerprints.put(attempt.user, attempt.fingerprint);
+            if (!checked.equals(hashes)) { // the users were replaced meanwhile, so check again
+                submitNext(network, queue);
+                return;
+            }
+            if (match != null) {
+                verifiedFingerprints.put(new UserPassword(attempt.user, match.text()), attempt.fingerprint);
                 if (failedFingerprints.remove(attempt.fingerprint) != null) {
                     failedLogins.undoFailure(attempt.address);
                 }
             } else {
                 failedFingerprints.replace(attempt.fingerprint, true);
             }
-            attempt.result.complete(matches ? Result.ACCEPTED : Result.REJECTED);
+            attempt.result.complete(match != null ? Result.ACCEPTED : Result.REJECTED);
             submitNext(network, queue);
         }
     }
 
-    private boolean matches(String user, byte[] password) {
-        PasswordHash hash = hashes.get(user);
-        char[] characters = decodeUtf8(password);
-        boolean matches = (hash == null ? unknownUserHash : hash).matches(characters) && hash != null;
-        Arrays.fill(characters, '\0');
-        return matches;
+    /** Returns the matching hash, or null. A failure computes the same number of hashes for every user name. */
+    private static @Nullable PasswordHash findMatch(Map<String, List<PasswordHash>> users, Attempt attempt) {
+        List<PasswordHash> own = users.getOrDefault(attempt.user, List.of());
+        PasswordHash slowest = users.values().stream()
+                .flatMap(List::stream)
+                .max(Comparator.comparingInt(PasswordHash::iterations))
+                .orElseThrow();
+        int rounds = users.values().stream().mapToInt(List::size).max().orElseThrow();
+        char[] characters = decodeUtf8(attempt.password);
+        try {
+            for (int i = 0; i < rounds; i++) {
+                if ((i < own.size() ? own.get(i) : slowest).matches(characters) && i < own.size()) {
+                    return own.get(i);
+                }
+            }
+            return null;
+        } finally {
+            Arrays.fill(characters, '\0');
+        }
     }
 
     private String fingerprint(String user, byte[] password) {

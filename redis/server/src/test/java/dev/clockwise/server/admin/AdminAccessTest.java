@@ -138,10 +138,12 @@ class AdminAccessTest {
         try (AdminServer admin = admin(new AdminOptions(HERE, TOKEN, tls))) {
             assertThat(shown(admin)).contains("CN=localhost");
             Files.copy(TLS.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
-            tls.refresh();
+            tls.files().poll();
+            tls.files().poll();
             assertThat(shown(admin)).contains("CN=localhost");
             Files.copy(TLS.resolve("other.key"), key, StandardCopyOption.REPLACE_EXISTING);
-            tls.refresh();
+            tls.files().poll();
+            tls.files().poll();
             assertThat(shown(admin)).contains("CN=other");
         }
     }
@@ -233,7 +235,7 @@ class AdminAccessTest {
     }
 
     private static AdminSettings told(Path file) {
-        return new AdminSettings(HERE, TOKEN, new PemFiles(file, file));
+        return new AdminSettings(HERE, List.of(TOKEN), new PemFiles(file, file));
     }
 
     @Test

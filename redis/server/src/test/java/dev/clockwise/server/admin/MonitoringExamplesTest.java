@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.ReplicationBootstrap;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeCredentials;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.TestServer;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
@@ -50,9 +53,19 @@ class MonitoringExamplesTest {
     void everyMetricHasASampleOnARealRouter() throws Exception {
         List<String> used = all("(clockwise_\\w+)", read("alerts.yaml") + read("dashboard.json"));
         assertThat(used).contains("clockwise_node_up", "clockwise_reply_seconds_bucket");
+        NodeCredentials tls = NodeOptions.of("test")
+                .withTlsFiles(Path.of("src/test/resources/tls/server.crt"), null, null)
+                .credentials();
         try (RedisServer a = RedisServer.start();
                 RedisServer b = RedisServer.start();
-                TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", a), node("b", b)))) {
+                TestServer fleet = TestServer.ofNodes(
+                        folder,
+                        List.of(node("a", a), node("b", b)),
+                        options -> new FleetOptions(
+                                options.nodes().withCredentials(tls),
+                                options.policy(),
+                                options.checks(),
+                                options.events()))) {
             fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(2))));
             await().atMost(PATIENCE).untilAsserted(() -> {

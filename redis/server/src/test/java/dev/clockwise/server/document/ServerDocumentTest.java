@@ -43,7 +43,7 @@ class ServerDocumentTest {
         ServerDocument document = ServerDocument.parse(example(), FILE);
         AdminSettings admin = Objects.requireNonNull(document.admin());
         assertThat(admin.address().getPort()).isEqualTo(7071);
-        assertThat(admin.token()).isEqualTo("a-secret-of-16-characters-or-more");
+        assertThat(admin.tokens()).containsExactly("a-secret-of-16-characters-or-more");
         assertThat(admin.tls())
                 .isEqualTo(new PemFiles(Path.of("/etc/clockwise/admin.crt"), Path.of("/etc/clockwise/admin.key")));
         assertThat(document.threads()).isEqualTo(2);
@@ -115,7 +115,7 @@ class ServerDocumentTest {
         AdminSettings admin = Objects.requireNonNull(document.admin());
         assertThat(admin.address().getPort()).isEqualTo(7070);
         assertThat(admin.address().getAddress().isLoopbackAddress()).isTrue();
-        assertThat(admin.token()).isNull();
+        assertThat(admin.tokens()).isEmpty();
         assertThat(document.drainTimeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(document.threads()).isBetween(1, 8);
         ClusterSettings cluster = document.clusters().get(0);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Logins while somebody guesses, on a clock that the test moves. A hash takes a second. */
@@ -21,7 +22,7 @@ class PasswordAuthenticatorTest {
     private long now;
     private int guesses;
     private final PasswordAuthenticator users = new PasswordAuthenticator(
-            List.of(new User("ada", PasswordHash.of("right".toCharArray(), 1))),
+            List.of(new User("ada", List.of(PasswordHash.of("right".toCharArray(), 1)))),
             hashes::add,
             new RejectionCounters(),
             () -> now,
@@ -57,6 +58,37 @@ class PasswordAuthenticatorTest {
         var verdict = login("right", address);
         pass(seconds);
         assertThat(verdict).isCompletedWithValue(Result.ACCEPTED);
+    }
+
+    private void setPasswords(String... passwords) {
+        users.setUsers(List.of(new User(
+                "ada",
+                Stream.of(passwords)
+                        .map(password -> PasswordHash.of(password.toCharArray(), 1))
+                        .toList())));
+    }
+
+    @Test
+    void addedPasswordIsAcceptedDespiteEarlierFailureAndThrottling() {
+        var early = login("next", SHARED);
+        guess(30, SHARED);
+        pass(35);
+        assertThat(early).isCompletedWithValue(Result.REJECTED);
+        setPasswords("right", "next");
+        assertGetsIn(SHARED, 2);
+        guess(30, SHARED);
+        var second = login("next", SHARED);
+        pass(35);
+        assertThat(second).isCompletedWithValue(Result.ACCEPTED);
+    }
+
+    @Test
+    void removedPasswordIsRejectedDespiteTheCache() {
+        assertGetsIn(SHARED, 1);
+        setPasswords("next");
+        var old = login("right", SHARED);
+        pass(1);
+        assertThat(old).isCompletedWithValue(Result.REJECTED);
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.clockwise.server.front;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,8 @@ class PasswordHashTest {
 
     @Test
     void isNotShownInLogs() {
-        assertThat(new User("ada", PasswordHash.parse(FOREIGN)).toString()).doesNotContain("KsHW", "BxftUxp");
+        assertThat(new User("ada", List.of(PasswordHash.parse(FOREIGN))).toString())
+                .doesNotContain("KsHW", "BxftUxp");
     }
 
     @ParameterizedTest

@@ -119,12 +119,14 @@ public final class AuthCommands {
         command.session().pauseUntilReplied();
     }
 
-    private static void onAuthResult(
+    private void onAuthResult(
             RedisClient client, Command command, String user, Authenticator.Result result, Runnable onSuccess) {
         if (command.session().isClosed()) {
             return;
         }
-        switch (result) {
+        // The user may have been removed since the password was verified.
+        boolean removed = result == Authenticator.Result.ACCEPTED && !authenticator.hasUser(user);
+        switch (removed ? Authenticator.Result.REJECTED : result) {
             case ACCEPTED -> {
                 client.setUser(user);
                 command.session().requests().setLoggedIn(true);

@@ -34,6 +34,11 @@ public interface Authenticator {
     /** Returns whether clients must authenticate before running commands. */
     boolean isAuthRequired();
 
+    /** Returns whether a user who has authenticated still exists. */
+    default boolean hasUser(String user) {
+        return true;
+    }
+
     /**
      * Verifies a password.
      *

@@ -1,0 +1,236 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.monitor.HealthMonitor;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.SentinelServer;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes the passwords and certificates of real servers under a running router. */
+@Tag("long")
+@ExtendWith(StateFolder.class)
+class NodeSecretRotationTest {
+    private static final Path TLS =
+            Path.of("../redis/server/src/test/resources/tls").toAbsolutePath();
+    private static final String OK = "+OK\r\n";
+
+    @TempDir
+    private Path folder;
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    private record Served(HealthMonitor monitor, TestClient client) {
+        void awaitProblem(String text) {
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(monitor.health().problems(HealthCause.CREDENTIALS))
+                            .anyMatch(problem -> problem.detail().contains(text)));
+            assertThat(monitor.health().problems())
+                    .allMatch(problem -> problem.cause() == HealthCause.CREDENTIALS
+                            && !problem.detail().contains("s3cret"));
+        }
+
+        void awaitHealthy() {
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(monitor.health().problems()).isEmpty());
+        }
+
+        /** Closes the router's connections to a server, and expects the next read to succeed. */
+        void assertReconnects(TestClient admin) throws IOException {
+            admin.call("CLIENT KILL TYPE normal");
+            assertThat(client.call("EXISTS a b c d e f g h")).isEqualTo(":0\r\n");
+        }
+
+        /** Reconnects until the router has reloaded its files and needs their previous content. */
+        void awaitFallback(TestClient admin) {
+            await().pollInterval(Duration.ofMillis(500)).until(() -> {
+                assertReconnects(admin);
+                return !monitor.health().problems(HealthCause.CREDENTIALS).isEmpty();
+            });
+        }
+    }
+
+    @AfterEach
+    void closeResources() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private Path write(String name, String content) throws IOException {
+        return Files.writeString(folder.resolve(name), content);
+    }
+
+    private String topology(String... addresses) throws IOException {
+        return write(
+                        "t.yaml",
+                        "clockwise: 1\nnodes: "
+                                + IntStream.range(0, addresses.length)
+                                        .mapToObj(i -> "{ id: n" + i + ", address: '" + addresses[i] + "' }")
+                                        .toList())
+                .toString();
+    }
+
+    private Served serve(String topology, String nodes) throws IOException {
+        Path document = write(
+                "server.yaml",
+                "clockwise: 1\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '" + topology
+                        + "', nodes: {" + nodes + "} }]");
+        RedisListener listener = closeLater(RouterServer.start(ServerDocument.read(document)))
+                .clusters()
+                .get(0)
+                .listener();
+        HealthMonitor monitor = HealthMonitor.startFor(listener.router(), listener.source());
+        resources.push(monitor::stop);
+        Served router =
+                new Served(monitor, closeLater(new TestClient(listener.address().getPort())));
+        await().untilAsserted(() -> assertThat(router.client.call("SET k v")).isEqualTo(OK));
+        return router;
+    }
+
+    /** Sets a server's first password, and returns a connection that stays logged in. */
+    private TestClient secure(int port) throws IOException {
+        TestClient admin = closeLater(new TestClient(port));
+        setPassword(admin, "s3cret-1");
+        return admin;
+    }
+
+    private static void setPassword(TestClient admin, String password) throws IOException {
+        assertThat(admin.call("ACL SETUSER default resetpass >" + password)).isEqualTo(OK);
+    }
+
+    private int startServer() throws Exception {
+        return closeLater(RedisServer.start("--maxmemory", "100mb")).port();
+    }
+
+    @Test
+    void clusterPasswordFileMayChangeBeforeTheServers() throws Exception {
+        List<LocalRedis> primaries = closeLater(LocalCluster.start(2, 0)).primaries();
+        List<TestClient> admins =
+                List.of(secure(primaries.get(0).port()), secure(primaries.get(1).port()));
+        String uri = "cluster://127.0.0.1:" + primaries.get(0).port();
+        Path file = write("password", "s3cret-1\n");
+        Served router = serve(uri + "?password-file=" + file, "");
+        write("password", "s3cret-2\n");
+        router.awaitFallback(admins.get(0));
+        for (TestClient admin : admins) {
+            setPassword(admin, "s3cret-2");
+            router.assertReconnects(admins.get(0));
+            router.assertReconnects(admins.get(1));
+        }
+        assertThat(router.client.call("BLPOP list 0.01")).isEqualTo("*-1\r\n");
+        router.awaitHealthy();
+        assertThat(CommandRun.of("check", "-t", uri, "--nodes-password-file", file.toString())
+                        .code())
+                .isLessThan(2);
+    }
+
+    @Test
+    void outdatedPasswordDegradesAReplicatedFleetWithoutAFailover() throws Exception {
+        List<Integer> ports = List.of(startServer(), startServer());
+        TestClient first = secure(ports.get(0));
+        TestClient second = secure(ports.get(1));
+        String topology = topology("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
+        String options = " -t " + topology + " --nodes-password-file " + write("password", "s3cret-1");
+        Served router = serve(topology, "passwordFile: password");
+        CommandRun.expecting(0, "move --yes --patience 10 --no-save --replicas 2" + options);
+        router.awaitHealthy();
+        String published = Files.readString(Path.of(topology));
+        setPassword(first, "s3cret-2");
+        router.awaitProblem("new connections fail: WRONGPASS");
+        assertThat(router.client.call("SET k w")).isEqualTo(OK);
+        write("password", "s3cret-2");
+        setPassword(second, "s3cret-2");
+        router.awaitHealthy();
+        assertThat(Files.readString(Path.of(topology))).isEqualTo(published);
+        CommandRun.expecting(0, "audit" + options);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void sentinelsHaveTheirOwnPasswordFile() throws Exception {
+        RedisServer primary = closeLater(RedisServer.start());
+        int port = closeLater(new SentinelServer(FreePorts.take(), primary, 1)).port();
+        TestClient sentinel = secure(port);
+        TestClient server = closeLater(primary.connect());
+        server.call("ACL SETUSER router on >s3cret-node ~* &* +@all");
+        write("node", "s3cret-node");
+        write("sentinel", "s3cret-1");
+        Served router = serve(
+                topology(SentinelServer.address(List.of(port))),
+                "user: router, passwordFile: node, sentinelPasswordFile: sentinel");
+        assertThat(server.call("CLIENT LIST")).contains("user=router");
+        setPassword(sentinel, "s3cret-2");
+        router.awaitProblem("Sentinel 127.0.0.1:" + port);
+        write("sentinel", "s3cret-2");
+        router.awaitHealthy();
+        sentinel.call("CLIENT KILL TYPE pubsub");
+        router.assertReconnects(server);
+    }
+
+    private void copy(String source, String target) throws IOException {
+        write(target, Files.readString(TLS.resolve(source)));
+    }
+
+    @Test
+    void clientCertificateAndCaMayChangeBeforeTheServer() throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "it sets a certificate and its key in one command");
+        int port = FreePorts.take();
+        TestClient admin = closeLater(closeLater(RedisServer.start()).connect());
+        assertThat(admin.call("CONFIG SET tls-port " + port + " tls-ca-cert-file " + TLS.resolve("server.crt")
+                        + identity("server")))
+                .isEqualTo(OK);
+        copy("server.crt", "ca");
+        copy("server.crt", "crt");
+        copy("server.key", "key");
+        Served router = serve(topology("rediss://127.0.0.1:" + port), "tls: { ca: ca, certificate: crt, key: key }");
+
+        copy("other.crt", "crt");
+        copy("other.key", "key");
+        router.awaitFallback(admin);
+        assertThat(admin.call("CONFIG SET tls-ca-cert-file " + TLS.resolve("other.crt")))
+                .isEqualTo(OK);
+        router.assertReconnects(admin);
+        router.awaitHealthy();
+
+        copy("other.crt", "ca");
+        router.awaitFallback(admin);
+        assertThat(admin.call("CONFIG SET" + identity("other"))).isEqualTo(OK);
+        router.assertReconnects(admin);
+        router.awaitHealthy();
+
+        assertThat(admin.call("CONFIG SET" + identity("ed25519"))).isEqualTo(OK);
+        router.awaitProblem("new connections fail: TLS");
+    }
+
+    private static String identity(String name) {
+        return " tls-cert-file " + TLS.resolve(name + ".crt") + " tls-key-file " + TLS.resolve(name + ".key");
+    }
+}
