@@ -133,11 +133,20 @@ public final class ClusterClient {
                             .toList(),
                     viewsByServer,
                     errors);
+            List<ClusterView> views = List.copyOf(viewsByServer.values());
+            viewsByServer.replaceAll((server, view) -> view.withOwnAddressFromPeers(views));
             members = members.stream()
                     .flatMap(member -> Stream.ofNullable(viewsByServer.get(member.server()))
                             .filter(view -> view.self().id().equals(member.id())))
                     .filter(view -> view.self().slotCount() > 0)
                     .max(Comparator.comparingLong(ClusterView::epoch))
+                    // If the only owner has a new address, its replicas know that address.
+                    .or(() -> views.stream()
+                            .filter(view -> view.self().isReplica()
+                                    && members.stream()
+                                            .anyMatch(member -> member.id()
+                                                    .equals(view.self().id())))
+                            .findFirst())
                     .map(ClusterView::members)
                     .orElse(members);
         }

@@ -72,7 +72,9 @@ final class CredentialMonitor {
             NodeAddress login = NodeAddress.of(servers.get(0));
             cluster.view().members().stream()
                     .filter(member -> member.slots().isEmpty() && member.hasAddress() && !member.hasFailed())
-                    .map(member -> NodeAddress.of(Node.of(member.server()))).forEach(replica -> servers.add(Node.of(replica.toString()).withAddress(login.uriOf(replica.host(), replica.port()))));
+                    .map(member -> NodeAddress.of(Node.of(member.server())))
+                    .forEach(replica -> servers.add(
+                            Node.of(replica.toString()).withAddress(login.uriOf(replica.host(), replica.port()))));
         }
         return servers;
     }

@@ -137,6 +137,7 @@ public final class HealthMonitor {
             }
             addSentinelProblems(node, knownProblems);
         }
+        knownProblems.addAll(router.fleet().identities().problems(table));
         addTopologyProblems(table, knownProblems);
         credentials.addProblems(table, knownProblems);
         Inputs inputs = new Inputs(table, faults, knownProblems);
@@ -179,6 +180,13 @@ public final class HealthMonitor {
                             "the node is " + member.state().word())));
         }
         if (table.cluster() instanceof ClusterSource cluster) {
+            if (cluster.hasStaleSeeds()) {
+                problems.add(new HealthProblem(
+                        HealthCause.STALE_SEEDS,
+                        Node.NONE,
+                        "no seed of " + cluster.name()
+                                + " is a member, so a restarted router would not find the cluster"));
+            }
             cluster.foreignSeeds()
                     .forEach(seed -> problems.add(new HealthProblem(
                             HealthCause.FOREIGN_SEED, Node.of(seed), "the seed belongs to another cluster")));

@@ -65,6 +65,7 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
                     .forEach(client -> client.session().loop().eventLoop().execute(() -> {
                         if (client.session().requests().isLoggedIn() && !passwords.hasUser(client.user())) {
                             client.session().close();
+                            client.session().sink().abort();
                         }
                     }));
         }
