@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.MockDns;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
@@ -51,6 +52,19 @@ class EmbeddedTlsTest {
                 .isEqualTo("OK");
         assertThatThrownBy(() -> connect(topologyWith("127.0.0.2"), CERTIFICATE).get("k"))
                 .hasMessageContaining("No subject alternative names matching IP address 127.0.0.2");
+    }
+
+    @Test
+    void hostNameIsVerifiedInsteadOfItsIpAddress() throws Exception {
+        startServer();
+        resources
+                .add(new MockDns(folder, TIMEOUT))
+                .writeHostsFile("127.0.0.10 localhost\n127.0.0.2 localhost\n127.0.0.1 other.test\n");
+        assertThat(connect(topologyWith("localhost"), CERTIFICATE).set("k", "v"))
+                .isEqualTo("OK");
+        assertThatThrownBy(
+                        () -> connect(topologyWith("other.test"), CERTIFICATE).get("k"))
+                .hasMessageContaining("No subject alternative DNS name matching other.test");
     }
 
     @Test

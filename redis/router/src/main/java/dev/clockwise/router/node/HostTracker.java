@@ -109,6 +109,9 @@ final class HostTracker {
         } else if (selection.isDone()) {
             HostBinding prober = Collections.max(bindings, Comparator.comparing(HostBinding::hasFullHandshake));
             selection = lookUp().thenCompose(done -> select(prober)).handle((done, error) -> {
+                if (error != null && !loop.isShuttingDown()) {
+                    LOG.error("unexpected error while selecting the address of {}", name, error);
+                }
                 suspect = current.isEmpty();
                 draining = false;
                 if (timer != null) {
@@ -231,6 +234,7 @@ final class HostTracker {
                             }
                             current = ip;
                             omissions = 0;
+                            warned = false;
                         },
                         loop);
     }

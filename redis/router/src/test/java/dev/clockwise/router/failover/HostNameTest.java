@@ -5,28 +5,37 @@ import static dev.clockwise.router.testing.WatchedPrimary.ask;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.Node;
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.hot.NearCache;
+import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.testing.MockDns;
+import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node has a host name. Two servers listen on its port, at different loopback addresses. */
+@SuppressWarnings("NullAway.Init")
 class HostNameTest {
     private static final String NAME = "a.test";
     private static final String OLD_IP = "127.0.0.2";
@@ -36,9 +45,11 @@ class HostNameTest {
     private static final Duration NEVER = Duration.ofHours(1);
 
     @TempDir
-    Path folder;
+    private Path folder = Path.of("");
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
     private final List<Integer> ports = FreePorts.take(2);
     private final int port = ports.get(0);
     private RedisServer oldServer;
@@ -48,29 +59,17 @@ class HostNameTest {
 
     @BeforeEach
     void startServers() throws Exception {
-        oldServer = closeLater(RedisServer.start());
-        newServer = closeLater(RedisServer.start());
+        oldServer = resources.add(RedisServer.start());
+        newServer = resources.add(RedisServer.start());
         ask(oldServer, "SET server old");
         ask(newServer, "SET server new");
-        oldAddress = closeLater(FaultProxy.start(new InetSocketAddress(OLD_IP, port), oldServer.port()));
-        newAddress = closeLater(FaultProxy.start(new InetSocketAddress(NEW_IP, port), newServer.port()));
+        oldAddress = resources.add(FaultProxy.start(new InetSocketAddress(OLD_IP, port), oldServer.port()));
+        newAddress = resources.add(FaultProxy.start(new InetSocketAddress(NEW_IP, port), newServer.port()));
         Warnings.take();
     }
 
-    @AfterEach
-    void closeResources() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
     private MockDns startDns(Duration interval, String... addresses) throws IOException {
-        MockDns dns = closeLater(new MockDns(folder, interval));
+        MockDns dns = resources.add(new MockDns(folder, interval));
         dns.set(NAME, addresses);
         return dns;
     }
@@ -80,7 +79,7 @@ class HostNameTest {
     }
 
     private TestFleet startRouter(String expectedServer) throws IOException {
-        TestFleet fleet = closeLater(TestFleet.ofNodes(folder, List.of(node())));
+        TestFleet fleet = resources.add(TestFleet.ofNodes(folder, List.of(node())));
         assertServedBy(fleet, expectedServer);
         return fleet;
     }
@@ -141,7 +140,7 @@ class HostNameTest {
     void lastAnswerStaysInUseWhileDnsFails() throws Exception {
         MockDns dns = startDns(OFTEN, OLD_IP);
         TestFleet fleet = startRouter("old");
-        TestClient subscriber = closeLater(fleet.talk());
+        TestClient subscriber = resources.add(fleet.talk());
         subscriber.call("SUBSCRIBE news");
         dns.set(NAME);
         dns.awaitQueries(5);
@@ -165,7 +164,7 @@ class HostNameTest {
     void addressTakenOverByAnotherServerIsLeftAfterOneAnswer() throws Exception {
         MockDns dns = startDns(NEVER, OLD_IP);
         TestFleet fleet = startRouter("old");
-        oldAddress.setTarget(closeLater(RedisServer.start()).port());
+        oldAddress.setTarget(resources.add(RedisServer.start()).port());
         dns.set(NAME, NEW_IP);
         oldAddress.resetAll();
         awaitServedBy(fleet, "new");
@@ -188,7 +187,7 @@ class HostNameTest {
         MockDns dns = startDns(OFTEN, OLD_IP);
         TestFleet fleet = startRouter("old");
         ask(newServer, "SET counter 1000000000");
-        List<TestClient> clients = List.of(closeLater(fleet.talk()), closeLater(fleet.talk()));
+        List<TestClient> clients = List.of(resources.add(fleet.talk()), resources.add(fleet.talk()));
         dns.set(NAME, NEW_IP);
         long last = 0;
         while (last < 1_000_001_000) {
@@ -208,9 +207,9 @@ class HostNameTest {
     void switchMovesBlockedCommandsAndEndsWatchesAndSubscriptions() throws Exception {
         MockDns dns = startDns(OFTEN, OLD_IP);
         TestFleet fleet = startRouter("old");
-        TestClient worker = closeLater(fleet.talk());
-        TestClient watcher = closeLater(fleet.talk());
-        TestClient subscriber = closeLater(fleet.talk());
+        TestClient worker = resources.add(fleet.talk());
+        TestClient watcher = resources.add(fleet.talk());
+        TestClient subscriber = resources.add(fleet.talk());
         worker.send("BLPOP", "jobs", "0");
         assertThat(watcher.call("WATCH k")).isEqualTo(OK);
         subscriber.call("SUBSCRIBE news");
@@ -224,5 +223,84 @@ class HostNameTest {
         watcher.call("SET k 1");
         assertThat(watcher.call("EXEC")).isEqualTo("*-1\r\n");
         assertThat(subscriber.isClosed()).isTrue();
+    }
+
+    @Test
+    void nearCacheDropsTheValuesOfTheOldServer() throws Exception {
+        MockDns dns = startDns(OFTEN, OLD_IP);
+        TestFleet fleet = resources.add(TestFleet.withNearCache(
+                folder, List.of(oldServer.port()), new NearCacheOptions(NEVER, 100_000), options -> options));
+        fleet.change(fleet.topology().with(node()));
+        NearCache cache = Objects.requireNonNull(fleet.router().nearCache());
+        cache.setKeys(List.of("server".getBytes(UTF_8)));
+        await().until(() -> cache.isCaching("server".getBytes(UTF_8)));
+        await().untilAsserted(() -> {
+            assertServedBy(fleet, "old");
+            assertThat(ask(oldServer, "INFO stats")).contains("tracking_total_keys:1");
+        });
+        dns.set(NAME, NEW_IP);
+        awaitServedBy(fleet, "new");
+    }
+
+    @Test
+    @Tag("long")
+    void replicatedNodeIsResyncedAtItsNewAddressOnceTheOldServerStops() throws Exception {
+        MockDns dns = startDns(OFTEN, OLD_IP);
+        ReplicatedFleet fleet = resources.add(new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT));
+        oldAddress.setTarget(fleet.server("a").port());
+        fleet.router.change(fleet.router.topology().with(node()));
+        fleet.startReplication(topology -> topology.withReplicas(2));
+        ask(newServer, "FLUSHALL");
+        dns.set(NAME, NEW_IP);
+        Warnings.await(OLD_IP + " stays in use");
+        fleet.fill(20, "v");
+        fleet.assertPlaced(20, "v");
+
+        fleet.kill("a");
+
+        await().until(() -> ask(newServer, "KEYS k*").startsWith("*20"));
+        fleet.awaitCalm();
+    }
+
+    @Test
+    @Tag("long")
+    void namesOfASentinelAndItsPrimaryAreFollowed() throws Exception {
+        MockDns dns = startDns(OFTEN, "127.0.0.1");
+        dns.writeHostsFile("127.0.0.1 localhost");
+        int sentinelPort =
+                resources.add(new SentinelServer(ports.get(1), oldServer, 0)).port();
+        TestClient sentinel = resources.add(new TestClient(sentinelPort));
+        assertThat(sentinel.call("SENTINEL CONFIG SET resolve-hostnames yes")).isEqualTo(OK);
+        assertThat(sentinel.call("SENTINEL CONFIG SET announce-hostnames yes")).isEqualTo(OK);
+        assertThat(sentinel.call("SENTINEL MONITOR named localhost " + newServer.port() + " 1"))
+                .isEqualTo(OK);
+        TestFleet fleet = resources.add(TestFleet.ofNodes(
+                folder, List.of(Node.of("a").withAddress("redis-sentinel://" + NAME + ":" + sentinelPort + "/named"))));
+        assertServedBy(fleet, "new");
+
+        awaitFollowed(dns, NAME, sentinelPort);
+        awaitFollowed(dns, "localhost", newServer.port());
+        assertServedBy(fleet, "new");
+    }
+
+    @Test
+    @Tag("long")
+    void announcedNameOfAClusterMemberIsFollowed() throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-announce-hostname");
+        MockDns dns = startDns(OFTEN, "127.0.0.1");
+        LocalCluster cluster = resources.add(LocalCluster.start(
+                1, 0, "--cluster-announce-hostname", NAME, "--cluster-preferred-endpoint-type", "hostname"));
+        TestFleet fleet = resources.add(TestFleet.ofCluster(folder, cluster.name(), null));
+        assertThat(resources.add(fleet.talk()).call("SET server cluster")).isEqualTo(OK);
+
+        awaitFollowed(dns, NAME, cluster.primaries().get(0).port());
+        assertServedBy(fleet, "cluster");
+    }
+
+    /** Gives a running server a new address, and waits until the router connects to it. */
+    private void awaitFollowed(MockDns dns, String name, int serverPort) throws IOException {
+        FaultProxy address = resources.add(FaultProxy.start(new InetSocketAddress(NEW_IP, serverPort), serverPort));
+        dns.writeHostsFile(NEW_IP + " " + name);
+        await().during(OFTEN.multipliedBy(10)).until(() -> address.openConnections() > 0);
     }
 }
