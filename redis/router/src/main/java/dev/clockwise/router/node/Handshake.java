@@ -8,6 +8,7 @@ import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ public final class Handshake {
     private @Nullable ConnectionId id;
     private String runId = UNKNOWN_RUN_ID;
     private boolean clusterNode;
+    private Supplier<CompletableFuture<?>> beforeAccept = () -> CompletableFuture.completedFuture(null);
 
     Handshake(
             Node node,
@@ -172,9 +174,17 @@ public final class Handshake {
         }
     }
 
+    /** Sets a task that runs once all checks have passed. The channel is used after the task has ended, even if it fails. */
+    public void setBeforeAccept(Supplier<CompletableFuture<?>> task) {
+        beforeAccept = task;
+    }
+
     /** Accepts the channel. */
     public void accept() {
-        result.complete(new Accepted());
+        if (!isDone()) {
+            CompletableFuture<?> unused =
+                    beforeAccept.get().whenComplete((done, error) -> result.complete(new Accepted()));
+        }
     }
 
     /** Rejects the channel. */
