@@ -75,6 +75,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     private final EventLoop loop;
     private final ClusterPoller poller;
     private final TopologyFeed feed;
+    private final MemberAddresses addresses = new MemberAddresses();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile ClusterState state;
     private volatile long redirectedAtNanos;
@@ -246,6 +247,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
                 .thenAccept(view -> onView(server, view))
                 .exceptionally(error -> {
                     identity.recordUnresponsive(server);
+                    addresses.recordPoll(server, "", state.view());
                     foreignSeeds = identity.foreignSeeds();
                     reportIfStale(ClusterPoller.describeFailure(server, error) + "; check the nodes and the network");
                     return null;
@@ -260,6 +262,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     private void onView(String server, ClusterView view) {
+        addresses.recordPoll(server, view.self().id(), state.view());
         if (address.seeds().contains(server)) {
             recordSeed(server, view, state.view());
         }
@@ -268,11 +271,7 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         } else if (state.view().isSameCluster(view)) {
             if ((state.members().contains(server) || areMembersUnresponsive())
                     && (!state.isNewerThan(view) || isStale())) {
-                boolean answeredAtKnownAddress = state.view()
-                        .findMember(view.self().id())
-                        .filter(known -> known.server().equals(server))
-                        .isPresent();
-                adoptUnlessDisputed(answeredAtKnownAddress ? view.withOwnAddressFrom(state.view()) : view);
+                adoptUnlessDisputed(addresses.correct(server, view, state.view()));
             }
         } else if (isStale() && identity.isRebuiltAs(view)) {
             LOG.warn(

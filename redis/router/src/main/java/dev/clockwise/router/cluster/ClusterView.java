@@ -138,7 +138,7 @@ public record ClusterView(
     public ClusterView withOwnAddressFromPeers(List<ClusterView> views) {
         return views.stream()
                 .filter(peer -> peer.findMember(self.id())
-                        .filter(seen -> !seen.equals(peer.self()) && !seen.isSuspected())
+                        .filter(seen -> !seen.equals(peer.self()) && seen.hasAddress() && !seen.isSuspected())
                         .isPresent())
                 .findFirst()
                 .map(this::withOwnAddressFrom)
