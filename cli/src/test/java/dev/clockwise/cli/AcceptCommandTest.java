@@ -3,6 +3,8 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.Node;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
@@ -121,6 +123,21 @@ class AcceptCommandTest {
     }
 
     @Test
+    void foreignServerAtARetiredAddressIsNotTakenForLeftovers() throws Exception {
+        startRouterAndAwaitMarks();
+        Node retired = site.revision().topology().node("a").orElseThrow();
+        site.run(0, "move --yes --replace a=" + site.start("new"));
+        site.kill("a");
+        RedisServer foreign =
+                resources.add(RedisServer.start(NodeAddress.of(retired).port(), "--dir", saveForeignKeys()));
+
+        CommandRun run = CommandRun.of("move", "-t", site.file.toString(), "--yes", "--reverse");
+
+        assertThat(resources.add(foreign.connect()).call("KEYS foreign*")).startsWith("*" + FOREIGN_KEYS);
+        assertThat(run.text().replaceAll("\\s+", " ")).contains("new to this fleet and not empty");
+    }
+
+    @Test
     void unknownNodeUnreachableServerAndClusterGetOneLine() {
         assertThat(site.run(2, "accept x").err()).contains("no node \"x\"").hasLineCount(1);
         site.kill("a");
@@ -148,6 +165,12 @@ class AcceptCommandTest {
     }
 
     private void replaceWithForeignServer(String id) throws Exception {
+        site.kill(id);
+        site.restart(id, "--dir", saveForeignKeys());
+    }
+
+    /** Returns a directory with the snapshot of an unrelated server. */
+    private String saveForeignKeys() throws Exception {
         String directory = Files.createDirectory(folder.resolve("foreign")).toString();
         try (RedisServer foreign = RedisServer.start("--dir", directory);
                 TestClient client = foreign.connect()) {
@@ -156,8 +179,7 @@ class AcceptCommandTest {
             }
             client.call("SAVE");
         }
-        site.kill(id);
-        site.restart(id, "--dir", directory);
+        return directory;
     }
 
     private void swapDataFiles() throws Exception {

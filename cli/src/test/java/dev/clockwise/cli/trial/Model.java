@@ -1,5 +1,6 @@
 package dev.clockwise.cli.trial;
 
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -164,7 +165,7 @@ final class Model {
                     }
                 }
             }
-            others.removeIf(name -> name.equals("clockwise:fence") || (unsettled.contains(name) && owns.test(name)));
+            others.removeIf(name -> ReservedKeys.ALL.contains(name) || (unsettled.contains(name) && owns.test(name)));
             others.forEach(name -> wrongs.add(name + " does not belong at port " + port));
         }
         return wrongs;

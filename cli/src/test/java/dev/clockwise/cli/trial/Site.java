@@ -9,6 +9,8 @@ import dev.clockwise.cli.ClockwiseJvm;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
@@ -106,13 +108,13 @@ final class Site implements AutoCloseable {
 
     long keysAt(int server) throws IOException {
         try (TestClient talk = servers.get(server).connect()) {
-            String fence = talk.call("EXISTS clockwise:fence");
-            talk.send("DBSIZE");
-            long all = talk.readNumber();
-            if (!talk.call("EXISTS clockwise:fence").equals(fence)) {
-                return keysAt(server); // A router has just set it.
-            }
-            return fence.startsWith(":1") ? all - 1 : all;
+            talk.send(
+                    "EVAL",
+                    "return redis.call('DBSIZE') - redis.call('EXISTS', unpack(KEYS))",
+                    "2",
+                    Fence.KEY,
+                    ReservedKeys.REPLICATION);
+            return talk.readNumber();
         }
     }
 

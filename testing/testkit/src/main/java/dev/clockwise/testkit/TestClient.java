@@ -13,6 +13,8 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.Charset;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A minimal Redis client for tests. It sends raw bytes and reads complete RESP2 or RESP3 replies.
@@ -85,6 +87,15 @@ public final class TestClient implements AutoCloseable {
     /** Sends a space-separated command and returns the raw reply as text. */
     public String call(String line) throws IOException {
         return new String(call(splitArguments(line)), ISO_8859_1);
+    }
+
+    /** Returns the keys of a server, without those that Clockwise reserves. Key names must not contain line breaks. */
+    public List<String> userKeys() throws IOException {
+        List<String> lines = call("KEYS *").lines().toList();
+        return IntStream.rangeClosed(1, Integer.parseInt(lines.get(0).substring(1)))
+                .mapToObj(i -> lines.get(2 * i))
+                .filter(key -> !key.startsWith("clockwise:"))
+                .toList();
     }
 
     /** Reads the raw bytes of the next reply. */

@@ -22,7 +22,9 @@ import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
@@ -97,7 +99,8 @@ public final class NodeClientFactory implements AutoCloseable {
         EventLoop loop = environment.loops().get(0);
         NodeOptions nodeOptions = options.apply(
                 NodeOptions.of(namePrefix + ProcessHandle.current().pid()));
-        Fencing fencing = new Fencing(source, loop, nodeOptions);
+        Map<String, String> runIds = new HashMap<>();
+        Fencing fencing = new Fencing(source, loop, nodeOptions, handshake -> requireSameServer(handshake, runIds));
         Dialer dialer = Sentinels.newDialer(environment, loop, nodeOptions, fencing);
         Dialer clusterDialer =
                 Sentinels.newDialer(environment, loop, members.tls().apply(nodeOptions), fencing.againstStore());
@@ -107,6 +110,16 @@ public final class NodeClientFactory implements AutoCloseable {
                         node, protocol, members.contains(node) ? clusterDialer : dialer, () -> version),
                 members,
                 afterClose);
+    }
+
+    /** Keeps all connections to an address on the server that the first one has reached, and that was verified. */
+    private static void requireSameServer(Handshake handshake, Map<String, String> runIds) {
+        CompletableFuture<?> unused = handshake.client().execute("PING").thenRun(() -> {
+            String first = runIds.computeIfAbsent(handshake.address().toString(), address -> handshake.runId());
+            if (!first.equals(handshake.runId())) {
+                handshake.reject("the server has restarted, or another one has taken its address");
+            }
+        });
     }
 
     /**

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -122,6 +123,7 @@ public record Preflight(
         Participants participants = Participants.of(moving).excludingOutOfSync(current);
         Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
+        Set<String> unknownServers = new HashSet<>();
         boolean claimed = false;
         try (NodeClientFactory clientFactory = NodeClientFactory.open(
                 participants.all(),
@@ -139,7 +141,10 @@ public record Preflight(
             if (surveys.size() == participants.all().size()) {
                 findings.addAll(ServerAliasCheck.check(clientFactory, moving, new TreeMap<>(surveys).values()));
                 if (findings.stream().noneMatch(Preflight::isWrongAddress)) {
-                    findings.addAll(IdentityCheck.check(clientFactory, current.thenCopying(after), participants));
+                    IdentityCheck identities =
+                            IdentityCheck.run(clientFactory, current.thenCopying(after), participants);
+                    findings.addAll(identities.findings());
+                    unknownServers.addAll(identities.unknownServers());
                 }
                 findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
                 claimed = cluster != null
@@ -160,7 +165,7 @@ public record Preflight(
                         moving,
                         sources,
                         targets,
-                        node -> wasInFleet(node, source, current),
+                        node -> !unknownServers.contains(MovingKeys.server(node)) && wasInFleet(node, source, current),
                         () -> dataLossRisk(source, current, participants.targets(), options))
                 .run());
         if (cluster != null) {

@@ -18,6 +18,7 @@ import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
@@ -363,6 +364,22 @@ class MoverTest {
             assertThat(outcome.problem()).contains("node \"c\"", "the remaining originals are kept");
             assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
             assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
+        }
+    }
+
+    @Test
+    void foreignServerThatTakesATargetsAddressKeepsItsKeys() throws Exception {
+        try (RedisServer foreign = RedisServer.start();
+                TestClient direct = foreign.connect();
+                FaultProxy address = FaultProxy.start(servers.get(2).port())) {
+            direct.call("MSET " + String.join(" foreign ", KEYS) + " foreign");
+            faults.put(Step.COPY, mover -> address.setTarget(foreign.port()));
+
+            MoveOutcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
+
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
+            assertThat(direct.call("MGET " + String.join(" ", KEYS)).lines().filter("foreign"::equals))
+                    .hasSameSizeAs(KEYS);
         }
     }
 
@@ -826,7 +843,7 @@ class MoverTest {
         for (Node server : three.nodes()) {
             assertThat(ask(server, "KEYS *")
                             .lines()
-                            .filter(line -> !line.matches("[*$].*|" + NodeClientFactory.FENCE_KEY))
+                            .filter(line -> !line.matches("[*$].*") && !ReservedKeys.ALL.contains(line))
                             .sorted()
                             .toList())
                     .as(server.id())

@@ -41,8 +41,8 @@ public final class Fencing implements Handshake.Step {
     private final ObservedFences observed;
 
     /** Creates the step. The source is read when a server's fence is missing or newer than this process's version. */
-    public Fencing(TopologySource source, EventLoop loop, NodeOptions options) {
-        this(source, loop, options, new ObservedFences(Set.of()), handshake -> {}, () -> {});
+    public Fencing(TopologySource source, EventLoop loop, NodeOptions options, Consumer<Handshake> preCheck) {
+        this(source, loop, options, new ObservedFences(Set.of()), preCheck, () -> {});
     }
 
     /**

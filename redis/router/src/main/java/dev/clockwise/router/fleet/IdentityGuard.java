@@ -84,10 +84,12 @@ public final class IdentityGuard {
                     if (mustReject(verdict, replicated)) {
                         handshake.reject(verdict.problemAndRemedy());
                     } else if (handshake.role() == ConnectionRole.ROUTER && !handshake.isAddressProbe()) {
-                        record(revision, verdict);
-                        if (!replicated && verdict.status() != Status.UNMARKED) {
-                            updateMark(revision, verdict, handshake.client(), false);
-                        }
+                        handshake.setBeforeAccept(() -> {
+                            record(revision, verdict);
+                            return replicated || verdict.status() == Status.UNMARKED
+                                    ? CompletableFuture.completedFuture(null)
+                                    : updateMark(revision, verdict, handshake.client(), false);
+                        });
                     }
                 });
     }
@@ -121,7 +123,8 @@ public final class IdentityGuard {
                 connection.drop(verdict.problemAndRemedy());
             } else {
                 record(table.revision(), verdict);
-                updateMark(table.revision(), verdict, client, mayConfirm(table, node));
+                CompletableFuture<?> unusedUpdate =
+                        updateMark(table.revision(), verdict, client, mayConfirm(table, node));
             }
         });
     }
@@ -170,20 +173,19 @@ public final class IdentityGuard {
         verifier.record(revision, verdict);
     }
 
-    private void updateMark(Revision revision, Verdict verdict, NodeClient client, boolean confirm) {
+    private CompletableFuture<?> updateMark(Revision revision, Verdict verdict, NodeClient client, boolean confirm) {
         Node node = verdict.node();
         if (!expectsMark(node)) {
-            return;
+            return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<?> unused = verifier.updateMark(revision, verdict, client, confirm)
-                .thenAccept(allowed -> {
-                    if (!allowed && deniedAtNanos.put(Endpoint.of(node), LoopClock.nanoTime(clock)) == null) {
-                        LOG.warn(
-                                "the server of node {} cannot be marked, so another server at its address would go"
-                                        + " unnoticed: allow +hgetall +hset +hdel on clockwise:replication",
-                                node.quotedId());
-                    }
-                });
+        return verifier.updateMark(revision, verdict, client, confirm).thenAccept(allowed -> {
+            if (!allowed && deniedAtNanos.put(Endpoint.of(node), LoopClock.nanoTime(clock)) == null) {
+                LOG.warn(
+                        "the server of node {} cannot be marked, so another server at its address would go"
+                                + " unnoticed: allow +hgetall +hset +hdel on clockwise:replication",
+                        node.quotedId());
+            }
+        });
     }
 
     private boolean expectsMark(Node node) {

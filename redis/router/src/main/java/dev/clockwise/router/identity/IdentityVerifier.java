@@ -29,13 +29,12 @@ public final class IdentityVerifier {
     private final Instant createdAt;
     private final Map<List<String>, Observation> observations = new HashMap<>();
 
-    /** The fleet ids on verified servers, oldest first. Processes that start together may each create one. */
+    /** The fleet ids on verified servers, oldest first.  */
     private final NavigableSet<String> fleetIds = new TreeSet<>();
 
     /** The node fields that this process has last written or confirmed, by server. */
     private final Map<String, Set<String>> maintainedFields = new HashMap<>();
 
-    private String createdFleetId = "";
     private boolean fleetWasMarked;
     private @Nullable ExpectedIdentities latest;
 
@@ -139,7 +138,7 @@ public final class IdentityVerifier {
             boolean namesNode, @Nullable Observation last, ServerIdentity identity, boolean requireProof) {
         if (identity.isEmpty()
                 || continues(last, identity)
-                || fleetIds.contains(identity.field(Mark.FLEET))
+                || identity.fleetIds().stream().anyMatch(fleetIds::contains)
                 || identity.field(Mark.ACCEPTED).equals(identity.runId())) {
             return Status.VERIFIED;
         }
@@ -159,8 +158,8 @@ public final class IdentityVerifier {
         ExpectedIdentities expected = expected(revision);
         Observation last = observations.put(keyOf(verdict.node()), new Observation(verdict, expected));
         ServerIdentity identity = verdict.identity();
-        if (verdict.status() == Status.VERIFIED && !identity.field(Mark.FLEET).isEmpty()) {
-            fleetIds.add(identity.field(Mark.FLEET));
+        if (verdict.status() == Status.VERIFIED && expected.isMarkedFor(verdict.node(), identity)) {
+            fleetIds.addAll(identity.fleetIds());
             fleetWasMarked |= last == null
                     && expected.fieldsAt(verdict.node()).stream()
                             .map(identity::field)
@@ -210,7 +209,7 @@ public final class IdentityVerifier {
         ServerIdentity identity = verdict.identity();
         Mark mark = markFor(revision, verdict.withStatus(Status.VERIFIED), true);
         mark.set(Mark.ACCEPTED, identity.runId());
-        mark.set(Mark.FLEET, oldestFleetId(identity));
+        removeOtherFleets(mark, identity);
         expected(revision).otherNodesIn(identity, verdict.node()).forEach((field, other) -> {
             if (!isSameRun(observations.get(keyOf(other)), identity)) {
                 mark.remove(field);
@@ -227,8 +226,12 @@ public final class IdentityVerifier {
             return mark;
         }
         mark.remove(Mark.UNVERIFIED);
-        if (List.of("", createdFleetId).contains(identity.field(Mark.FLEET))) {
-            mark.set(Mark.FLEET, oldestFleetId(identity));
+        if (fleetIds.isEmpty()) {
+            fleetIds.add(Mark.FLEET_PREFIX + createdAt.toEpochMilli() + "-" + identity.runId());
+        }
+        mark.set(fleetIds.first(), "1");
+        if (identity.isEmpty()) {
+            removeOtherFleets(mark, identity);
         }
         Set<String> fields = expected(revision).fieldsAt(verdict.node());
         for (String field : fields) {
@@ -254,12 +257,9 @@ public final class IdentityVerifier {
         return mark;
     }
 
-    private String oldestFleetId(ServerIdentity identity) {
-        if (fleetIds.isEmpty()) {
-            createdFleetId = createdAt.toEpochMilli() + "-" + identity.runId();
-            fleetIds.add(createdFleetId);
-        }
-        return fleetIds.first();
+    /** Keeps this fleet from learning the id of the server's former fleet, and then trusting all of its servers. */
+    private void removeOtherFleets(Mark mark, ServerIdentity identity) {
+        identity.fleetIds().stream().filter(id -> !fleetIds.contains(id)).forEach(mark::remove);
     }
 
     /** Forgets the nodes that a revision no longer has at their former addresses. */

@@ -21,8 +21,11 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Mark {
 
-    /** The field with a unique id that the servers of a fleet share. It starts with its creation time. */
-    static final String FLEET = "fleet";
+    /**
+     * The prefix of a fleet id, which is the name of a field and continues with its creation time. Processes that start
+     * together may each create one. None is overwritten, and the oldest spreads to all servers.
+     */
+    static final String FLEET_PREFIX = "fleet ";
 
     /** The field by which a router tells other processes that the server's data is of unknown origin. */
     static final String UNVERIFIED = "unverified";

@@ -106,6 +106,12 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
         return fields.getOrDefault(name, "");
     }
 
+    List<String> fleetIds() {
+        return fields.keySet().stream()
+                .filter(field -> field.startsWith(Mark.FLEET_PREFIX))
+                .toList();
+    }
+
     boolean isEmpty() {
         return keys == 0;
     }

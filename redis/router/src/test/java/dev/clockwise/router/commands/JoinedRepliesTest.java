@@ -2,6 +2,7 @@ package dev.clockwise.router.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.testing.ScriptedNode;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
@@ -59,7 +60,7 @@ class JoinedRepliesTest {
     private static ScriptedNode odd(@Nullable String reply) throws Exception {
         return new ScriptedNode((connection, command) -> switch (command.get(0).toUpperCase(Locale.ROOT)) {
             case "PING", "CLIENT", "GET", "GETRANGE", "INFO", "HELLO", "COMMAND" -> good(connection, command);
-            default -> reply;
+            default -> command.contains(ReservedKeys.REPLICATION) ? good(connection, command) : reply;
         });
     }
 

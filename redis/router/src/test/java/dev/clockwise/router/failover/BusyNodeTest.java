@@ -68,7 +68,7 @@ class BusyNodeTest extends OnTwoServers {
             assertThat(client.call("GET " + keyOf("b"))).doesNotStartWith("-");
         }
         assertThat(states).doesNotContain(NodeState.DOWN);
-        assertThat(second.call("DBSIZE")).as("keys at the stand-in").isEqualTo(":0\r\n");
+        assertThat(second.userKeys()).as("keys at the fallback node").isEmpty();
     }
 
     private void assertKilled(String kind, TestClient client) throws IOException {

@@ -406,7 +406,7 @@ class FenceTest {
     private <T> CompletableFuture<T> dial(TopologySource source, Function<Dialer, CompletableFuture<T>> work) {
         EventLoop loop = loops.loops().get(0);
         return CompletableFuture.completedFuture(
-                        Sentinels.newDialer(loops, loop, PATIENT, new Fencing(source, loop, PATIENT)))
+                        Sentinels.newDialer(loops, loop, PATIENT, new Fencing(source, loop, PATIENT, handshake -> {})))
                 .thenComposeAsync(work, loop);
     }
 

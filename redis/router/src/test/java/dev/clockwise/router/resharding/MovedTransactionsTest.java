@@ -44,8 +44,8 @@ class MovedTransactionsTest extends OnTwoServers {
     /** EXEC answers so and writes nothing. A second try succeeds. */
     private void assertRefused(String reply) throws IOException {
         assertThat(client.call("EXEC")).startsWith(reply);
-        assertThat(first.call("DBSIZE")).isEqualTo(":0\r\n");
-        assertThat(second.call("DBSIZE")).isEqualTo(":0\r\n");
+        assertThat(first.userKeys()).isEmpty();
+        assertThat(second.userKeys()).isEmpty();
         for (String key : List.of(moves, stays)) {
             begin(key);
             assertExecuted(key);
