@@ -48,6 +48,7 @@ final class AppendWorkload implements AutoCloseable {
 
     private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final Queue<String> unexpectedReplies = new ConcurrentLinkedQueue<>();
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicLong tokens = new AtomicLong();
     private final long startNanos = System.nanoTime();
@@ -80,6 +81,7 @@ final class AppendWorkload implements AutoCloseable {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_PAUSE_MILLIS)));
                 }
             } catch (IOException routerIsDown) {
+                failures.add(router + ": " + routerIsDown);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS));
             }
         }
@@ -91,6 +93,9 @@ final class AppendWorkload implements AutoCloseable {
         long start = elapsedNanos();
         try {
             String reply = client.call(kind == Kind.READ ? "GET " + key : "APPEND " + key + " " + text);
+            if (reply.startsWith("-")) {
+                failures.add(router + ": " + reply.strip());
+            }
             if (!reply.startsWith("-")) {
                 outcome = Outcome.ACKNOWLEDGED;
                 text = kind == Kind.READ ? String.join("", Replies.flat(reply)) : text;
@@ -109,6 +114,11 @@ final class AppendWorkload implements AutoCloseable {
         closed = true;
         threads.forEach(LockSupport::unpark);
         Program.until("the end of the clients", () -> threads.stream().noneMatch(Thread::isAlive));
+    }
+
+    /** Returns the error replies and connection failures so far. */
+    List<String> failures() {
+        return List.copyOf(failures);
     }
 
     /** Reads each key once more. Call this after {@link #close}, once the router serves all keys. */

@@ -7,6 +7,7 @@ import dev.clockwise.cli.trial.Program;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
@@ -39,9 +40,7 @@ abstract class Backend {
         boolean mayLoseKey(String key);
 
         /** Returns whether writes that were acknowledged during the faults may be missing. */
-        default boolean mayLoseWrites(String key) {
-            return mayLoseKey(key);
-        }
+        boolean mayLoseWrites(String key);
     }
 
     Backend(Testbed testbed) {
@@ -60,6 +59,41 @@ abstract class Backend {
     }
 
     void onRoutersStarted() throws Exception {}
+
+    /** Applies new secrets to the processes other than {@link #servers}. */
+    void onSecretsChanged() throws IOException {}
+
+    /** Does what the servers need from an operator to find each other after a change of addresses. */
+    void reconnectServers() throws IOException {}
+
+    /** Returns the machines that can return at another address without a change to any configuration. */
+    List<Machine> movableMachines(Revision current) {
+        return usedServers(current);
+    }
+
+    private List<Machine> usedServers(Revision current) {
+        List<Machine> spares = spares(current);
+        return servers.stream().filter(server -> !spares.contains(server)).toList();
+    }
+
+    /** Waits until the routers have marked the servers as theirs, which they repeat after a flush. */
+    void awaitMarks(Revision current) {
+        for (Machine server : usedServers(current)) {
+            Testbed.await(
+                    "the mark of " + server,
+                    () -> testbed.callServer(server, "EXISTS " + ReservedKeys.REPLICATION)
+                            .startsWith(":1"));
+        }
+    }
+
+    /** Returns whether a server without a mark may have answered at this one's address. An unreplicated fleet uses such a server. */
+    private boolean mayHaveBeenReplaced(Machine server, Instant start) {
+        return server.wasForeignSince(start)
+                || (server.hasMovedSince(start)
+                        && servers.stream()
+                                .anyMatch(other -> other.hasMovedSince(start)
+                                        && (other.hasLostDiskSince(start) || other.wasForeignSince(start))));
+    }
 
     /** Returns how old a value that a read returns may be. Zero means that reads are linearizable. */
     Duration maxStaleness() {
@@ -112,6 +146,28 @@ abstract class Backend {
                 .toList();
     }
 
+    /** Returns the guarantees of a fleet in which each key has one node. A promotion may lose any recent write. */
+    final Guarantees unreplicatedGuarantees(Instant start, List<Revision> revisions, boolean promoted) {
+        List<Placement> placements = placementsOf(revisions);
+        return new Guarantees() {
+            @Override
+            public boolean mayLoseKey(String key) {
+                return holders(key).anyMatch(server -> server.hasLostDiskSince(start));
+            }
+
+            @Override
+            public boolean mayLoseWrites(String key) {
+                return promoted
+                        || mayLoseKey(key)
+                        || holders(key).anyMatch(server -> mayHaveBeenReplaced(server, start));
+            }
+
+            private Stream<Machine> holders(String key) {
+                return placements.stream().flatMap(placement -> serversOf(placement.owner(key)).stream());
+            }
+        };
+    }
+
     static Stream<Topology> topologiesOf(Revision revision) {
         return Stream.concat(Stream.of(revision.topology()), revision.next().stream());
     }
@@ -132,8 +188,8 @@ abstract class Backend {
         return (testbed.options.usesTls() ? "rediss://" : "redis://") + endpointOf(server);
     }
 
-    static String endpointOf(Machine server) {
-        return server.address() + ":" + Testbed.REDIS_PORT;
+    final String endpointOf(Machine server) {
+        return (testbed.options.lastRelease() ? server.address() : server.hostName()) + ":" + Testbed.REDIS_PORT;
     }
 
     /** Starts a server in the next zone. Its append-only file has every acknowledged write when the process is killed. */
@@ -146,21 +202,38 @@ abstract class Backend {
     }
 
     final void startRedis(Machine machine, String settings, String... arguments) throws IOException {
+        machine.start(Program.with(redisCommand(machine.file("redis.conf"), Testbed.REDIS_PORT, settings), arguments));
+        awaitPing(machine);
+    }
+
+    final void awaitPing(Machine machine) {
+        Testbed.await(
+                machine.toString(), () -> testbed.callServer(machine, "PING").startsWith("+"));
+    }
+
+    /** Writes a configuration file with the testbed's secrets, and returns the command that starts a server from it. */
+    final List<String> redisCommand(Path configuration, int port, String settings) throws IOException {
+        Secrets secrets = testbed.secrets;
         String listener = testbed.options.usesTls()
                 ? """
                 port 0
                 tls-port %d
                 tls-cert-file %s
-                tls-ca-cert-file %2$s
+                tls-ca-cert-file %s
                 tls-key-file %s
                 tls-replication yes
                 tls-cluster yes
-                """.formatted(Testbed.REDIS_PORT, testbed.certificate.certificate(), testbed.certificate.key())
-                : "port " + Testbed.REDIS_PORT + "\n";
-        Path configuration = Files.writeString(machine.file("redis.conf"), "protected-mode no\n" + listener + settings);
-        machine.start(Program.with(List.of(System.getProperty("chaos.server"), configuration.toString()), arguments));
-        Testbed.await(
-                machine.toString(), () -> testbed.callServer(machine, "PING").startsWith("+"));
+                """.formatted(port, secrets.file("tls.crt"), secrets.file("ca.crt"), secrets.file("tls.key"))
+                : "port " + port + "\n";
+        Files.writeString(
+                configuration,
+                """
+                protected-mode no
+                aclfile %s
+                masteruser default
+                masterauth %s
+                """.formatted(secrets.file("users.acl"), Secrets.DEFAULT_USER_PASSWORD) + listener + settings);
+        return List.of(System.getProperty("chaos.server"), configuration.toString());
     }
 
     /** Returns whether a server has logged the message of a promotion since the previous call. */

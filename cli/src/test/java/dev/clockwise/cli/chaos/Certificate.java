@@ -26,7 +26,7 @@ record Certificate(Path certificate, Path key, SSLContext context) {
 
     static Certificate create(Path directory) throws Exception {
         Path file = directory.resolve("tls.p12");
-        String addresses = IntStream.range(0, VirtualNetwork.MAX_MACHINES)
+        String addresses = IntStream.range(0, VirtualNetwork.MAX_ADDRESSES)
                 .mapToObj(index -> "ip:" + VirtualNetwork.address(index))
                 .collect(Collectors.joining(","));
         List<String> keytool = Program.with(
@@ -35,8 +35,9 @@ record Certificate(Path certificate, Path key, SSLContext context) {
                                 .toString(),
                         "-keystore",
                         "" + file),
-                ("-J-XX:TieredStopAtLevel=1 -J-XX:-UsePerfData -genkeypair -alias tls -keyalg EC -dname O=chaos -storepass "
-                                + PASSWORD + " -ext san=" + addresses)
+                ("-J-XX:TieredStopAtLevel=1 -J-XX:-UsePerfData -genkeypair -alias tls -keyalg EC -dname O="
+                                + directory.getFileName() + " -storepass " + PASSWORD + " -ext san=dns:*"
+                                + Machine.DOMAIN + "," + addresses)
                         .split(" ", -1));
         if (new ProcessBuilder(keytool).start().waitFor() != 0) {
             throw new IOException("keytool failed: " + keytool);

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
@@ -52,13 +51,17 @@ final class ChaosRun {
                 + (options.usesTls() ? ", TLS, " : ", ") + testbed.routers.size() + " routers"
                 + (fastDetection ? " with short timeouts, " : ", ") + testbed.backend);
         Instant deadline = Instant.now().plusSeconds(options.seconds());
-        Iterator<Episode.Script> fixed = new FixedSchedule(testbed).episodes().iterator();
+        boolean scripted = options.isFixed() || options.changes();
+        Iterator<Episode.Script> fixed = (options.changes()
+                        ? ChangeSchedule.episodes(testbed)
+                        : new FixedSchedule(testbed).episodes())
+                .iterator();
         RandomSchedule drawn = new RandomSchedule(testbed, random);
         boolean serving = true;
         for (int number = 1;
-                serving && (options.isFixed() ? fixed.hasNext() : Instant.now().isBefore(deadline));
+                serving && (scripted ? fixed.hasNext() : Instant.now().isBefore(deadline));
                 number++) {
-            serving = runEpisode(number, options.isFixed() ? fixed.next() : drawn::run);
+            serving = runEpisode(number, scripted ? fixed.next() : drawn::run);
         }
         if (serving && testbed.backend instanceof ReplicatedBackend) {
             compareCopies();
@@ -72,14 +75,15 @@ final class ChaosRun {
     /** Returns whether the fleet is serving after the episode. */
     private boolean runEpisode(int number, Episode.Script script) throws IOException {
         Instant start = Instant.now();
-        List<String> violations = new ArrayList<>();
+        List<String> violations = testbed.violations;
         String summary = "";
         try {
             testbed.source().read().toCompletableFuture().join();
-            summary = new Episode(testbed, violations).run(script);
+            summary = new Episode(testbed).run(script);
         } catch (Exception | AssertionError e) {
             violations.add(e + " at " + e.getStackTrace()[0]);
         }
+        testbed.checkLogsForSecrets();
         Files.write(directory.resolve("timeline"), testbed.timeline.linesSince(Instant.MIN));
         System.out.println("episode " + number + (violations.isEmpty() ? " passed" : " FAILED") + " in "
                 + Duration.between(start, Instant.now()).toSeconds() + " s: " + summary);
@@ -91,6 +95,7 @@ final class ChaosRun {
                             System.out.println("violation: " + Formatting.truncate(violation, MAX_VIOLATION_LENGTH)));
             System.out.println(testbed.timeline.summarySince(start));
         }
+        violations.clear();
         return !summary.isEmpty();
     }
 
@@ -99,8 +104,9 @@ final class ChaosRun {
         testbed.runVerb("audit", "--repair", "--yes");
         Testbed.CommandResult audit = testbed.runVerb("audit", "--json");
         if (audit.exitCode() != 0) {
-            failed = true;
-            System.out.println("violation: the copies differ after a repair: " + audit.output());
+            testbed.violations.add("the copies differ after a repair: " + audit.output());
         }
+        testbed.violations.forEach(violation -> System.out.println("violation: " + violation));
+        failed |= !testbed.violations.isEmpty();
     }
 }

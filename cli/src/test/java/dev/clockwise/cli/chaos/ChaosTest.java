@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,7 +37,17 @@ class ChaosTest {
     @Tag("exhaustive")
     void fixedScheduleFindsTheFaultsOfRelease11() throws Exception {
         assertThat(Sandbox.run(new ChaosOptions("replicated", ChaosOptions.FIXED, 0, true), RedisServer.version()))
-                .contains("stale read at router-a", "starts an outage without agreement");
+                .contains(
+                        "stale read at router-a",
+                        "starts an outage without agreement",
+                        "the foreign server at server-2 lost");
+    }
+
+    @ParameterizedTest
+    @FieldSource("dev.clockwise.cli.chaos.ChaosOptions#BACKENDS")
+    @Tag("exhaustive")
+    void changesOfAddressesAndSecretsViolateNoInvariant(String backend) throws Exception {
+        assertPasses(ChaosOptions.parse(backend, "2", "1", "--changes"), RedisServer.version());
     }
 
     /** Returns four fresh seeds for each backend, which cover both stores with and without TLS. */

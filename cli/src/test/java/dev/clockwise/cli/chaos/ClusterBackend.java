@@ -48,9 +48,31 @@ final class ClusterBackend extends Backend {
                     () -> testbed.callServer(replica, "CLUSTER REPLICATE " + id).startsWith("+"));
         }
         Testbed.await("the cluster", this::isSettled);
-        String seeds = servers.stream().limit(SHARDS).map(Backend::endpointOf).collect(Collectors.joining(","));
+        String seeds = servers.stream().limit(SHARDS).map(this::endpointOf).collect(Collectors.joining(","));
         return ClusterReference.topology("cluster://" + seeds + (testbed.options.usesTls() ? "?tls=true" : ""));
     }
+
+    @Override
+    List<Machine> movableMachines(Revision current) {
+        return servers.subList(0, 2 * SHARDS);
+    }
+
+    /** Members that have swapped addresses forget each other's address, and gossip does not restore it. */
+    @Override
+    void reconnectServers() throws IOException {
+        for (Machine server : servers) {
+            awaitPing(server);
+            if (testbed.callServer(server, "CLUSTER NODES").matches("(?s).*(noaddr|disconnected).*")) {
+                for (Machine member : servers.subList(0, 2 * SHARDS)) {
+                    testbed.callServer(server, "CLUSTER MEET " + member.address() + " " + Testbed.REDIS_PORT);
+                }
+            }
+        }
+    }
+
+    /** Does not wait, because members are identified by their node IDs. */
+    @Override
+    void awaitMarks(Revision current) {}
 
     private Machine spare() {
         return servers.get(2 * SHARDS);
@@ -64,9 +86,10 @@ final class ClusterBackend extends Backend {
 
     @Override
     List<String> moveOptions(Revision current) throws IOException {
+        String endpoint = spare().address() + ":" + Testbed.REDIS_PORT;
         return testbed.callServer(spare(), "CLUSTER INFO").contains("cluster_known_nodes:1\r")
-                ? List.of("--add", endpointOf(spare()) + "=0.5")
-                : List.of("--remove", endpointOf(spare()));
+                ? List.of("--add", endpoint + "=0.5")
+                : List.of("--remove", endpoint);
     }
 
     /** Returns the slots of the spare server. */

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** One round of faults on a healthy fleet with fresh data, followed by recovery and the checks of all invariants. */
@@ -38,14 +39,14 @@ final class Episode {
     private final Operator operator;
     private final Instant start = Instant.now();
     private final Revision initialRevision;
+    private Supplier<List<String>> failedRequests = List::of;
 
-    /** Creates an episode, which adds what it finds to {@code violations}. */
-    Episode(Testbed testbed, List<String> violations) {
+    Episode(Testbed testbed) {
         this.testbed = testbed;
         this.source = testbed.source();
-        this.violations = violations;
+        this.violations = testbed.violations;
         this.health = new HealthCheck(testbed);
-        this.operator = new Operator(testbed, violations);
+        this.operator = new Operator(testbed);
         this.initialRevision = source.current();
     }
 
@@ -59,6 +60,7 @@ final class Episode {
      * @throws AssertionError if service does not return, so that no further episode can run
      */
     String run(Script script) throws Exception {
+        testbed.backend.reconnectServers();
         awaitService();
         resetData();
         Machine router = testbed.routers.get(0);
@@ -67,6 +69,7 @@ final class Episode {
                 index -> Testbed.connect(testbed.routers.get(index)),
                 Duration.ofMillis(100));
         AppendWorkload appends = new AppendWorkload(testbed.routers);
+        failedRequests = appends::failures;
         try (appends;
                 ledger) {
             ledger.start();
@@ -81,6 +84,8 @@ final class Episode {
         Backend.Guarantees guarantees = testbed.backend.guaranteesSince(
                 start, history.stream().map(HistoryEntry::revision).toList());
         appends.readAll(router);
+        testbed.checkForSecrets("an error reply", String.join("\n", appends.failures()));
+        history.forEach(entry -> testbed.checkForSecrets("version " + entry.version(), entry.command()));
         violations.addAll(appends.check(guarantees, testbed.backend.maxStaleness()));
         violations.addAll(Canaries.check(router, guarantees));
         violations.addAll(new FailoverCheck(testbed, start).check(history));
@@ -103,6 +108,9 @@ final class Episode {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
         }
         Canaries.write(testbed.routers.get(0));
+        if (!testbed.options.lastRelease()) {
+            testbed.backend.awaitMarks(source.current());
+        }
         testbed.backend.awaitRedisReplicas();
     }
 
@@ -117,6 +125,27 @@ final class Episode {
         fault.heal(testbed);
         testbed.recordConditions();
         testbed.timeline.add("- " + fault);
+    }
+
+    /** Injects faults, heals them in reverse order, and checks that no request has failed. No other fault may precede them. */
+    void checkHarmless(Fault... faults) throws Exception {
+        for (Fault fault : faults) {
+            inject(fault);
+        }
+        for (int i = faults.length - 1; i >= 0; i--) {
+            heal(faults[i]);
+        }
+        List<String> failures = failedRequests.get();
+        if (!failures.isEmpty()) {
+            violations.add(failures.size() + " requests failed during " + List.of(faults) + "; " + failures.get(0));
+        }
+    }
+
+    /** Waits until a router's health has a state or a cause that matches a pattern. */
+    void awaitHealth(Machine router, String pattern) {
+        Testbed.await(
+                pattern + " at " + router,
+                () -> testbed.queryAdmin(router, "/ready").body().matches("(?s).*\"(" + pattern + ")\".*"));
     }
 
     void awaitFailover(String nodeId) {
@@ -153,6 +182,7 @@ final class Episode {
         if (!testbed.mover.hasStartedSince(start)) {
             return;
         }
+        testbed.backend.reconnectServers();
         require(retry(
                 RECOVERY_TIMEOUT, () -> Optional.of("the mover does not end").filter(any -> testbed.mover.isAlive())));
         testbed.timeline.add("the mover has ended with exit code " + testbed.mover.exitCode());
@@ -170,6 +200,7 @@ final class Episode {
         Instant deadline = Instant.now().plus(RECOVERY_TIMEOUT);
         Optional<String> problem = retry(ADVICE_INTERVAL, this::findServiceProblem);
         while (problem.isPresent() && Instant.now().isBefore(deadline)) {
+            testbed.backend.reconnectServers();
             if (testbed.backend.mayNeedOperator(start)) {
                 operator.followAdvice();
             }

@@ -16,8 +16,8 @@ final class FixedSchedule {
     List<Episode.Script> episodes() {
         // status suggests no command for routers of release 1.1, so nothing would end the power failure's outage.
         return testbed.options.lastRelease()
-                ? List.of(this::isolatedZone, this::twoCutLinks)
-                : List.of(this::isolatedZone, this::twoCutLinks, this::powerFailure);
+                ? List.of(this::isolatedZone, this::twoCutLinks, this::foreignServer)
+                : List.of(this::isolatedZone, this::twoCutLinks, this::foreignServer, this::powerFailure);
     }
 
     /** The other router must serve every key. The isolated one must stop serving stale values, and must fail no node over when the partition heals. */
@@ -38,8 +38,26 @@ final class FixedSchedule {
         episode.heal(second);
     }
 
-    /** Only {@code clockwise recover} ends the outage, and following its advice must lose no key. */
+    /** The routers must refuse the server. If they resync it instead, the fleet becomes healthy. */
+    private void foreignServer(Episode episode) throws Exception {
+        Fault foreign = episode.inject(new ForeignServer(servers.get(2)));
+        episode.awaitFailover("n2");
+        for (Machine router : testbed.routers) {
+            episode.awaitHealth(router, testbed.options.lastRelease() ? "healthy" : "wrong-server");
+        }
+        episode.heal(foreign);
+    }
+
+    /**
+     * The servers return with secrets that were rotated before, and two of them at each other's address. Only {@code clockwise
+     * recover} ends the outage, and following its advice must lose no key.
+     */
     private void powerFailure(Episode episode) throws Exception {
-        episode.heal(episode.inject(new Crash(servers.subList(0, 3), Duration.ofSeconds(1))));
+        episode.checkHarmless(new DnsFailure(NameServer.Failure.SERVFAIL), new SecretRotation());
+        Fault crash = episode.inject(new Crash(servers.subList(0, 3), Duration.ofSeconds(1)));
+        Fault swap = episode.inject(new AddressChange(servers.subList(0, 2), true, true));
+        episode.heal(crash);
+        episode.awaitHealth(testbed.routers.get(0), "wrong-server");
+        episode.heal(swap);
     }
 }

@@ -19,14 +19,19 @@ import org.jspecify.annotations.Nullable;
  * state do nothing, so that faults may overlap. Not thread-safe.
  */
 final class Machine {
+    static final String DOMAIN = ".machines.chaos.test";
+
     private final String name;
     private final String zone;
-    private final String address;
     private final long namespacePid;
     private final Path directory;
     private final List<Instant> starts = new ArrayList<>();
     private List<String> command = List.of();
     private @Nullable Process process;
+    private List<String> foreignCommand = List.of();
+    private String address;
+    private Instant movedAt = Instant.MIN;
+    private Instant foreignAt = Instant.MIN;
     private boolean paused;
     private Instant wipedAt = Instant.MIN;
 
@@ -46,6 +51,19 @@ final class Machine {
         return address;
     }
 
+    void setAddress(String newAddress) {
+        address = newAddress;
+        movedAt = Instant.now();
+    }
+
+    String hostName() {
+        return name + DOMAIN;
+    }
+
+    long namespacePid() {
+        return namespacePid;
+    }
+
     Path file(String fileName) {
         return directory.resolve(fileName);
     }
@@ -62,12 +80,30 @@ final class Machine {
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(file("log").toFile()));
-            builder.command().addAll(command);
+            builder.command().addAll(isForeign() ? foreignCommand : command);
             builder.environment().put("CLOCKWISE_STATE", file("state").toString());
             process = builder.start();
             paused = false;
             starts.add(Instant.now());
         }
+    }
+
+    /** Replaces the process with another one, also after a crash, until {@link #endForeign}. */
+    void startForeign(List<String> newCommand) throws IOException {
+        kill();
+        foreignCommand = newCommand;
+        foreignAt = Instant.now();
+        start();
+    }
+
+    void endForeign() throws IOException {
+        kill();
+        foreignCommand = List.of();
+        start();
+    }
+
+    boolean isForeign() {
+        return !foreignCommand.isEmpty();
     }
 
     boolean isAlive() {
@@ -130,6 +166,14 @@ final class Machine {
 
     boolean hasStartedBetween(Instant from, Instant to) {
         return starts.stream().anyMatch(time -> time.isAfter(from) && time.isBefore(to));
+    }
+
+    boolean hasMovedSince(Instant time) {
+        return movedAt.isAfter(time);
+    }
+
+    boolean wasForeignSince(Instant time) {
+        return foreignAt.isAfter(time);
     }
 
     boolean hasLostDiskSince(Instant time) {

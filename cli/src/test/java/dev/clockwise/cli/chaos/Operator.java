@@ -33,16 +33,15 @@ final class Operator {
     private final TopologySource source;
     private final List<String> violations;
 
-    Operator(Testbed testbed, List<String> violations) {
+    Operator(Testbed testbed) {
         this.testbed = testbed;
         this.source = testbed.source();
-        this.violations = violations;
+        this.violations = testbed.violations;
     }
 
     void followAdvice() throws Exception {
         String status = testbed.runShell("clockwise status --admin-ca "
-                        + Formatting.shellQuote(
-                                testbed.certificate.certificate().toString())
+                        + Formatting.shellQuote(testbed.secrets.file("ca.crt").toString())
                         + testbed.routers.stream()
                                 .map(Testbed::adminUrl)
                                 .collect(Collectors.joining(",", " --admin ", "")))
@@ -102,12 +101,13 @@ final class Operator {
             // A running move may be about to use the first spare server.
             List<Machine> spares = testbed.backend.spares(source.current());
             if (spares.size() < (testbed.mover.isAlive() ? 2 : 1)
-                    || !spares.get(spares.size() - 1).isRunning()) {
+                    || !spares.get(spares.size() - 1).isRunning()
+                    || spares.get(spares.size() - 1).isForeign()) {
                 return;
             }
             Machine spare = spares.get(spares.size() - 1);
             testbed.callServer(spare, "FLUSHALL");
-            command = command.replace("HOST:PORT", Backend.endpointOf(spare));
+            command = command.replace("HOST:PORT", testbed.backend.endpointOf(spare));
         }
         Conditions conditions = testbed.recordConditions();
         Testbed.CommandResult result = testbed.runShell(command);

@@ -16,15 +16,18 @@ final class RandomSchedule {
         this.random = random;
     }
 
-    /** Injects two to five faults, heals some of them early, and heals the others after the checks. */
+    /** Sometimes rotates the secrets. Then injects two to five faults, heals some of them early, and heals the others after the checks. */
     void run(Episode episode) throws Exception {
         List<String> moveOptions = testbed.backend.moveOptions(episode.initialRevision());
         List<Fault> active = new ArrayList<>();
+        if (!testbed.options.lastRelease() && random.nextInt(5) == 0) {
+            episode.checkHarmless(new SecretRotation());
+        }
         if (random.nextInt(3) == 0) {
             active.add(episode.inject(new Move(moveOptions, random.nextInt(3) == 0)));
         }
         for (int remaining = random.nextInt(2, 5); remaining > 0; remaining--) {
-            active.add(episode.inject(drawFault()));
+            active.add(episode.inject(random.nextInt(3) == 0 ? drawAddressFault(episode) : drawFault()));
             Thread.sleep(random.nextInt(4000));
             if (random.nextInt(4) == 0) {
                 episode.heal(active.remove(random.nextInt(active.size())));
@@ -68,6 +71,17 @@ final class RandomSchedule {
                 () -> new Shutdown(router()),
                 () -> new Shutdown(server()));
         return oneOf(kinds).get();
+    }
+
+    private Fault drawAddressFault(Episode episode) {
+        List<Machine> movable = new ArrayList<>(testbed.backend.movableMachines(episode.initialRevision()));
+        Machine first = movable.remove(random.nextInt(movable.size()));
+        return switch (testbed.options.lastRelease() ? 0 : random.nextInt(6)) {
+            case 0, 1 -> new ForeignServer(server());
+            case 2 -> new DnsFailure(oneOf(List.of(NameServer.Failure.values())));
+            case 3 -> new AddressChange(List.of(first), false, random.nextBoolean());
+            default -> new AddressChange(List.of(first, oneOf(movable)), random.nextBoolean(), random.nextInt(4) > 0);
+        };
     }
 
     private Machine router() {

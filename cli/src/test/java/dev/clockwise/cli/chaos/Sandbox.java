@@ -82,7 +82,6 @@ final class Sandbox {
         line.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().merge("PATH", ":/usr/sbin:/sbin", String::concat);
-        builder.environment().put("CLOCKWISE_ADMIN_TOKEN", Testbed.ADMIN_TOKEN);
         return builder;
     }
 }

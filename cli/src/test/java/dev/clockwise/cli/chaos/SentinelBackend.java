@@ -1,7 +1,6 @@
 package dev.clockwise.cli.chaos;
 
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
@@ -26,7 +25,7 @@ final class SentinelBackend extends Backend {
 
     @Override
     Topology start() throws Exception {
-        StringBuilder settings = new StringBuilder();
+        StringBuilder settings = new StringBuilder("sentinel sentinel-pass " + Secrets.DEFAULT_USER_PASSWORD + "\n");
         for (int group = 0; group < GROUPS; group++) {
             String primary = startServer("").address() + " " + Testbed.REDIS_PORT;
             startServer("replicaof " + primary + "\n");
@@ -34,7 +33,8 @@ final class SentinelBackend extends Backend {
                     sentinel monitor n%d %s 2
                     sentinel down-after-milliseconds n%1$d 2000
                     sentinel failover-timeout n%1$d 6000
-                    """.formatted(group, primary));
+                    sentinel auth-pass n%1$d %3$s
+                    """.formatted(group, primary, Secrets.DEFAULT_USER_PASSWORD));
         }
         startServer("");
         for (String zone : Testbed.ZONES) {
@@ -42,7 +42,7 @@ final class SentinelBackend extends Backend {
             startRedis(sentinels.get(sentinels.size() - 1), settings.toString(), "--sentinel");
         }
         String address = (testbed.options.usesTls() ? "rediss" : "redis") + "-sentinel://"
-                + sentinels.stream().map(Backend::endpointOf).collect(Collectors.joining(","));
+                + sentinels.stream().map(this::endpointOf).collect(Collectors.joining(","));
         return topologyOf(IntStream.range(0, GROUPS)
                 .mapToObj(group -> Node.of("n" + group).withAddress(address + "/n" + group))
                 .toList());
@@ -55,6 +55,22 @@ final class SentinelBackend extends Backend {
         }
         int group = Integer.parseInt(node.id().substring(1));
         return servers.subList(2 * group, 2 * group + 2);
+    }
+
+    /** Restarts one Sentinel at a time, because they cannot reload TLS files. */
+    @Override
+    void onSecretsChanged() throws IOException {
+        for (Machine sentinel : sentinels) {
+            sentinel.kill();
+            sentinel.start();
+            awaitPing(sentinel);
+        }
+    }
+
+    /** Returns the Sentinels. They track the servers by IP address, so a server that moves must be reconfigured. */
+    @Override
+    List<Machine> movableMachines(Revision current) {
+        return sentinels;
     }
 
     @Override
@@ -75,20 +91,6 @@ final class SentinelBackend extends Backend {
 
     @Override
     Guarantees guaranteesSince(Instant start, List<Revision> revisions) {
-        boolean promoted = hasLoggedAgain("MODE enabled");
-        List<Placement> placements = placementsOf(revisions);
-        return new Guarantees() {
-            @Override
-            public boolean mayLoseKey(String key) {
-                return placements.stream()
-                        .flatMap(placement -> serversOf(placement.owner(key)).stream())
-                        .anyMatch(server -> server.hasLostDiskSince(start));
-            }
-
-            @Override
-            public boolean mayLoseWrites(String key) {
-                return promoted || mayLoseKey(key);
-            }
-        };
+        return unreplicatedGuarantees(start, revisions, hasLoggedAgain("MODE enabled"));
     }
 }

@@ -1,14 +1,13 @@
 package dev.clockwise.cli.chaos;
 
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three servers without replicas. Histories are linearizable, unless the key's server loses its disk. */
+/** Three servers without replicas. Histories are linearizable, unless the key's server loses its disk or is replaced by an unmarked one. */
 final class StandaloneBackend extends Backend {
     StandaloneBackend(Testbed testbed) {
         super(testbed);
@@ -25,9 +24,6 @@ final class StandaloneBackend extends Backend {
 
     @Override
     Guarantees guaranteesSince(Instant start, List<Revision> revisions) {
-        List<Placement> placements = placementsOf(revisions);
-        return key -> placements.stream()
-                .flatMap(placement -> serversOf(placement.owner(key)).stream())
-                .anyMatch(server -> server.hasLostDiskSince(start));
+        return unreplicatedGuarantees(start, revisions, false);
     }
 }

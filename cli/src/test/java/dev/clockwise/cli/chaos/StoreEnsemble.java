@@ -39,9 +39,10 @@ final class StoreEnsemble {
                 "--listen-peer-urls=http://" + member.address() + ":2380",
                 "--initial-advertise-peer-urls=http://" + member.address() + ":2380",
                 "--initial-cluster=" + join(each -> each + "=http://" + each.address() + ":2380", ","));
-        Certificate certificate = testbed.certificate;
+        Secrets secrets = testbed.secrets; // etcd reads the files for each handshake
         return tls
-                ? Program.with(command, "--cert-file=" + certificate.certificate(), "--key-file=" + certificate.key())
+                ? Program.with(
+                        command, "--cert-file=" + secrets.file("tls.crt"), "--key-file=" + secrets.file("tls.key"))
                 : command;
     }
 
@@ -73,7 +74,7 @@ final class StoreEnsemble {
 
     String uri() {
         return (zooKeeper ? "zk://" : "etcd://") + join(Machine::address, ",") + "/fleet"
-                + (tls ? "?ca=" + testbed.certificate.certificate() : "");
+                + (tls ? "?ca=" + testbed.secrets.file("ca.crt") : "");
     }
 
     boolean isFull() {
@@ -90,7 +91,9 @@ final class StoreEnsemble {
         for (Machine member : members) {
             try {
                 if (member.isRunning()
-                        && testbed.certificate
+                        && testbed.secrets
+                                        .current()
+                                        .certificate()
                                         .request(clientUrl(member) + "/v3/maintenance/alarm", "", request)
                                         .status()
                                 == 200) {

@@ -22,7 +22,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -35,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /** The machines of one run, and the ways to talk to them. */
 final class Testbed {
     static final List<String> ZONES = List.of("a", "b", "c");
-    static final String ADMIN_TOKEN = "the-admin-token-of-the-chaos-test";
 
     /** The file with the command that runs {@code clockwise}, one argument per line. */
     static final String COMMAND_FILE = "command";
@@ -52,7 +53,12 @@ final class Testbed {
     final ChaosOptions options;
     final Timeline timeline = new Timeline();
     final VirtualNetwork network = new VirtualNetwork();
-    final Certificate certificate;
+    final NameServer nameServer = new NameServer();
+    final Secrets secrets;
+
+    /** The violations that have been found and not yet printed. */
+    final List<String> violations = new ArrayList<>();
+
     final List<Machine> machines = new ArrayList<>();
     final List<Machine> routers = new ArrayList<>();
     final StoreEnsemble store;
@@ -61,9 +67,10 @@ final class Testbed {
     /** Runs {@code clockwise move} during faults. */
     final Machine mover;
 
-    private final Path directory;
+    final Path directory;
     private final List<String> clockwise;
     private @Nullable TopologySource source;
+    private String routerSettings = "";
 
     record CommandResult(int exitCode, String output) {}
 
@@ -71,7 +78,7 @@ final class Testbed {
         this.options = options;
         this.directory = directory;
         clockwise = readCommand(COMMAND_FILE);
-        certificate = Certificate.create(directory);
+        secrets = new Secrets(directory, options);
         store = new StoreEnsemble(this);
         mover = addMachine("mover", "c");
         backend = switch (options.backend()) {
@@ -86,11 +93,13 @@ final class Testbed {
     private List<String> readCommand(String fileName) throws IOException {
         List<String> command = new ArrayList<>(Files.readAllLines(directory.resolve(fileName)));
         command.add(1, "-Djava.io.tmpdir=."); // otherwise, commands would find the routers of other machines there
+        command.addAll(1, NameServer.JVM_OPTIONS);
         return command;
     }
 
     /** Starts the servers and the routers, and publishes the topology. */
-    void start(int routerCount, String routerSettings) throws Exception {
+    void start(int routerCount, String settings) throws Exception {
+        routerSettings = settings + backend.routerSettings();
         Path launcher = Files.writeString(
                 Files.createDirectories(directory.resolve("operator/bin")).resolve("clockwise"),
                 "#!/bin/sh\nexec " + quote(clockwise) + " \"$@\"\n");
@@ -106,7 +115,10 @@ final class Testbed {
         });
         source = TopologySource.open(store.uri());
         for (String zone : ZONES.subList(0, routerCount)) {
-            startRouter(addMachine("router-" + zone, zone), routerSettings + backend.routerSettings());
+            Machine router = addMachine("router-" + zone, zone);
+            writeServerDocument(router);
+            router.start(Program.with(readCommand(ROUTER_COMMAND_FILE), "up", "-c", "server.yaml"));
+            routers.add(router);
         }
         for (Machine router : routers) {
             await(router.toString(), () -> queryAdmin(router, "/readyz").status() == 200);
@@ -115,26 +127,34 @@ final class Testbed {
         recordConditions();
     }
 
-    private void startRouter(Machine router, String settings) throws IOException {
-        String identity = "certificate: \"" + certificate.certificate() + "\", key: \"" + certificate.key() + "\"";
+    void writeServerDocument(Machine router) throws IOException {
+        String identity =
+                "certificate: \"%s\", key: \"%s\"".formatted(secrets.file("tls.crt"), secrets.file("tls.key"));
+        List<String> nodes = new ArrayList<>();
+        if (options.usesTls()) {
+            nodes.add("tls: { ca: \"%s\", %s }".formatted(secrets.file("ca.crt"), identity));
+        }
+        if (!options.lastRelease()) {
+            nodes.add("user: %s, passwordFile: \"%s\"".formatted(Secrets.USER, secrets.file("password")));
+            if (backend instanceof SentinelBackend) {
+                nodes.add("sentinelUser: %s, sentinelPasswordFile: \"%s\""
+                        .formatted(Secrets.USER, secrets.file("password")));
+            }
+        }
         Files.writeString(router.file("server.yaml"), """
                 clockwise: 1
                 threads: 2
                 admin: { address: "%s:%d", token: %s, tls: { %s } }
-                clusters: [{ name: fleet, listen: "%1$s:%d", insecure: true, topology: "%s"%s%s }]
+                clusters: [{ name: fleet, listen: "%1$s:%d", insecure: true, topology: "%s", nodes: { %s }%s }]
                 """.formatted(
                         router.address(),
                         ADMIN_PORT,
-                        ADMIN_TOKEN,
+                        secrets.adminTokens(),
                         identity,
                         REDIS_PORT,
                         store.uri(),
-                        options.usesTls()
-                                ? ", nodes: { tls: { ca: \"" + certificate.certificate() + "\", " + identity + " } }"
-                                : "",
-                        settings));
-        router.start(Program.with(readCommand(ROUTER_COMMAND_FILE), "up", "-c", "server.yaml"));
-        routers.add(router);
+                        String.join(", ", nodes),
+                        routerSettings));
     }
 
     /** Returns the test's own view of the store, once the testbed has started. */
@@ -145,6 +165,7 @@ final class Testbed {
     Machine addMachine(String name, String zone) throws IOException, InterruptedException {
         Machine machine = network.addMachine(name, zone, directory);
         machines.add(machine);
+        nameServer.publish(machine);
         return machine;
     }
 
@@ -162,11 +183,33 @@ final class Testbed {
         Conditions conditions = new Conditions(
                 Instant.now(),
                 machines.stream().filter(Machine::isRunning).collect(Collectors.toSet()),
-                network.dropped(),
+                unusableLinks(),
                 store.members,
                 store.isFull());
         timeline.add(conditions);
         return conditions;
+    }
+
+    /** Returns the links that a partition cuts, and those whose client cannot resolve the server's name. */
+    private Set<VirtualNetwork.Link> unusableLinks() {
+        Set<VirtualNetwork.Link> links = new HashSet<>(network.dropped());
+        clockwiseMachines()
+                .forEach(client -> machines.stream()
+                        .filter(server -> !nameServer.resolves(client, server) && !store.members.contains(server))
+                        .forEach(server -> links.add(new VirtualNetwork.Link(client, server))));
+        return links;
+    }
+
+    private Stream<Machine> clockwiseMachines() {
+        return Stream.concat(routers.stream(), Stream.of(mover));
+    }
+
+    void checkLogsForSecrets() {
+        clockwiseMachines().forEach(machine -> checkForSecrets("the log of " + machine, machine.log()));
+    }
+
+    void checkForSecrets(String origin, String text) {
+        secrets.findLeak(origin, text).ifPresent(violations::add);
     }
 
     /** Connects to a router's Redis port. */
@@ -176,11 +219,22 @@ final class Testbed {
 
     /** Sends one command directly to a Redis server or a Sentinel. */
     String callServer(Machine server, String command) throws IOException {
-        SocketFactory sockets =
-                options.usesTls() ? certificate.context().getSocketFactory() : SocketFactory.getDefault();
-        try (TestClient client = new TestClient(sockets.createSocket(server.address(), REDIS_PORT))) {
+        return callServer(server, REDIS_PORT, command);
+    }
+
+    String callServer(Machine server, int port, String command) throws IOException {
+        try (TestClient client = connectToServer(server, port)) {
             return client.call(command);
         }
+    }
+
+    TestClient connectToServer(Machine server, int port) throws IOException {
+        SocketFactory sockets = options.usesTls()
+                ? secrets.current().certificate().context().getSocketFactory()
+                : SocketFactory.getDefault();
+        TestClient client = new TestClient(sockets.createSocket(server.address(), port));
+        client.call("AUTH default " + Secrets.DEFAULT_USER_PASSWORD);
+        return client;
     }
 
     static String adminUrl(Machine router) {
@@ -188,18 +242,31 @@ final class Testbed {
     }
 
     Certificate.HttpReply queryAdmin(Machine router, String path) throws IOException {
-        return certificate.request(adminUrl(router) + path, "Bearer " + ADMIN_TOKEN, "");
+        Secrets.Generation current = secrets.current();
+        Certificate.HttpReply reply =
+                current.certificate().request(adminUrl(router) + path, "Bearer " + current.adminToken(), "");
+        checkForSecrets(path + " of " + router, reply.body());
+        return reply;
     }
 
     /** Returns the arguments that point a verb at the store and let it connect to the servers. */
     List<String> fleetArguments(String verb, String... more) {
         List<String> arguments = Program.with(List.of(verb, "-t", store.uri()), more);
+        if (!options.lastRelease()) {
+            for (String prefix :
+                    backend instanceof SentinelBackend ? List.of("--nodes", "--sentinel") : List.of("--nodes")) {
+                arguments = Program.with(
+                        arguments,
+                        prefix + "-user=" + Secrets.USER,
+                        prefix + "-password-file=" + secrets.file("password"));
+            }
+        }
         return options.usesTls()
                 ? Program.with(
                         arguments,
-                        "--nodes-ca=" + certificate.certificate(),
-                        "--nodes-certificate=" + certificate.certificate(),
-                        "--nodes-key=" + certificate.key())
+                        "--nodes-ca=" + secrets.file("ca.crt"),
+                        "--nodes-certificate=" + secrets.file("tls.crt"),
+                        "--nodes-key=" + secrets.file("tls.key"))
                 : arguments;
     }
 
@@ -222,6 +289,7 @@ final class Testbed {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("CLOCKWISE_STATE", home.resolve("state").toString());
+        builder.environment().put("CLOCKWISE_ADMIN_TOKEN", secrets.current().adminToken());
         builder.environment().put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
         Instant start = Instant.now();
         Process process = builder.start();
@@ -230,6 +298,7 @@ final class Testbed {
         }
         CommandResult result = new CommandResult(process.exitValue(), Files.readString(output));
         Files.writeString(home.resolve("log"), start + " $ " + command + "\n" + result.output() + "\n", CREATE, APPEND);
+        checkForSecrets(command, result.output());
         return result;
     }
 

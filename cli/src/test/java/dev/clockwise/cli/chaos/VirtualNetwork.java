@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
  * filters only routed packets, so the test's own clients reach every machine.
  */
 final class VirtualNetwork {
-    static final int MAX_MACHINES = 32;
+    static final int MAX_ADDRESSES = 64;
+
+    /** The address of this process, which is the gateway of every machine. */
+    static final String HUB_ADDRESS = "10.77.255.1";
 
     /** One direction between two machines. */
     record Link(Machine from, Machine to) {}
@@ -24,13 +27,17 @@ final class VirtualNetwork {
     /** Contains a link once for each fault that drops its packets. */
     private final List<Link> dropped = new ArrayList<>();
 
-    private int machines;
+    private final List<Machine> machines = new ArrayList<>();
+    private int allocations;
 
     VirtualNetwork() throws IOException, InterruptedException {
         if (ProcessHandle.current().pid() != 1) {
             throw new IllegalStateException("the chaos test must run in its own namespaces: use testing/chaos");
         }
-        run("ip link set lo up && echo 1 >/proc/sys/net/ipv4/ip_forward", "");
+        run(
+                "ip link set lo up && ip address add " + HUB_ADDRESS
+                        + "/32 dev lo && echo 1 >/proc/sys/net/ipv4/ip_forward",
+                "");
     }
 
     static String address(int index) {
@@ -39,24 +46,43 @@ final class VirtualNetwork {
 
     /** Creates a machine without a process. */
     Machine addMachine(String name, String zone, Path parent) throws IOException, InterruptedException {
-        int index = machines++;
         Process holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo && exec sleep infinity").start();
-        if (holder.getInputStream().read() < 0 || index >= MAX_MACHINES) {
+        if (holder.getInputStream().read() < 0) {
             throw new IOException("no network namespace could be created for " + name);
         }
-        String gateway = "10.77." + index + ".1";
+        Machine machine =
+                new Machine(name, zone, unusedAddress(), holder.pid(), Files.createDirectory(parent.resolve(name)));
+        machines.add(machine);
         run("ip -batch -", """
-                link add name veth%1$d type veth peer name eth0 netns %2$d
-                address add %3$s/24 dev veth%1$d
-                link set veth%1$d up
-                """.formatted(index, holder.pid(), gateway));
-        run("nsenter --net --target " + holder.pid() + " ip -batch -", """
+                link add name %1$s type veth peer name eth0 netns %2$d
+                link set %1$s up
+                """.formatted(interfaceOf(machine), holder.pid()));
+        move(machine, machine.address());
+        return machine;
+    }
+
+    /** Returns an address that no machine has. Vacated addresses are reused as late as possible. */
+    String unusedAddress() {
+        String address = address(allocations++ % MAX_ADDRESSES);
+        return machines.stream().anyMatch(machine -> machine.address().equals(address)) ? unusedAddress() : address;
+    }
+
+    /** Gives a machine an address. Its partitions stay in effect, and nothing answers at its previous address. */
+    void move(Machine machine, String address) throws IOException, InterruptedException {
+        run("nsenter --net --target " + machine.namespacePid() + " ip -4 -batch -", """
                 link set lo up
-                address add %s/24 dev eth0
                 link set eth0 up
-                route add 10.77.0.0/16 via %s
-                """.formatted(address(index), gateway));
-        return new Machine(name, zone, address(index), holder.pid(), Files.createDirectory(parent.resolve(name)));
+                address flush dev eth0
+                address add %s peer %s dev eth0
+                route replace 10.77.0.0/16 via %2$s
+                """.formatted(
+                        address, HUB_ADDRESS));
+        run("ip route replace " + address + " dev " + interfaceOf(machine), "");
+        machine.setAddress(address);
+    }
+
+    private String interfaceOf(Machine machine) {
+        return "veth" + machines.indexOf(machine);
     }
 
     void drop(List<Link> links) throws IOException, InterruptedException {
@@ -76,8 +102,7 @@ final class VirtualNetwork {
 
     private void applyRules() throws IOException, InterruptedException {
         String rules = dropped().stream()
-                .map(link -> "ip saddr " + link.from().address() + " ip daddr "
-                        + link.to().address() + " drop\n")
+                .map(link -> "iifname " + interfaceOf(link.from()) + " oifname " + interfaceOf(link.to()) + " drop\n")
                 .collect(Collectors.joining());
         run("nft -f -", """
                 flush ruleset
