@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster member gets a new IP address, or a seed leaves the cluster. The key {@code b} is on the first primary. */
+/** A cluster member gets a new IP address, or a seed leaves the cluster. */
 @Tag("long")
 @ExtendWith(StateFolder.class)
 class ClusterAddressChangeTest {
@@ -87,14 +87,15 @@ class ClusterAddressChangeTest {
                 .map(Node::id)
                 .containsExactlyInAnyOrder(newAddress, address(peer));
         assertThat(CommandRun.expecting(1, "check -t " + uri).text()).doesNotContain(address(moved));
-        CommandRun.expecting(0, "move --yes --force -t " + uri + " --weight " + newAddress + "=1.01");
+        CommandRun.expecting(0, "move --yes --force -t " + uri + " --weight " + newAddress + "=1.001");
     }
 
     @Test
     void removingTheOnlySeedUpdatesTheStoredUri() throws Exception {
-        LocalCluster cluster = resources.add(LocalCluster.start(2, 0));
-        String seed = address(cluster.primaries().get(0));
-        String other = address(cluster.primaries().get(1));
+        LocalCluster cluster = resources.add(LocalCluster.start(1, 0));
+        String seed = address(cluster.startSpare());
+        String other = address(cluster.primaries().get(0));
+        CommandRun.expecting(0, "move --yes --force -t " + cluster.name() + " --add " + seed + "=0.001");
         Path file = Files.writeString(
                 folder.resolve("t.yaml"),
                 "clockwise: 1\nnodes: [{ id: c, address: 'cluster://" + seed + "?wait=5s' }]\n");
@@ -109,7 +110,8 @@ class ClusterAddressChangeTest {
         CommandRun.expecting(0, "move --yes --force -t " + file + " --remove " + seed);
 
         assertThat(file).content().contains("cluster://" + other + "?wait=5s");
-        await().until(() -> hasStaleSeeds(direct));
+        await().untilAsserted(() ->
+                assertThat(hasStaleSeeds(direct)).as("%s", direct.health()).isTrue());
         await().until(() -> !hasStaleSeeds(stored));
         Router restarted = resources.add(Router.connect(resources.add(TopologySource.open(file))));
         assertThat(restarted.get("b").join()).asString().contains("kept");

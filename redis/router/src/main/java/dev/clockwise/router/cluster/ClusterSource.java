@@ -268,7 +268,8 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
         }
         if (view.owners().isEmpty()) {
             reportIfStale(server + " reports no assigned slots; start the other nodes, or create the cluster");
-        } else if (state.view().isSameCluster(view)) {
+        } else if (state.view().isSameCluster(view)
+                || (areMembersUnresponsive() && state.view().mayHaveShrunkTo(view))) {
             if ((state.members().contains(server) || areMembersUnresponsive())
                     && (!state.isNewerThan(view) || isStale())) {
                 adoptUnlessDisputed(addresses.correct(server, view, state.view()));

@@ -174,6 +174,19 @@ public record ClusterView(
                 && (listsMajority || other.owners().stream().allMatch(this::hasSameSlotsFor));
     }
 
+    /**
+     * Returns whether a later view may show this cluster after some owners have handed over their slots and left: each
+     * remaining owner is an owner in this view, at the same address, and the epoch has not fallen.
+     */
+    boolean mayHaveShrunkTo(ClusterView other) {
+        return other.epoch() >= epoch()
+                && other.owners().stream()
+                        .allMatch(owner -> findMember(owner.id())
+                                .filter(known -> !known.slots().isEmpty()
+                                        && known.server().equals(owner.server()))
+                                .isPresent());
+    }
+
     private boolean hasSameSlotsFor(ClusterMember owner) {
         return findMember(owner.id())
                 .filter(known -> known.slots().equals(owner.slots()))
