@@ -195,6 +195,16 @@ class NodeSecretRotationTest {
         router.assertReconnects(server);
     }
 
+    @Test
+    @Tag("exhaustive")
+    void clusterReplicaThatRejectsThePasswordDegradesHealth() throws Exception {
+        LocalCluster cluster = closeLater(LocalCluster.start(1, 1));
+        Served router = serve(cluster.name(), "");
+        router.awaitHealthy();
+        secure(cluster.replicas().get(0).port());
+        router.awaitProblem("new connections fail: NOAUTH");
+    }
+
     private void copy(String source, String target) throws IOException {
         write(target, Files.readString(TLS.resolve(source)));
     }

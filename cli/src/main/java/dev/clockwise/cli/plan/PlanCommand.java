@@ -47,6 +47,7 @@ import picocli.CommandLine.Spec;
 /** {@code clockwise plan}: previews the key movement of a topology change. */
 @Command(
         name = "plan",
+        abbreviateSynopsis = true,
         description = {
             "Preview which keys a topology change would move.",
             "Shows the movement between each pair of nodes, compared with the ideal and with modulo"
