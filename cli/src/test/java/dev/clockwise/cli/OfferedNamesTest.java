@@ -117,6 +117,7 @@ class OfferedNamesTest {
             }
             site.at("a", "FLUSHALL");
             addJson("recover -t " + site.file + " --yes");
+            addJson("accept a -t " + site.file + " --yes");
         }
     }
 

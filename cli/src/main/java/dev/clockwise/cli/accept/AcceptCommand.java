@@ -2,7 +2,7 @@ package dev.clockwise.cli.accept;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
@@ -57,7 +57,7 @@ public final class AcceptCommand implements Callable<Integer> {
     private TopologyLocation store = TopologyLocation.UNSET;
 
     @Mixin
-    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
@@ -74,7 +74,7 @@ public final class AcceptCommand implements Callable<Integer> {
         store = store.orLocalDefault(terminal);
         Revision revision = BusyIndicator.run(terminal, "reading the topology", this::readRevision);
         Node node = findNode(revision.topology());
-        try (ServerAcceptance acceptance = new ServerAcceptance(revision, node, tlsOptions::applyTo)) {
+        try (ServerAcceptance acceptance = new ServerAcceptance(revision, node, credentials::applyTo)) {
             Verdict verdict = BusyIndicator.run(terminal, "querying the nodes", acceptance::inspect);
             printText(describe(verdict, acceptance.isReplicated()));
             boolean interactive = terminal.stdinIsTty() && !json;

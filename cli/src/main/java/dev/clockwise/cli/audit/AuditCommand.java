@@ -2,7 +2,7 @@ package dev.clockwise.cli.audit;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
@@ -80,7 +80,7 @@ public final class AuditCommand extends ReportCommand {
     private boolean trustFile;
 
     @Mixin
-    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     public AuditCommand(Terminal terminal) {
         super(terminal);
@@ -108,7 +108,7 @@ public final class AuditCommand extends ReportCommand {
         try (Audit audit = BusyIndicator.run(
                 terminal,
                 "scanning the nodes",
-                () -> Audit.run(revision, placement, maxKeysPerServer, tlsOptions::applyTo))) {
+                () -> Audit.run(revision, placement, maxKeysPerServer, credentials::applyTo))) {
             AuditReport report = new AuditReport(
                     location.toString(), revision, maxKeysPerServer, audit.serverResults(), audit.divergence());
             printUnlessJson(() -> AuditText.print(report, terminal));

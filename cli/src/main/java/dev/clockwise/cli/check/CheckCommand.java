@@ -9,8 +9,8 @@ import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NodeLists;
-import dev.clockwise.cli.options.NodeTlsOptions;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
@@ -53,7 +53,7 @@ public final class CheckCommand extends ReportCommand {
     private TopologyOptions topology = new TopologyOptions();
 
     @Mixin
-    private NodeTlsOptions credentials = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     @Option(
             names = "--balance",

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ record CheckReport(
 
     /** Runs the checks that apply to Redis Cluster. */
     static CheckReport ofCluster(
-            TopologyLocation location, NodeTlsOptions credentials, CheckInput input, Set<FindingName> accepted) {
+            TopologyLocation location, NodeCredentialOptions credentials, CheckInput input, Set<FindingName> accepted) {
         List<CheckFinding> findings = ClusterCheck.findings(location, credentials, input);
         return new CheckReport(location.toString(), true, input, findings, List.of(), List.of(), accepted);
     }

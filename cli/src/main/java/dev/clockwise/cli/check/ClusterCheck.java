@@ -2,7 +2,7 @@ package dev.clockwise.cli.check;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.mover.cluster.ClusterClient;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
@@ -19,7 +19,7 @@ final class ClusterCheck {
     private ClusterCheck() {}
 
     /** Queries all cluster nodes and returns the findings. */
-    static List<CheckFinding> findings(TopologyLocation location, NodeTlsOptions credentials, CheckInput input) {
+    static List<CheckFinding> findings(TopologyLocation location, NodeCredentialOptions credentials, CheckInput input) {
         List<CheckFinding> findings = ClusterClient.withCluster(
                 location.withSecrets(), credentials::applyTo, cluster -> checkNodes(cluster, input));
         // Redis Cluster does not store weights, so expect equal shares unless node capacities or measured loads were

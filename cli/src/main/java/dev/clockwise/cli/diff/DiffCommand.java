@@ -6,7 +6,7 @@ import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -94,7 +94,7 @@ public final class DiffCommand extends ReportCommand {
         if (ownersFile != null && keyFile != null) {
             throw new CliException("--keys cannot be combined with --owners, which supplies its own keys");
         }
-        NamedTopology left = NamedTopology.read(documents.get(0)).withClusterResolved(new NodeTlsOptions());
+        NamedTopology left = NamedTopology.read(documents.get(0)).withClusterResolved(new NodeCredentialOptions());
         DiffReport diff = ownersFile == null
                 ? compareDocuments(left)
                 : compareWithRecordedOwners(left, KeySource.of(ownersFile, raw));
@@ -103,7 +103,7 @@ public final class DiffCommand extends ReportCommand {
     }
 
     private DiffReport compareDocuments(NamedTopology left) {
-        NamedTopology right = NamedTopology.read(documents.get(1)).withClusterResolved(new NodeTlsOptions());
+        NamedTopology right = NamedTopology.read(documents.get(1)).withClusterResolved(new NodeCredentialOptions());
         Placement leftPlacement = TopologyOptions.buildPlacement(terminal, left.topology());
         Placement rightPlacement = TopologyOptions.buildPlacement(terminal, right.topology());
         Difference exact = Difference.isExact(leftPlacement, rightPlacement)

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.options.ClusterOptions;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
@@ -29,7 +29,12 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ClusterMove {
     /** The {@code move} options that also apply to Redis Cluster. */
     record Settings(
-            Throttle throttle, NodeTlsOptions tlsOptions, boolean allKeys, boolean yes, boolean force, boolean json) {}
+            Throttle throttle,
+            NodeCredentialOptions credentials,
+            boolean allKeys,
+            boolean yes,
+            boolean force,
+            boolean json) {}
 
     private final Terminal terminal;
     private final TopologyLocation location;
@@ -50,7 +55,7 @@ final class ClusterMove {
         this.uriPublisher = uriPublisher;
         uri = location.withSecrets();
         progress = new MoveProgress(terminal, List.of());
-        output = new ClusterMoveOutput(terminal, location, settings.tlsOptions(), settings.json(), progress);
+        output = new ClusterMoveOutput(terminal, location, settings.credentials(), settings.json(), progress);
     }
 
     /** Runs the move and returns the exit code. */
@@ -66,7 +71,7 @@ final class ClusterMove {
         }
         WeightChange change = options.clusterChange();
         Optional<ClusterMoveRecord> lastMove = ClusterMoveRecord.read(ClusterMoveRecord.file(uri));
-        return ClusterClient.withCluster(location.withSecrets(), settings.tlsOptions()::applyTo, cluster -> {
+        return ClusterClient.withCluster(location.withSecrets(), settings.credentials()::applyTo, cluster -> {
             lastMove.map(ClusterMoveRecord::goal)
                     .filter(goal -> options.isCancel()
                             || options.isReverse()
@@ -153,7 +158,7 @@ final class ClusterMove {
                         e);
             }
         }
-        try (MoveReporter reporter = output.startReporter(fullSnapshot, settings.tlsOptions()::applyTo)) {
+        try (MoveReporter reporter = output.startReporter(fullSnapshot, settings.credentials()::applyTo)) {
             return run(mover, shouldRecord ? goal : null, shouldRecord, ClusterMover.Status.MOVED);
         }
     }

@@ -1,6 +1,6 @@
 package dev.clockwise.cli.move;
 
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.SlotRanges;
 import dev.clockwise.cli.terminal.Styled;
@@ -35,7 +35,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
 
     private final Terminal terminal;
     private final TopologyLocation location;
-    private final NodeTlsOptions tlsOptions;
+    private final NodeCredentialOptions credentials;
     private final boolean json;
     private final MoveProgress progress;
 
@@ -49,12 +49,12 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     ClusterMoveOutput(
             Terminal terminal,
             TopologyLocation location,
-            NodeTlsOptions tlsOptions,
+            NodeCredentialOptions credentials,
             boolean json,
             MoveProgress progress) {
         this.terminal = terminal;
         this.location = location;
-        this.tlsOptions = tlsOptions;
+        this.credentials = credentials;
         this.json = json;
         this.progress = progress;
         lastUpdateNanos = terminal.clock().getAsLong();
@@ -171,7 +171,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
                         " All nodes agree on the slot owners.");
             }
             if (reversible) {
-                terminal.println("To undo: " + MoveText.moveCommandLine(location, tlsOptions, SlotGoal.REVERSE));
+                terminal.println("To undo: " + MoveText.moveCommandLine(location, credentials, SlotGoal.REVERSE));
             }
         });
     }

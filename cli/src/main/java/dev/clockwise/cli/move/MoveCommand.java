@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
@@ -111,7 +111,7 @@ public final class MoveCommand implements Callable<Integer> {
     private ThrottleOption throttleOption = new ThrottleOption();
 
     @Mixin
-    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     @Option(names = "--all-keys", description = "Scan all keys for big keys before the move (default: scan a sample).")
     private boolean allKeys;
@@ -149,7 +149,7 @@ public final class MoveCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         MoveOptions options = MoveOptions.of(TopologyPublisher.commandLineForHistory(spec))
                 .withThrottle(throttleOption.throttle())
-                .withNodeOptions(tlsOptions::applyTo)
+                .withNodeOptions(credentials::applyTo)
                 .withForce(force)
                 .withWaitForPersistence(!noSave)
                 .withRouterTimeout(
@@ -171,7 +171,7 @@ public final class MoveCommand implements Callable<Integer> {
                 return moveSlots(
                         resolved,
                         options,
-                        ClusterSeeds.publisher(new TopologyPublisher(location, source, tlsOptions), source, spec));
+                        ClusterSeeds.publisher(new TopologyPublisher(location, source, credentials), source, spec));
             }
             replicated = source.current().replication().isPresent();
             progressTopologies = List.of(source.current().topology());
@@ -225,14 +225,14 @@ public final class MoveCommand implements Callable<Integer> {
 
     private int moveSlots(TopologyLocation cluster, MoveOptions options, @Nullable Consumer<String> uriPublisher) {
         ClusterMove.Settings settings =
-                new ClusterMove.Settings(options.throttle(), tlsOptions, allKeys, yes, force, json);
+                new ClusterMove.Settings(options.throttle(), credentials, allKeys, yes, force, json);
         return new ClusterMove(terminal, cluster, settings, uriPublisher).run(targetOptions, spec);
     }
 
     private Preflight runPreflight(TopologySource source, Revision current, Topology after) {
         return targetOptions.setsReplicas()
-                ? Preflight.ofReplication(source, current, after, allKeys, tlsOptions::applyTo)
-                : Preflight.of(source, current, after, allKeys, tlsOptions::applyTo);
+                ? Preflight.ofReplication(source, current, after, allKeys, credentials::applyTo)
+                : Preflight.of(source, current, after, allKeys, credentials::applyTo);
     }
 
     /**
@@ -365,7 +365,7 @@ public final class MoveCommand implements Callable<Integer> {
                         progressTopologies.stream()
                                 .flatMap(topology -> MoveReporter.reportingNodes(topology).stream())
                                 .toList(),
-                        tlsOptions.applyTo(NodeOptions.of("clockwise")));
+                        credentials.applyTo(NodeOptions.of("clockwise")));
                 Mover mover = Mover.open(source, options.withListener(new PublishingProgress(progress, reporter)));
                 ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             Revision before = source.current();
@@ -375,9 +375,9 @@ public final class MoveCommand implements Callable<Integer> {
             }
             jsonReport.add(outcome);
             printJson(location, outcome.status().name().toLowerCase(Locale.ROOT));
-            printText(() ->
-                    text.printOutcome(outcome, targetOptions.hasExplicitStore() ? location : null, tlsOptions, before));
-            text.printProblem(outcome, location, tlsOptions);
+            printText(() -> text.printOutcome(
+                    outcome, targetOptions.hasExplicitStore() ? location : null, credentials, before));
+            text.printProblem(outcome, location, credentials);
             if (outcome.originalsKept()) {
                 return ExitCodes.PROBLEM_FOUND;
             }

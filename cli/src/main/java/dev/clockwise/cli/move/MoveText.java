@@ -3,7 +3,7 @@ package dev.clockwise.cli.move;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.ChangePlan;
@@ -165,7 +165,10 @@ final class MoveText {
 
     /** Prints the outcome. {@code location} is null if the command line did not specify the topology store. */
     void printOutcome(
-            MoveOutcome outcome, @Nullable TopologyLocation location, NodeTlsOptions tlsOptions, Revision before) {
+            MoveOutcome outcome,
+            @Nullable TopologyLocation location,
+            NodeCredentialOptions credentials,
+            Revision before) {
         if (outcome.status() == MoveOutcome.Status.FAILED || outcome.status() == MoveOutcome.Status.OVERTAKEN) {
             return;
         }
@@ -207,7 +210,7 @@ final class MoveText {
                 terminal.println("To undo: "
                         + moveCommandLine(
                                 location,
-                                tlsOptions,
+                                credentials,
                                 replicated && copies == 1
                                         ? "--reverse --replicas " + before.storedReplicas()
                                         : "--reverse"));
@@ -218,7 +221,7 @@ final class MoveText {
     }
 
     /** Prints any problem to standard error, so that it also appears with {@code --json}. */
-    void printProblem(MoveOutcome outcome, TopologyLocation location, NodeTlsOptions tlsOptions) {
+    void printProblem(MoveOutcome outcome, TopologyLocation location, NodeCredentialOptions credentials) {
         if (outcome.problem() != null
                 && outcome.status() == MoveOutcome.Status.MOVED
                 && ClusterReference.isCluster(outcome.revision().topology())) {
@@ -235,15 +238,16 @@ final class MoveText {
                 case FAILED, OVERTAKEN -> terminal.printErr("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
                     terminal.warn("warning: " + outcome.problem() + "; to delete the leftover keys, run "
-                            + moveCommandLine(location, tlsOptions, remedy));
+                            + moveCommandLine(location, credentials, remedy));
             }
         }
     }
 
     /** Returns a {@code clockwise move} command line that connects like the current one, but reveals no secrets. */
-    static String moveCommandLine(@Nullable TopologyLocation location, NodeTlsOptions tlsOptions, String option) {
+    static String moveCommandLine(
+            @Nullable TopologyLocation location, NodeCredentialOptions credentials, String option) {
         return "clockwise move" + (location == null ? "" : " -t " + Formatting.shellQuote(location.toArgument()))
-                + tlsOptions.toArguments() + " " + option
+                + credentials.toArguments() + " " + option
                 + (location != null && location.isRedacted()
                         ? "  # add the credentials and parameters of the URI"
                         : "");

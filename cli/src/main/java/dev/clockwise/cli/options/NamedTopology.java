@@ -9,11 +9,11 @@ public record NamedTopology(String name, Revision revision) {
 
     /** Reads a topology from a file or store. */
     public static NamedTopology read(TopologyLocation location) {
-        return read(location, new NodeTlsOptions());
+        return read(location, new NodeCredentialOptions());
     }
 
     /** Like {@link #read(TopologyLocation)}, with credentials for a Redis Cluster. */
-    public static NamedTopology read(TopologyLocation location, NodeTlsOptions credentials) {
+    public static NamedTopology read(TopologyLocation location, NodeCredentialOptions credentials) {
         return new NamedTopology(location.displayName(), location.read(credentials));
     }
 
@@ -31,7 +31,7 @@ public record NamedTopology(String name, Revision revision) {
     }
 
     /** Returns the primaries and their slots if this topology refers to a Redis Cluster, and otherwise this topology. */
-    public NamedTopology withClusterResolved(NodeTlsOptions credentials) {
+    public NamedTopology withClusterResolved(NodeCredentialOptions credentials) {
         return ClusterReference.uriOf(topology())
                 .map(uri -> new NamedTopology(name, new TopologyLocation(uri).read(credentials)))
                 .orElse(this);

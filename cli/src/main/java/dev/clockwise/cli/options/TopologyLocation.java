@@ -113,10 +113,10 @@ public final class TopologyLocation {
 
     /** Reads the document once. Files are read directly, which supports pipes and avoids loading the store clients. */
     public Revision read() {
-        return read(new NodeTlsOptions());
+        return read(new NodeCredentialOptions());
     }
 
-    Revision read(NodeTlsOptions credentials) {
+    Revision read(NodeCredentialOptions credentials) {
         if (stdin != null) {
             return TopologyDocument.parseRevision(
                     DocumentFile.read(stdin.claim("a topology"), StandardInput.NAME), StandardInput.NAME);

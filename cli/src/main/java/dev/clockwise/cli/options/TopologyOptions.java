@@ -46,7 +46,7 @@ public final class TopologyOptions {
                     + " Commands other than up default to the topology of a local clockwise up.")
     private @Nullable TopologyLocation location;
 
-    private NodeTlsOptions credentials = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     @Option(
             names = "--nodes",
@@ -147,7 +147,7 @@ public final class TopologyOptions {
     }
 
     /** Sets the credentials for reading a Redis Cluster, in addition to those in its URI. */
-    public void setCredentials(NodeTlsOptions value) {
+    public void setCredentials(NodeCredentialOptions value) {
         credentials = value;
     }
 

@@ -2,7 +2,7 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.TopologySource;
@@ -72,7 +72,7 @@ final class ApplyOptions {
 
     /** Publishes the new topology and reports the result to {@code messages}. */
     void apply(
-            NodeTlsOptions credentials,
+            NodeCredentialOptions credentials,
             TopologyLocation location,
             Revision before,
             Revision after,

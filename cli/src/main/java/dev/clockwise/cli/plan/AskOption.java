@@ -3,7 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.StaleValues;
@@ -36,10 +36,10 @@ public final class AskOption {
     private String scope = "all";
 
     @Mixin
-    private NodeTlsOptions credentials = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     /** Returns the command's credentials for the nodes. */
-    public NodeTlsOptions credentials() {
+    public NodeCredentialOptions credentials() {
         return credentials;
     }
 

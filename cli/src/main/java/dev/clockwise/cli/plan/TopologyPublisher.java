@@ -3,7 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentBackup;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
@@ -35,11 +35,11 @@ public final class TopologyPublisher {
             Pattern.compile("(?s)^((?:--address=|--replace=)?[^-=][^=]*=).*@");
 
     private final TopologyLocation location;
-    private final NodeTlsOptions credentials;
+    private final NodeCredentialOptions credentials;
     private final TopologySource source;
 
     /** Creates a publisher. The caller remains responsible for closing the source. */
-    public TopologyPublisher(TopologyLocation location, TopologySource source, NodeTlsOptions credentials) {
+    public TopologyPublisher(TopologyLocation location, TopologySource source, NodeCredentialOptions credentials) {
         this.credentials = credentials;
         this.location = location;
         this.source = source;

@@ -5,7 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.load.MeasuredLoad;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -54,7 +54,7 @@ public final class RebalanceCommand extends ReportCommand {
     private LoadOptions loadOptions = new LoadOptions();
 
     @Mixin
-    private NodeTlsOptions credentials = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     @Option(
             names = "--move",

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.recover;
 
 import dev.clockwise.cli.move.MoveProgress;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
@@ -67,7 +67,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private TopologyLocation store = TopologyLocation.UNSET;
 
     @Mixin
-    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
@@ -84,7 +84,7 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() {
         store = store.orLocalDefault(terminal);
         MoveOptions options =
-                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodeOptions(tlsOptions::applyTo);
+                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodeOptions(credentials::applyTo);
         try (TopologySource source =
                 BusyIndicator.run(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
             Revision current = source.current();
@@ -143,7 +143,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     /** Completes the commands in a mover's message with the topology and the TLS options of this command. */
     private String withConnectionOptions(@Nullable String message) {
-        CommandTarget target = RouterRegistration.commandTarget(store.withSecrets(), tlsOptions.toArguments());
+        CommandTarget target = RouterRegistration.commandTarget(store.withSecrets(), credentials.toArguments());
         return SUGGESTED_COMMAND
                 .matcher(String.valueOf(message))
                 .replaceAll(command -> Matcher.quoteReplacement(target.commandLine(command.group(1))));

@@ -1,6 +1,6 @@
 package dev.clockwise.cli.topology;
 
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 final class RoutersCommand extends StoreCommand {
 
     @Mixin
-    private NodeTlsOptions tlsOptions = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     RoutersCommand(Terminal terminal) {
         super(terminal);
@@ -32,7 +32,7 @@ final class RoutersCommand extends StoreCommand {
     int run(StoredVersions versions) {
         Revision current = versions.source().current();
         ConnectedRouters routers = BusyIndicator.run(
-                terminal, "querying the nodes", () -> ConnectedRouters.query(current, tlsOptions::applyTo));
+                terminal, "querying the nodes", () -> ConnectedRouters.query(current, credentials::applyTo));
         RoutersReport report = new RoutersReport(store.toString(), current.version(), routers);
         print(report);
         routers.problems().forEach(terminal::warn);

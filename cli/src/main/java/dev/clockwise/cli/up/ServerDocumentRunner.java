@@ -3,7 +3,7 @@ package dev.clockwise.cli.up;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
@@ -105,7 +105,8 @@ final class ServerDocumentRunner {
                                     .collect(Collectors.toMap(
                                             ClusterSettings::name,
                                             cluster -> RouterRegistration.commandTarget(
-                                                    cluster.topology(), NodeTlsOptions.toArguments(cluster.nodes()))))),
+                                                    cluster.topology(),
+                                                    NodeCredentialOptions.toArguments(cluster.nodes()))))),
                     server.clusters().stream()
                             .map(RouterServer.RunningCluster::source)
                             .anyMatch(EmbeddingSource::hasServers));

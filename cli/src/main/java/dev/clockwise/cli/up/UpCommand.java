@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
@@ -177,7 +177,7 @@ public final class UpCommand implements Callable<Integer> {
     private ReadPolicyOptions reads = new ReadPolicyOptions();
 
     @Mixin
-    private NodeTlsOptions credentials = new NodeTlsOptions();
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
     @Option(
             names = "--show-keys",

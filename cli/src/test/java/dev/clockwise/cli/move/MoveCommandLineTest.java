@@ -2,7 +2,7 @@ package dev.clockwise.cli.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.options.NodeTlsOptions;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +30,6 @@ class MoveCommandLineTest {
     }
 
     private static String undoCommand(String uri) {
-        return MoveText.moveCommandLine(new TopologyLocation(uri), new NodeTlsOptions(), "--reverse");
+        return MoveText.moveCommandLine(new TopologyLocation(uri), new NodeCredentialOptions(), "--reverse");
     }
 }

@@ -130,8 +130,7 @@ class StoreAccessTest {
             admin.start();
             admin.create()
                     .withACL(Arrays.asList(
-                            right("root", ZooDefs.Perms.ALL),
-                            new ACL(ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE)))
+                            right("root", ZooDefs.Perms.ALL), new ACL(ZooDefs.Perms.ADMIN, new Id("world", "anyone"))))
                     .forPath("/site");
             assertThat(store.read()).isPresent();
             rewrite(store, file, "next");

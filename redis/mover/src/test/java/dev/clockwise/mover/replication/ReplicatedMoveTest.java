@@ -98,7 +98,10 @@ class ReplicatedMoveTest {
             }
             assertThat(fleet.router.revision().replication()).isEmpty();
             for (String id : List.of("a", "b", "e")) {
-                assertThat(fleet.at(id, "KEYS clockwise:replication*")).isEqualTo("*0\r\n");
+                assertThat(fleet.at(id, "KEYS clockwise:replication:*")).isEqualTo("*0\r\n");
+                assertThat(fleet.at(id, "HKEYS clockwise:replication").lines())
+                        .as("only the server's mark may remain")
+                        .allMatch(line -> line.matches("([*$]|fleet |node ).*"));
             }
         }
     }

@@ -29,7 +29,7 @@ record ConnectionPolicies(ConnectionPolicy defaultPolicy, ClusterResolver resolv
                         .orElse(defaultPolicy);
     }
 
-    NodeOptions tlsContextFor(NodeAddress address, NodeOptions options) {
+    NodeOptions optionsFor(NodeAddress address, NodeOptions options) {
         return clusterOf(address).map(cluster -> cluster.secured(options)).orElse(options);
     }
 

@@ -101,7 +101,7 @@ public final class Fleet implements AutoCloseable {
         for (EventLoop loop : environment.loops()) {
             Dialer dialer = new Dialer(
                     environment, loop, options.nodes(), inDoubt, policies.handshakeStep(loop), sentinels::tracker);
-            dialer.setTlsContexts(address -> policies.tlsContextFor(address, options.nodes()));
+            dialer.setServerOptions(address -> policies.optionsFor(address, options.nodes()));
             loops.put(loop, new FleetLoop(environment, loop, dialer, sentinels, state, policies, loops.isEmpty()));
         }
         controlLoop().eventLoop().execute(() -> nodesToCheck.forEach(this::checkFence));

@@ -57,7 +57,7 @@ public final class Dialer {
     }
 
     /** Selects by server the options that supply passwords and TLS settings. Call this before connecting. */
-    public void setTlsContexts(Function<NodeAddress, NodeOptions> selector) {
+    public void setServerOptions(Function<NodeAddress, NodeOptions> selector) {
         serverOptions = selector;
     }
 

@@ -12,6 +12,7 @@ import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,9 @@ class IsolationTest {
 
             Files.move(hidden, store);
             await(() -> client.call("GET " + exposed).equals(bulk("1")));
+            // A failover that is still being published would write to the directory while JUnit deletes it.
+            fleet.awaitState("c", Member.State.OUT_OF_SYNC);
+            fleet.awaitState("d", Member.State.OUT_OF_SYNC);
         }
     }
 

@@ -77,11 +77,10 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
         return commandIf(canPublish() && allNodes(NodeView::isUp), "topology routers", "");
     }
 
-    /** Suggests {@code check} if a seed is reachable. That subcommand takes TLS files only from the URI. */
+    /** Suggests {@code check} if a seed is reachable.  */
     String checkCluster() {
         return views.stream()
-                .filter(view -> view.target().nodeOptions().isEmpty()
-                        && view.nodes().stream().anyMatch(node -> view.reaches(node.id()) && isSeed(view, node)))
+                .filter(view -> view.nodes().stream().anyMatch(node -> view.reaches(node.id()) && isSeed(view, node)))
                 .map(view -> view.target().commandLine("check"))
                 .findFirst()
                 .orElse("");

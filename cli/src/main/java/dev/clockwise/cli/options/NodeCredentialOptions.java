@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The passwords and TLS files for connections to Redis nodes. */
-public final class NodeTlsOptions {
+public final class NodeCredentialOptions {
 
     @Option(
             names = "--nodes-ca",
