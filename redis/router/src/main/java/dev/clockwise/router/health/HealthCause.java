@@ -40,6 +40,8 @@ public enum HealthCause {
     WRONG_SERVER,
     /** The server at an unreplicated node's address is used, although its data is of unknown origin. */
     UNVERIFIED_SERVER,
+    /** A node's host name resolves only to an unusable server, so the router still uses its previous address. */
+    STALE_ADDRESS,
     /** No seed in the address of a Redis Cluster is one of its members, so a restarted router could not find it. */
     STALE_SEEDS,
     /** A password or certificate file is unusable or is rejected, so a new connection or a restart could fail. */

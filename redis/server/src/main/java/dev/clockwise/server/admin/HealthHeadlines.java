@@ -217,6 +217,13 @@ public final class HealthHeadlines {
                         describeUnexpectedData() + "Clients are using this server, and may be missing their keys. See "
                                 + IDENTITY_GUIDE + ".",
                         "");
+            case STALE_ADDRESS ->
+                headline(
+                        "address",
+                        describeNodes("is served at a former address.", "are served at former addresses."),
+                        describeCause() + "A restarted router would not use the same server. Correct the DNS record, or"
+                                + " see docs/reference/router.md#host-names.",
+                        "");
             case STALE_SEEDS ->
                 headline(
                         "seed",
