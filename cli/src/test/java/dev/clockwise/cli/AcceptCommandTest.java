@@ -8,10 +8,14 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,7 +102,10 @@ class AcceptCommandTest {
         RoutedFile router = startRouterAndAwaitMarks();
         swapDataFiles();
         await().untilAsserted(() -> assertThat(status(router).text().replaceAll("\\s+", " "))
-                .contains("has the data of node \"a\"", "has the data of node \"b\""));
+                .contains(
+                        "has the data of node \"a\"",
+                        "has the data of node \"b\"",
+                        "clockwise accept -t " + site.file + " a"));
         assertRefused("move --remove a --yes --force", "has the data of node");
         assertRefused("audit --remove --trust-file --yes", "has the data of node");
 
@@ -135,6 +142,35 @@ class AcceptCommandTest {
 
         assertThat(resources.add(foreign.connect()).call("KEYS foreign*")).startsWith("*" + FOREIGN_KEYS);
         assertThat(run.text().replaceAll("\\s+", " ")).contains("new to this fleet and not empty");
+    }
+
+    @Test
+    void keysThatAppearAtATargetDuringThePromptAreKept() throws Exception {
+        String target = site.start("new");
+        InputStream lateAnswer = new InputStream() {
+            private final InputStream answer = new ByteArrayInputStream("yes\n".getBytes(StandardCharsets.UTF_8));
+
+            @Override
+            public int read() throws IOException {
+                site.at(
+                        "new",
+                        "MSET "
+                                + ReplicatedSite.keys()
+                                        .map(key -> "foreign" + key + " x")
+                                        .collect(Collectors.joining(" ")));
+                return answer.read();
+            }
+
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                return super.read(buffer, offset, Math.min(length, 1));
+            }
+        };
+
+        CommandRun run = CommandRun.typing(lateAnswer, "move", "-t", site.file.toString(), "--replace", "a=" + target);
+
+        assertThat(site.at("new", "KEYS foreign*")).startsWith("*" + ReplicatedSite.KEYS);
+        assertThat(run.err()).contains("changed during the prompt");
     }
 
     @Test

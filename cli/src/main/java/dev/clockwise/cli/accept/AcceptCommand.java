@@ -119,7 +119,7 @@ public final class AcceptCommand implements Callable<Integer> {
     private static String describe(Verdict verdict, boolean replicated) {
         String origin = switch (verdict.status()) {
             case VERIFIED -> "It is empty, or is already marked for this node.";
-            case UNMARKED, UNVERIFIED -> "Its data is not known to belong to this fleet.";
+            case UNDECIDED, UNVERIFIED -> "Its data is not known to belong to this fleet.";
             case MISPLACED ->
                 "It has the data of node " + verdict.otherNode().quotedId() + ", possibly the only copy. To keep that"
                         + " data, give that node this address instead.";
@@ -129,7 +129,7 @@ public final class AcceptCommand implements Callable<Integer> {
                 : "the server's keys are served as this node's, and move, audit and reroute may delete them.";
         return "The server of node " + verdict.node().quotedId() + " at " + NodeAddress.of(verdict.node()) + " has "
                 + Formatting.plural(verdict.identity().keys(), "key") + ".\n" + origin
-                + (verdict.status() == Verdict.Status.VERIFIED ? "" : "\nIf you accept it, " + effect);
+                + (replicated && verdict.isTrusted() ? "" : "\nIf you accept it, " + effect);
     }
 
     private void printText(String text) {

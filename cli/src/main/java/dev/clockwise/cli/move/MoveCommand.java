@@ -212,6 +212,12 @@ public final class MoveCommand implements Callable<Integer> {
                 if (!confirm(preflight, options.throttle())) {
                     return reportNotMoved(location, preflight);
                 }
+                if (!yes) {
+                    requireSameServers(
+                            preflight,
+                            BusyIndicator.run(
+                                    terminal, "checking the servers", () -> runPreflight(source, current, after)));
+                }
             }
             return run(
                     location,
@@ -227,6 +233,14 @@ public final class MoveCommand implements Callable<Integer> {
         ClusterMove.Settings settings =
                 new ClusterMove.Settings(options.throttle(), credentials, allKeys, yes, force, json);
         return new ClusterMove(terminal, cluster, settings, uriPublisher).run(targetOptions, spec);
+    }
+
+    /** Fails if another server, whose keys the move could delete, has taken an address while the prompt was waiting. */
+    private static void requireSameServers(Preflight confirmed, Preflight latest) {
+        latest.unexpectedDataSince(confirmed).ifPresent(finding -> {
+            throw new CliException(
+                    "a server has changed during the prompt: " + finding.text() + "; nothing was changed");
+        });
     }
 
     private Preflight runPreflight(TopologySource source, Revision current, Topology after) {

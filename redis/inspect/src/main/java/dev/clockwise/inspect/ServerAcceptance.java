@@ -7,6 +7,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.IncarnationNames;
+import dev.clockwise.router.identity.MarkWriter;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
@@ -46,7 +47,11 @@ public final class ServerAcceptance implements AutoCloseable {
                 .map(factory::newClient)
                 .toList();
         identities.checkEach(others);
-        Verdict verdict = client.await("INFO", identities.check(client.async()));
+        Verdict verdict = identities.compare(client.await("INFO", identities.check(client.async())));
+        if (!verdict.identity().markReadable()) {
+            throw new MoveException("the mark of " + AsyncNodeClient.describe(client.node()) + " cannot be read: "
+                    + Verdict.ACL_REMEDY);
+        }
         if (memberOf(verdict.otherNode())
                 .filter(other ->
                         IncarnationNames.matchesRunId(other, verdict.identity().runId()))
@@ -68,8 +73,7 @@ public final class ServerAcceptance implements AutoCloseable {
         if (member.isEmpty()) {
             client.await(
                     "HSET",
-                    identities
-                            .verifier()
+                    new MarkWriter(identities.verifier())
                             .accept(revision, verdict, client.async().withRawErrors()));
         } else if (!verdict.isTrusted()) {
             // Replication state that was loaded from disk is kept, so that a recovery can use an old backup.

@@ -5,7 +5,6 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
-import dev.clockwise.router.identity.Verdict.Status;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.topology.document.Revision;
 import java.util.LinkedHashMap;
@@ -41,15 +40,20 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
      */
     public Map<AsyncNodeClient, Verdict> checkAll(NodeClientFactory factory, List<AsyncNodeClient> clients) {
         Map<AsyncNodeClient, Verdict> verdicts = checkEach(clients);
-        // The first servers were checked before the fleet id was known.
-        verdicts.replaceAll((client, verdict) -> verifier.check(revision, client.node(), verdict.identity(), false));
-        if (verdicts.values().stream().anyMatch(this::lacksExpectedMark)) {
+        if (verdicts.values().stream()
+                .anyMatch(verdict -> verdict.isTrusted()
+                        && isInTopology(verdict)
+                        && !compare(verdict).isTrusted())) {
             factory.delay(RESTORE_WAIT_NANOS).join();
             verdicts.putAll(checkEach(List.copyOf(verdicts.keySet())));
-            verdicts.replaceAll(
-                    (client, verdict) -> lacksExpectedMark(verdict) ? verdict.withStatus(Status.UNVERIFIED) : verdict);
         }
+        verdicts.replaceAll((client, verdict) -> compare(verdict));
         return verdicts;
+    }
+
+    /** Repeats a check with the knowledge of all servers that have been checked since. */
+    Verdict compare(Verdict verdict) {
+        return verifier.checkAgainstOthers(revision, verdict.node(), verdict.identity(), false);
     }
 
     Map<AsyncNodeClient, Verdict> checkEach(List<AsyncNodeClient> clients) {
@@ -64,13 +68,6 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
         return verdicts;
     }
 
-    private boolean lacksExpectedMark(Verdict verdict) {
-        return verdict.status() == Status.UNMARKED
-                && verifier.fleetWasMarked()
-                && verdict.identity().markReadable()
-                && isInTopology(verdict);
-    }
-
     /** Describes why a server is not trusted, and what to do. */
     public String describe(Verdict verdict) {
         return isInTopology(verdict)
@@ -79,7 +76,8 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
                         + verdict.node().quotedId();
     }
 
-    private boolean isInTopology(Verdict verdict) {
+    /** Returns whether the server is in the current topology, and not only the target of its move. */
+    public boolean isInTopology(Verdict verdict) {
         return Endpoint.of(verdict.node()).isIn(revision.topology());
     }
 }

@@ -11,6 +11,7 @@ import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.identity.MarkWriter;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.document.Revision;
@@ -131,15 +132,12 @@ final class MoveConnections implements AutoCloseable {
 
     /** Verifies all servers of an unreplicated move, and marks them for their nodes before and after the move. */
     void verifyAndMark(Revision copying) {
+        MarkWriter marks = new MarkWriter(job.identityVerifier());
         job.waiter()
                 .awaitAll(
                         requireOwnData(copying, all()),
-                        verdict -> job.identityVerifier()
-                                .updateMark(
-                                        copying,
-                                        verdict,
-                                        connectionTo(verdict.node()).withRawErrors(),
-                                        false));
+                        verdict -> marks.update(
+                                copying, verdict, connectionTo(verdict.node()).withRawErrors(), false));
     }
 
     /**

@@ -10,7 +10,8 @@ import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
  * The result of checking whose data the servers of a move have.
  *
  * @param findings a refusal for each server with another node's data, or with data of unknown origin
- * @param unknownServers the servers that show no sign of having been in this fleet, whatever their addresses suggest
+ * @param unknownServers the joining servers that show no sign of having been in this fleet, whatever their addresses suggest
  */
 record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers) {
 
@@ -35,21 +36,16 @@ record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers
         Set<String> servers =
                 participants.all().stream().map(MovingKeys::server).collect(Collectors.toSet());
         ServerIdentities identities = new ServerIdentities(new IdentityVerifier(Instant.now()), copying);
-        Collection<Verdict> verdicts = identities.checkAll(factory, clients).values();
-        List<PreflightFinding> findings = verdicts.stream()
-                .filter(verdict -> !verdict.isTrusted() && servers.contains(MovingKeys.server(verdict.node())))
-                .map(verdict ->
-                        new PreflightFinding(PreflightFinding.Level.REFUSED, "identity", identities.describe(verdict)))
-                .toList();
-        boolean signExpected =
-                identities.verifier().fleetWasMarked() || copying.replication().isPresent();
-        return new IdentityCheck(
-                findings,
-                verdicts.stream()
-                        .filter(verdict -> signExpected
-                                && verdict.status() == Verdict.Status.UNMARKED
-                                && verdict.identity().incarnation().isEmpty())
-                        .map(verdict -> MovingKeys.server(verdict.node()))
-                        .collect(Collectors.toSet()));
+        IdentityCheck result = new IdentityCheck(new ArrayList<>(), new HashSet<>());
+        for (Verdict verdict : identities.checkAll(factory, clients).values()) {
+            String server = MovingKeys.server(verdict.node());
+            if (verdict.status() == Verdict.Status.UNVERIFIED && !identities.isInTopology(verdict)) {
+                result.unknownServers.add(server);
+            } else if (!verdict.isTrusted() && servers.contains(server)) {
+                result.findings.add(
+                        new PreflightFinding(PreflightFinding.Level.REFUSED, "identity", identities.describe(verdict)));
+            }
+        }
+        return result;
     }
 }

@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.MarkWriter;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.identity.Verdict.Status;
@@ -17,6 +18,8 @@ import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.topology.document.Revision;
 import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,13 +48,17 @@ public final class IdentityGuard {
     /** How long to wait before trying again to write a mark that the server's ACL has denied. */
     private static final long DENIED_RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    /** When a node's server was replaced, and the run id of the previous one. */
+    private record Replacement(long atNanos, String previousRunId) {}
+
     private final IdentityVerifier verifier;
+    private final MarkWriter marks;
     private final EventLoop clock;
     private final long startedAtNanos;
     private final Topology initialTopology;
     private final boolean writesMarks;
     private final Predicate<Node> needsFlush;
-    private final Map<Endpoint, Long> replacedAtNanos = new ConcurrentHashMap<>();
+    private final Map<Endpoint, Replacement> replacements = new ConcurrentHashMap<>();
     private final Map<Endpoint, Long> deniedAtNanos = new ConcurrentHashMap<>();
     private volatile boolean startupComplete;
 
@@ -63,6 +70,7 @@ public final class IdentityGuard {
      */
     IdentityGuard(Environment environment, Topology initialTopology, boolean writesMarks, Predicate<Node> needsFlush) {
         this.verifier = new IdentityVerifier(environment.now());
+        this.marks = new MarkWriter(verifier);
         this.clock = environment.loops().get(0);
         this.startedAtNanos = LoopClock.nanoTime(clock);
         this.initialTopology = initialTopology;
@@ -81,12 +89,13 @@ public final class IdentityGuard {
                         return;
                     }
                     Verdict verdict = verifier.check(revision, node, identity, isEjected(table, node));
-                    if (mustReject(verdict, replicated)) {
+                    // A working address is not given up for an unverified server.
+                    if (mustReject(verdict, replicated || (handshake.isAddressProbe() && expectsMark(node)))) {
                         handshake.reject(verdict.problemAndRemedy());
                     } else if (handshake.role() == ConnectionRole.ROUTER && !handshake.isAddressProbe()) {
                         handshake.setBeforeAccept(() -> {
                             record(revision, verdict);
-                            return replicated || verdict.status() == Status.UNMARKED
+                            return replicated || verdict.status() == Status.UNDECIDED
                                     ? CompletableFuture.completedFuture(null)
                                     : updateMark(revision, verdict, handshake.client(), false);
                         });
@@ -118,7 +127,7 @@ public final class IdentityGuard {
                     || !connection.runId().equals(runId)) {
                 return;
             }
-            Verdict verdict = decide(verifier.check(table.revision(), node, identity, isEjected(table, node)));
+            Verdict verdict = decide(table.revision(), node, identity);
             if (mustReject(verdict, false)) {
                 connection.drop(verdict.problemAndRemedy());
             } else {
@@ -130,19 +139,15 @@ public final class IdentityGuard {
     }
 
     /** Adopts an unmarked server, unless other routers should have marked it before this one started. */
-    private Verdict decide(Verdict verdict) {
-        if (verdict.status() != Status.UNMARKED) {
-            return verdict;
-        }
-        boolean markExpected = verifier.fleetWasMarked()
-                && Endpoint.of(verdict.node()).isIn(initialTopology)
-                && !hasStatus(verdict.node(), Status.VERIFIED);
-        return verdict.withStatus(markExpected ? Status.UNVERIFIED : Status.VERIFIED);
+    private Verdict decide(Revision revision, Node node, ServerIdentity identity) {
+        boolean mayBeUnmarked = !Endpoint.of(node).isIn(initialTopology) || hasStatus(node, Status.VERIFIED);
+        Verdict verdict = verifier.checkAgainstOthers(revision, node, identity, mayBeUnmarked);
+        return verdict.isTrusted() ? verdict.withStatus(Status.VERIFIED) : verdict;
     }
 
-    private boolean mustReject(Verdict verdict, boolean replicated) {
+    private boolean mustReject(Verdict verdict, boolean requireProof) {
         return verdict.status() == Status.MISPLACED
-                || (verdict.status() == Status.UNVERIFIED && (replicated || needsFlush.test(verdict.node())));
+                || (verdict.status() == Status.UNVERIFIED && (requireProof || needsFlush.test(verdict.node())));
     }
 
     private static boolean isEjected(RoutingTable table, Node node) {
@@ -152,21 +157,20 @@ public final class IdentityGuard {
     /** Returns whether every node that may share the server under another address has had time to connect to it. */
     private boolean mayConfirm(RoutingTable table, Node node) {
         if (!startupComplete
-                && (LoopClock.nanoTime(clock) - startedAtNanos >= PROVISIONAL_NANOS
+                && (!isWithin(startedAtNanos, PROVISIONAL_NANOS)
                         || table.active().stream().map(verifier::lastVerdict).allMatch(Optional::isPresent))) {
             startupComplete = true;
         }
-        return startupComplete && !isWithin(replacedAtNanos, node, PROVISIONAL_NANOS);
+        Replacement replacement = replacements.get(Endpoint.of(node));
+        return startupComplete && (replacement == null || !isWithin(replacement.atNanos(), PROVISIONAL_NANOS));
     }
 
     private void record(Revision revision, Verdict verdict) {
         Node node = verdict.node();
-        String runId = verdict.identity().runId();
-        if (verifier.lastVerdict(node)
-                .filter(last -> !last.identity().runId().equals(runId))
-                .isPresent()) {
-            replacedAtNanos.put(Endpoint.of(node), LoopClock.nanoTime(clock));
-        }
+        runIdOf(node)
+                .filter(previous -> !previous.equals(verdict.identity().runId()))
+                .ifPresent(previous ->
+                        replacements.put(Endpoint.of(node), new Replacement(LoopClock.nanoTime(clock), previous)));
         if (verdict.status() == Status.UNVERIFIED && !hasStatus(node, Status.UNVERIFIED) && expectsMark(node)) {
             LOG.warn("node {} is served, but has {}", node.quotedId(), verdict.problemAndRemedy());
         }
@@ -178,12 +182,13 @@ public final class IdentityGuard {
         if (!expectsMark(node)) {
             return CompletableFuture.completedFuture(null);
         }
-        return verifier.updateMark(revision, verdict, client, confirm).thenAccept(allowed -> {
+        return marks.update(revision, verdict, client, confirm).thenAccept(allowed -> {
             if (!allowed && deniedAtNanos.put(Endpoint.of(node), LoopClock.nanoTime(clock)) == null) {
                 LOG.warn(
                         "the server of node {} cannot be marked, so another server at its address would go"
-                                + " unnoticed: allow +hgetall +hset +hdel on clockwise:replication",
-                        node.quotedId());
+                                + " unnoticed: {}",
+                        node.quotedId(),
+                        Verdict.ACL_REMEDY);
             }
         });
     }
@@ -193,12 +198,16 @@ public final class IdentityGuard {
     }
 
     private boolean isMarkDenied(Node node) {
-        return isWithin(deniedAtNanos, node, DENIED_RETRY_NANOS);
+        Long atNanos = deniedAtNanos.get(Endpoint.of(node));
+        return atNanos != null && isWithin(atNanos, DENIED_RETRY_NANOS);
     }
 
-    private boolean isWithin(Map<Endpoint, Long> eventNanos, Node node, long durationNanos) {
-        Long atNanos = eventNanos.get(Endpoint.of(node));
-        return atNanos != null && LoopClock.nanoTime(clock) - atNanos < durationNanos;
+    private boolean isWithin(long eventNanos, long durationNanos) {
+        return LoopClock.nanoTime(clock) - eventNanos < durationNanos;
+    }
+
+    private Optional<String> runIdOf(Node node) {
+        return verifier.lastVerdict(node).map(last -> last.identity().runId());
     }
 
     private boolean hasStatus(Node node, Status status) {
@@ -214,20 +223,40 @@ public final class IdentityGuard {
                 .isPresent();
     }
 
-    /** Returns a problem for each node that is served although its server's data is of unknown origin. */
+    /** Returns a problem for each unreplicated node that is served although its server may be the wrong one. */
     public List<HealthProblem> problems(RoutingTable table) {
-        return table.active().stream()
-                .filter(node -> table.membership() == null && expectsMark(node))
-                .flatMap(node -> verifier.lastVerdict(node).stream())
-                .filter(last -> last.status() == Status.UNVERIFIED)
-                .map(last -> new HealthProblem(HealthCause.UNVERIFIED_SERVER, last.node(), last.problemAndRemedy()))
-                .toList();
+        List<HealthProblem> problems = new ArrayList<>();
+        Map<String, Node> nodesByRunId = new HashMap<>();
+        for (Node node : table.membership() == null ? table.active() : List.<Node>of()) {
+            verifier.lastVerdict(node).ifPresent(last -> {
+                Node other = nodesByRunId.putIfAbsent(last.identity().runId(), node);
+                if (last.status() == Status.UNVERIFIED && expectsMark(node)) {
+                    problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, last.problemAndRemedy()));
+                } else if (other != null && hadDistinctServers(node, other)) {
+                    String detail =
+                            "one server at the addresses of nodes " + other.quotedId() + " and " + node.quotedId()
+                                    + ", which had separate servers: correct the addresses or the DNS records";
+                    problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, other, detail));
+                    problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, detail));
+                }
+            });
+        }
+        return problems;
+    }
+
+    private boolean hadDistinctServers(Node first, Node second) {
+        Replacement ofFirst = replacements.get(Endpoint.of(first));
+        Replacement ofSecond = replacements.get(Endpoint.of(second));
+        return ofFirst != null
+                && ofSecond != null
+                && !ofFirst.previousRunId().equals(ofSecond.previousRunId())
+                && !MovingKeys.server(first).equals(MovingKeys.server(second));
     }
 
     /** Forgets the nodes that have left the topology or changed their addresses. */
     void onTableAccepted(RoutingTable table) {
         verifier.retainNodesOf(table.revision());
-        replacedAtNanos.keySet().removeIf(endpoint -> !table.has(endpoint));
+        replacements.keySet().removeIf(endpoint -> !table.has(endpoint));
         deniedAtNanos.keySet().removeIf(endpoint -> !table.has(endpoint));
     }
 }

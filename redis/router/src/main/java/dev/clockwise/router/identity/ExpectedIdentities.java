@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class ExpectedIdentities {
     private static final int SCOPE_LENGTH = 12;
 
     private final Revision revision;
+    private final Set<String> scopes = new TreeSet<>();
     private final Map<String, Node> nodesByField = new HashMap<>();
     private final Map<String, Set<String>> fieldsByServer = new HashMap<>();
     private final Map<String, Member> membersByServer = new HashMap<>();
@@ -41,6 +43,7 @@ final class ExpectedIdentities {
     private void add(Topology topology, List<Member> members) {
         String ids = topology.nodes().stream().map(Node::id).sorted().collect(Collectors.joining("\n"));
         String scope = Sha1.hex(RespConversions.toArgument(ids)).substring(0, SCOPE_LENGTH);
+        scopes.add(scope);
         for (Node node : topology.nodes()) {
             String field = Mark.nodeField(scope, node.id());
             nodesByField.putIfAbsent(field, node);
@@ -68,6 +71,18 @@ final class ExpectedIdentities {
 
     Revision revision() {
         return revision;
+    }
+
+    /** Returns the scopes of the topologies before and after the move, separated by a space. */
+    String scopes() {
+        return String.join(" ", scopes);
+    }
+
+    /** Returns the server's fleet ids that were written for these node ids, and not by a topology that shares the server. */
+    List<String> fleetIdsIn(ServerIdentity identity) {
+        return identity.fleetIds().stream()
+                .filter(id -> scopes.stream().anyMatch(identity.field(id)::contains))
+                .toList();
     }
 
     Set<String> servers() {

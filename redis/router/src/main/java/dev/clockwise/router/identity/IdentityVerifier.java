@@ -2,45 +2,31 @@ package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.identity.Verdict.Status;
-import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a server's data belongs to a node, and maintains the {@link Mark} that later decisions depend on. A
- * topology document has no fleet id, so one instance remembers the servers and fleet ids that its process has verified.
- * Thread-safe.
+ * Decides whether a server's data belongs to a node. One instance remembers the servers that its process has used, and
+ * so notices when one is replaced. Thread-safe.
  */
 public final class IdentityVerifier {
 
     /** The last verdict that was recorded for a node at one address, and what the topology expected at that time. */
     private record Observation(Verdict verdict, ExpectedIdentities expected) {}
 
-    private final Instant createdAt;
+    private final FleetIds fleetIds;
     private final Map<List<String>, Observation> observations = new HashMap<>();
-
-    /** The fleet ids on verified servers, oldest first.  */
-    private final NavigableSet<String> fleetIds = new TreeSet<>();
-
-    /** The node fields that this process has last written or confirmed, by server. */
-    private final Map<String, Set<String>> maintainedFields = new HashMap<>();
-
-    private boolean fleetWasMarked;
     private @Nullable ExpectedIdentities latest;
 
     /** Creates a verifier. The time becomes part of the fleet id, if the fleet has none yet. */
     public IdentityVerifier(Instant now) {
-        this.createdAt = now;
+        this.fleetIds = new FleetIds(now);
     }
 
     /** Returns whether the node's server is identified by an incarnation rather than a mark. */
@@ -56,6 +42,9 @@ public final class IdentityVerifier {
     public synchronized Verdict check(Revision revision, Node node, ServerIdentity identity, boolean requireProof) {
         ExpectedIdentities expected = expected(revision);
         Observation last = observations.get(keyOf(node));
+        if (requireProof) {
+            fleetIds.learnMostCommonCandidates();
+        }
         Member member = expected.memberAt(node);
         if (member != null && IncarnationNames.matchesRunId(member, identity.runId())) {
             return new Verdict(Status.VERIFIED, node, Node.NONE, identity);
@@ -78,6 +67,21 @@ public final class IdentityVerifier {
                         node,
                         Node.NONE,
                         identity));
+    }
+
+    /**
+     * Like {@link #check}, for use after the other servers have been {@linkplain #record recorded}. A server that lacks
+     * their fleet id is then unverified, unless {@code mayBeUnmarked} is set.
+     */
+    public synchronized Verdict checkAgainstOthers(
+            Revision revision, Node node, ServerIdentity identity, boolean mayBeUnmarked) {
+        fleetIds.learnMostCommonCandidates();
+        Verdict verdict = check(revision, node, identity, false);
+        boolean lacksProof =
+                revision.replication().isPresent() ? identity.incarnation().isEmpty() : fleetIds.hasCandidates();
+        return verdict.status() == Status.UNDECIDED && lacksProof && identity.markReadable() && !mayBeUnmarked
+                ? verdict.withStatus(Status.UNVERIFIED)
+                : verdict;
     }
 
     private static boolean wasUsedBy(Member other, @Nullable Member own, ServerIdentity identity) {
@@ -145,9 +149,9 @@ public final class IdentityVerifier {
         if (identity.fields().containsKey(Mark.UNVERIFIED)) {
             return Status.UNVERIFIED;
         }
-        boolean undecided = last == null || last.verdict().status() == Status.UNMARKED || !identity.hasRunId();
+        boolean undecided = last == null || last.verdict().status() == Status.UNDECIDED || !identity.hasRunId();
         if (undecided && (!requireProof || isSameRun(last, identity))) {
-            return namesNode ? Status.VERIFIED : Status.UNMARKED;
+            return Status.UNDECIDED;
         }
         // Node ids such as "cache-1" are not unique, so they suffice only if there is no fleet id to compare.
         return namesNode && fleetIds.isEmpty() ? Status.VERIFIED : Status.UNVERIFIED;
@@ -158,12 +162,16 @@ public final class IdentityVerifier {
         ExpectedIdentities expected = expected(revision);
         Observation last = observations.put(keyOf(verdict.node()), new Observation(verdict, expected));
         ServerIdentity identity = verdict.identity();
-        if (verdict.status() == Status.VERIFIED && expected.isMarkedFor(verdict.node(), identity)) {
-            fleetIds.addAll(identity.fleetIds());
-            fleetWasMarked |= last == null
-                    && expected.fieldsAt(verdict.node()).stream()
-                            .map(identity::field)
-                            .anyMatch(Mark.CONFIRMED::equals);
+        List<String> ids = expected.fleetIdsIn(identity);
+        if (verdict.status() == Status.VERIFIED) {
+            fleetIds.addAll(ids);
+        }
+        if (last == null
+                && verdict.isTrusted()
+                && expected.fieldsAt(verdict.node()).stream()
+                        .map(identity::field)
+                        .anyMatch(Mark.CONFIRMED::equals)) {
+            ids.forEach(id -> fleetIds.addCandidate(id, ExpectedIdentities.serverOf(verdict.node())));
         }
     }
 
@@ -172,104 +180,17 @@ public final class IdentityVerifier {
         return Optional.ofNullable(observations.get(keyOf(node))).map(Observation::verdict);
     }
 
-    /** Returns whether routers had marked some server before this process saw it, so that all should have marks. */
-    public synchronized boolean fleetWasMarked() {
-        return fleetWasMarked;
-    }
-
-    /**
-     * Brings an unreplicated server's mark up to date. Sends nothing if it already is.
-     *
-     * @param client must report error replies as {@link NodeClient.CommandFailure}
-     * @param confirm whether the mark shall keep other nodes away from the server
-     * @return a future with false if the server's ACL denies the update
-     */
-    public CompletableFuture<Boolean> updateMark(
-            Revision revision, Verdict verdict, NodeClient client, boolean confirm) {
-        if (!verdict.identity().markReadable()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return markFor(revision, verdict, confirm)
-                .write(client)
-                .handle((done, error) -> error == null
-                        || !ServerIdentity.isDenial(
-                                NodeClient.CommandFailure.of(error).error()));
-    }
-
-    /**
-     * Marks an unreplicated server for its node, whatever data it has.
-     *
-     * @param client must report error replies as {@link NodeClient.CommandFailure}
-     */
-    public CompletableFuture<?> accept(Revision revision, Verdict verdict, NodeClient client) {
-        return acceptedMarkFor(revision, verdict).write(client);
-    }
-
-    private synchronized Mark acceptedMarkFor(Revision revision, Verdict verdict) {
-        ServerIdentity identity = verdict.identity();
-        Mark mark = markFor(revision, verdict.withStatus(Status.VERIFIED), true);
-        mark.set(Mark.ACCEPTED, identity.runId());
-        removeOtherFleets(mark, identity);
-        expected(revision).otherNodesIn(identity, verdict.node()).forEach((field, other) -> {
-            if (!isSameRun(observations.get(keyOf(other)), identity)) {
-                mark.remove(field);
-            }
-        });
-        return mark;
-    }
-
-    private synchronized Mark markFor(Revision revision, Verdict verdict, boolean confirm) {
-        ServerIdentity identity = verdict.identity();
-        Mark mark = new Mark(identity);
-        if (!verdict.isTrusted()) {
-            mark.set(Mark.UNVERIFIED, "1");
-            return mark;
-        }
-        mark.remove(Mark.UNVERIFIED);
-        if (fleetIds.isEmpty()) {
-            fleetIds.add(Mark.FLEET_PREFIX + createdAt.toEpochMilli() + "-" + identity.runId());
-        }
-        mark.set(fleetIds.first(), "1");
-        if (identity.isEmpty()) {
-            removeOtherFleets(mark, identity);
-        }
-        Set<String> fields = expected(revision).fieldsAt(verdict.node());
-        for (String field : fields) {
-            if (confirm) {
-                mark.set(field, Mark.CONFIRMED);
-            } else {
-                mark.setIfAbsent(field, identity.runId());
-            }
-        }
-        Set<String> former = maintainedFields.put(ExpectedIdentities.serverOf(verdict.node()), fields);
-        if (former != null) {
-            former.stream().filter(field -> !fields.contains(field)).forEach(mark::remove);
-        }
-        // Remove nodes that are known to be on another server, if they cannot have data here that is worth protecting.
-        expected(revision).otherNodesIn(identity, verdict.node()).forEach((field, other) -> {
-            Observation elsewhere = observations.get(keyOf(other));
-            if (elsewhere != null
-                    && !isSameRun(elsewhere, identity)
-                    && (identity.isEmpty() || (confirm && !identity.hasBindingField(field)))) {
-                mark.remove(field);
-            }
-        });
-        return mark;
-    }
-
-    /** Keeps this fleet from learning the id of the server's former fleet, and then trusting all of its servers. */
-    private void removeOtherFleets(Mark mark, ServerIdentity identity) {
-        identity.fleetIds().stream().filter(id -> !fleetIds.contains(id)).forEach(mark::remove);
+    FleetIds fleetIds() {
+        return fleetIds;
     }
 
     /** Forgets the nodes that a revision no longer has at their former addresses. */
     public synchronized void retainNodesOf(Revision revision) {
         ExpectedIdentities expected = expected(revision);
         observations.values().removeIf(last -> !expected.has(last.verdict().node()));
-        maintainedFields.keySet().retainAll(expected.servers());
     }
 
-    private ExpectedIdentities expected(Revision revision) {
+    synchronized ExpectedIdentities expected(Revision revision) {
         if (latest == null || !latest.revision().equals(revision)) {
             latest = new ExpectedIdentities(revision);
         }

@@ -21,10 +21,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Mark {
 
-    /**
-     * The prefix of a fleet id, which is the name of a field and continues with its creation time. Processes that start
-     * together may each create one. None is overwritten, and the oldest spreads to all servers.
-     */
+    /** The prefix of the {@link FleetIds}. Each id is the name of a field, whose value lists the fleet's scopes. */
     static final String FLEET_PREFIX = "fleet ";
 
     /** The field by which a router tells other processes that the server's data is of unknown origin. */

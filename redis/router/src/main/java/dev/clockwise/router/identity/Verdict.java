@@ -14,12 +14,18 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
     /** The prefix of every {@link #problem}, by which health classifies a rejected connection. */
     public static final String PROBLEM_PREFIX = "unexpected data: ";
 
+    /** The command in {@link #problemAndRemedy}. Callers that know the topology's location replace it. */
+    public static final String ACCEPT_COMMAND = "clockwise accept -t TOPOLOGY";
+
+    /** What to do if a server's ACL denies access to its mark. */
+    public static final String ACL_REMEDY = "allow +hgetall +hset +hdel on clockwise:replication";
+
     /** How the server's data relates to the node. */
     public enum Status {
         /** The server is empty, or its data is known to be the fleet's. */
         VERIFIED,
-        /** The server has no mark, and no other server was seen for the node. This is how existing fleets start. */
-        UNMARKED,
+        /** The server is the first one seen for the node, and nothing speaks for or against it yet. */
+        UNDECIDED,
         /** The server has keys of unknown origin. Nothing may be deleted from it automatically. */
         UNVERIFIED,
         /** The server has the data of another node, which is configured at another address. It must not be used. */
@@ -33,7 +39,7 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** Returns whether keys may be copied from, overwritten on and deleted from the server. */
     public boolean isTrusted() {
-        return status == Status.VERIFIED || status == Status.UNMARKED;
+        return status == Status.VERIFIED || status == Status.UNDECIDED;
     }
 
     /** Returns the replication state that a claim must discard because it is another node's, or an empty string. */
@@ -53,6 +59,7 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
     /** Describes why the server is not trusted, and what to do. */
     public String problemAndRemedy() {
         return problem() + ": correct the address, the DNS record or the data files of node " + node.quotedId()
-                + ", or, if this server is right, run clockwise accept " + Formatting.shellQuote(node.id());
+                + ", or, if this server is right, " + (identity.markReadable() ? "" : ACL_REMEDY + " and ") + "run "
+                + ACCEPT_COMMAND + " " + Formatting.shellQuote(node.id());
     }
 }

@@ -24,6 +24,7 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -210,6 +211,52 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    void startingRouterReportsTheServerWhoseFleetIdDiffersFromTheOthers() throws Exception {
+        RedisServer serverC = startNonempty();
+        RedisServer twin = startNonempty();
+        Node[] nodes = {node('a', addressA), node('b', addressB), TestFleet.node('c', serverC.port())};
+        Router first = connect(OPTIONS, nodes);
+        Router other = connect(
+                OPTIONS, TestFleet.nodes(Collections.nCopies(3, twin.port())).toArray(Node[]::new));
+        awaitMark(serverB, "b");
+        awaitMark(serverC, "c");
+        awaitMark(twin, "a");
+        resources.close(first);
+        resources.close(other);
+
+        redirect(addressA, twin.port());
+
+        awaitCauses(connect(OPTIONS, nodes), HealthCause.UNVERIFIED_SERVER);
+    }
+
+    @Test
+    void sharingOneServerWithAnotherTopologyDoesNotVerifyItsOtherServers() throws Exception {
+        RedisServer unshared = startNonempty();
+        connect(OPTIONS, node('x', addressB), TestFleet.node('y', unshared.port()));
+        awaitMark(serverB, "x");
+        awaitMark(unshared, "y");
+        Router router = connectAndAwaitMarks(OPTIONS);
+        call(serverB, "CONFIG RESETSTAT");
+        await().until(() -> call(serverB, "INFO commandstats").matches("(?s).*hgetall:calls=\\d\\d.*"));
+
+        redirect(addressA, unshared.port());
+
+        awaitCauses(router, HealthCause.UNVERIFIED_SERVER);
+    }
+
+    @Test
+    void nodesThatEndUpOnTheSameEmptyServerAreReported() throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS);
+        RedisServer restartedB = resources.add(RedisServer.start());
+        redirect(addressA, restartedB.port());
+        redirect(addressB, restartedB.port());
+        awaitCauses(router, HealthCause.UNVERIFIED_SERVER, HealthCause.UNVERIFIED_SERVER);
+
+        redirect(addressA, serverA.port());
+        awaitCauses(router);
+    }
+
+    @Test
     void rerouteFlushesARestoredServerButNotAnUnknownOne() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS.withPolicy(FailurePolicy.REROUTE));
         call(serverA, "SAVE");
@@ -260,8 +307,8 @@ class StandaloneIdentityTest {
         return connect(options, node('a', addressA), node('b', addressB));
     }
 
-    private Router connect(FleetOptions options, Node first, Node second) {
-        return resources.add(Router.connect(new FixedTopologySource(Topology.of(first, second)), options));
+    private Router connect(FleetOptions options, Node... nodes) {
+        return resources.add(Router.connect(new FixedTopologySource(Topology.of(nodes)), options));
     }
 
     private Router connectAndAwaitMarks(FleetOptions options) {

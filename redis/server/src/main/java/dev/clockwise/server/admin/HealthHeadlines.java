@@ -5,6 +5,7 @@ import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.server.admin.Headline.Level;
 import dev.clockwise.server.admin.RouterView.NodeView;
 import dev.clockwise.topology.text.Formatting;
@@ -454,7 +455,10 @@ public final class HealthHeadlines {
                 .map(report -> report.problem().detail())
                 .distinct()
                 .limit(MAX_LISTED_NAMES)
-                .map(detail -> "Found " + Formatting.truncate(detail, 2 * MAX_DETAIL_LENGTH) + ". ")
+                .map(detail -> "Found "
+                        + Formatting.truncate(detail, 2 * MAX_DETAIL_LENGTH)
+                                .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept"))
+                        + ". ")
                 .collect(Collectors.joining());
     }
 
