@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,16 @@ class LingeringCloseTest {
     @ParameterizedTest
     @CsvSource({"plaintext, ''", "TLSv1.2, ''", "TLSv1.3, ''", "plaintext, QUIT", "TLSv1.3, QUIT", "plaintext, *x"})
     void workerReceivesEveryPoppedJob(String protocol, String lastRequest) throws Exception {
+        assertReceivesEveryJob(protocol, lastRequest, Duration.ZERO);
+    }
+
+    @Test
+    @Tag("long")
+    void slowWorkerHasUntilTheDrainDeadline() throws Exception {
+        assertReceivesEveryJob(PLAINTEXT, "", Duration.ofSeconds(11));
+    }
+
+    private void assertReceivesEveryJob(String protocol, String lastRequest, Duration firstJob) throws Exception {
         try (TestServer site = startRouter(protocol);
                 TestClient direct = redis.connect()) {
             direct.call("RPUSH jobs" + (" " + "j".repeat(JOB_BYTES)).repeat(IN_FLIGHT));
@@ -59,6 +70,7 @@ class LingeringCloseTest {
                 drained = drain(site);
                 await().until(() -> site.listener().clients().all().stream()
                         .allMatch(client -> client.session().isClosing()));
+                Thread.sleep(firstJob.toMillis());
 
                 for (int job = 0; job < IN_FLIGHT; job++) {
                     worker.getOutputStream().write(POP.getBytes(US_ASCII));
@@ -77,6 +89,10 @@ class LingeringCloseTest {
     void drainEndsAlthoughAnIdleClientStaysConnected() throws Exception {
         try (TestServer site = startRouter("TLSv1.3");
                 TestClient idle = new TestClient(connect(site, "TLSv1.3"))) {
+            idle.send("CLIENT SETNAME pool\r\nSELECT 0\r\n".getBytes(US_ASCII));
+            idle.read();
+            idle.read();
+            assertThat(idle.call("SET k v")).isEqualTo("+OK\r\n");
             assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
 
             drain(site).get(1, TimeUnit.MINUTES);
@@ -86,7 +102,7 @@ class LingeringCloseTest {
     }
 
     private static CompletableFuture<Void> drain(TestServer site) {
-        return CompletableFuture.runAsync(() -> site.listener().drain(Duration.ofHours(1)));
+        return CompletableFuture.runAsync(() -> site.server().drain(Duration.ofHours(1)));
     }
 
     private TestServer startRouter(String protocol) throws IOException {

@@ -172,9 +172,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
         if (outputClosed || !receivedData) {
             abort();
         } else if (!lingering) {
-            // Only a rejected client's session is already closed. That client is usually in the middle of a request.
-            LingeringClose linger =
-                    new LingeringClose(session.isClosed() || !session.requests().isEmpty());
+            LingeringClose linger = new LingeringClose(session);
             channel.pipeline().addFirst(linger);
             setReading(true);
             lingering = true;

@@ -74,6 +74,8 @@ public final class ClientSession {
     private boolean serving;
     private boolean inputClosed;
     private boolean closingWithError;
+    private boolean pipelined;
+    private boolean draining;
     private boolean closing;
     private boolean closed;
 
@@ -181,6 +183,7 @@ public final class ClientSession {
 
     /** Reserves the next position in the reply queue. */
     public PendingReply nextReply() {
+        pipelined = pipelined || unanswered() > 0;
         PendingReply pending = new PendingReply(this);
         replies.add(pending);
         return pending;
@@ -334,6 +337,7 @@ public final class ClientSession {
     public void drain() {
         loop.eventLoop().execute(() -> {
             if (!closed) {
+                draining = true;
                 closeGracefully();
             }
         });
@@ -429,6 +433,15 @@ public final class ClientSession {
     /** Returns whether the session is closed or is only writing its remaining replies. */
     public boolean isClosing() {
         return closing || closed;
+    }
+
+    /** Returns whether the client has ever sent a request while a node had yet to answer an earlier one. */
+    boolean hasPipelined() {
+        return pipelined;
+    }
+
+    boolean isDraining() {
+        return draining;
     }
 
     public boolean isClosed() {

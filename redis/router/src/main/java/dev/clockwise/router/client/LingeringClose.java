@@ -13,20 +13,26 @@ import java.util.concurrent.TimeUnit;
  * more, sends a TCP reset, which discards the replies that are still in transit.
  */
 final class LingeringClose extends ChannelInboundHandlerAdapter {
-    /** The wait for a client that sends nothing. An idle connection in a pool does not notice the end of the output. */
+    /** The wait for a client without unread replies. An idle connection in a pool does not notice the end of the output. */
     private static final long IDLE_SECONDS = 1;
 
+    /** The wait for other clients, except at shutdown, when the drain deadline applies. */
     private static final long MAX_SECONDS = 10;
 
-    private boolean clientIsSending;
+    private final ClientSession session;
+    private boolean maySendBeforeReading;
 
-    LingeringClose(boolean clientIsSending) {
-        this.clientIsSending = clientIsSending;
+    LingeringClose(ClientSession session) {
+        this.session = session;
+        // Only a rejected client's session is already closed. That client is usually in the middle of a request.
+        maySendBeforeReading = session.hasPipelined()
+                || session.isClosed()
+                || !session.requests().isEmpty();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        clientIsSending = true;
+        maySendBeforeReading = true;
         ReferenceCountUtil.release(message);
     }
 
@@ -37,12 +43,14 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
             Future<?> unused = socket.shutdownOutput();
         });
         closeAfter(socket, IDLE_SECONDS, false);
-        closeAfter(socket, MAX_SECONDS, true);
+        if (!session.isDraining()) {
+            closeAfter(socket, MAX_SECONDS, true);
+        }
     }
 
     private void closeAfter(DuplexChannel socket, long seconds, boolean evenIfSending) {
         Runnable close = () -> {
-            if (evenIfSending || !clientIsSending) {
+            if (evenIfSending || !maySendBeforeReading) {
                 Future<?> unused = socket.close();
             }
         };

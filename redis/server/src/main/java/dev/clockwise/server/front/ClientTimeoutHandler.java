@@ -136,10 +136,14 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns whether the idle timeout has expired. A client that is waiting for a reply or is subscribed is not idle.
+     * Returns whether the idle timeout has expired. A client that is waiting for a reply, is subscribed, or is reading
+     * its last replies is not idle.
      */
     private boolean isIdle(long nowNanos) {
-        if (bytesReceived != bytesAtLastCheck || session.inFlight() > 0 || session.isSubscribed()) {
+        if (bytesReceived != bytesAtLastCheck
+                || session.inFlight() > 0
+                || session.isSubscribed()
+                || session.isClosed()) {
             bytesAtLastCheck = bytesReceived;
             lastActiveNanos = nowNanos;
         }
