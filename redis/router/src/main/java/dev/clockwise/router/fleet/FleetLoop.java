@@ -342,6 +342,11 @@ public final class FleetLoop {
         return environment.random();
     }
 
+    /** Returns a line for each of a node's host names that no longer resolves to the address in use. Thread-safe. */
+    public Stream<String> staleAddresses(Node node) {
+        return Stream.ofNullable(environment.hostResolver()).flatMap(resolver -> resolver.staleAddresses(node));
+    }
+
     public EventLoop eventLoop() {
         return loop;
     }

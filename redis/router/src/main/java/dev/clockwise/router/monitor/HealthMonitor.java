@@ -136,6 +136,8 @@ public final class HealthMonitor {
                         new HealthProblem(HealthCause.NODE_DOWN, node, "the node has not passed its health checks"));
             }
             addSentinelProblems(node, knownProblems);
+            loop.staleAddresses(node)
+                    .forEach(detail -> knownProblems.add(new HealthProblem(HealthCause.STALE_ADDRESS, node, detail)));
         }
         knownProblems.addAll(router.fleet().identities().problems(table));
         addTopologyProblems(table, knownProblems);

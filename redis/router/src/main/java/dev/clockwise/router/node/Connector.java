@@ -118,6 +118,10 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         return name.role.isFenced() && protocol != RedisProtocol.CONTROL;
     }
 
+    Node node() {
+        return node;
+    }
+
     CallQueue queue() {
         return queue;
     }

@@ -83,6 +83,10 @@ final class HostBinding {
         }
     }
 
+    Endpoint endpoint() {
+        return Endpoint.of(connector.node());
+    }
+
     boolean hasFullHandshake() {
         return connector.isFenced();
     }

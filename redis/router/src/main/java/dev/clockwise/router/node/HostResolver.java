@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.Node;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.resolver.HostsFileEntriesProvider;
@@ -29,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class HostResolver {
     private static final int MAX_TTL_SECONDS = 1;
+
+    /** How many intervals an unused name is kept at least. Short connections need its last answer if DNS fails. */
+    private static final int RETENTION_INTERVALS = 100;
+
     private static final String SYSTEM_HOSTS_FILE =
             File.separatorChar == '/' ? "/etc/hosts" : System.getenv("SystemRoot") + "/system32/drivers/etc/hosts";
 
@@ -56,6 +61,19 @@ public final class HostResolver {
             builder.nameServerProvider(new SingletonDnsServerAddressStreamProvider(parseNameServer(server)))
                     .searchDomains(List.of());
         }
+        var unused = BackgroundTasks.repeat(loop, interval.multipliedBy(RETENTION_INTERVALS), this::dropUnused);
+    }
+
+    /** Drops the trackers that have not been used since the last call. Runs in the event loop. */
+    private void dropUnused() {
+        for (String name : trackers.keySet()) {
+            trackers.computeIfPresent(name, (key, tracker) -> tracker.pollUsed() ? tracker : null);
+        }
+    }
+
+    /** Returns a line for each of a node's host names that no longer resolves to the address in use. */
+    public Stream<String> staleAddresses(Node node) {
+        return trackers.values().stream().flatMap(tracker -> Stream.ofNullable(tracker.staleAddress(node)));
     }
 
     private static InetSocketAddress parseNameServer(String server) {
@@ -74,8 +92,12 @@ public final class HostResolver {
         String host = server.host().toLowerCase(Locale.ROOT);
         return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)
                 ? null
-                : trackers.computeIfAbsent(
-                        host + ":" + server.port(), name -> new HostTracker(name, () -> resolve(host), interval, loop));
+                : trackers.compute(host + ":" + server.port(), (name, known) -> {
+                    HostTracker tracker =
+                            known == null ? new HostTracker(name, () -> resolve(host), interval, loop) : known;
+                    tracker.markUsed();
+                    return tracker;
+                });
     }
 
     /** Returns a host's IP addresses, sorted so that all processes prefer the same one. Runs in the event loop. */

@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.Node;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,8 +52,11 @@ final class HostTracker {
     /** Whether the address must be checked before the next connection uses it. */
     private boolean suspect = true;
 
+    /** For each node that uses this name, why the name's addresses are not in use. Empty if one of them is. */
+    private volatile Map<Endpoint, String> stale = Map.of();
+
+    private volatile boolean used;
     private boolean draining;
-    private boolean warned;
     private int omissions;
     private long omittedAtNanos;
     private CompletableFuture<?> lookup = CompletableFuture.completedFuture(null);
@@ -96,6 +101,22 @@ final class HostTracker {
         return lookupError;
     }
 
+    @Nullable
+    String staleAddress(Node node) {
+        return stale.isEmpty() ? null : stale.get(Endpoint.of(node));
+    }
+
+    void markUsed() {
+        used = true;
+    }
+
+    /** Returns whether the name has been used since the last call. Runs in the event loop. */
+    boolean pollUsed() {
+        boolean wasUsed = used;
+        used = !bindings.isEmpty();
+        return wasUsed || used;
+    }
+
     private void execute(Runnable task) {
         if (!loop.isShuttingDown()) {
             loop.execute(task);
@@ -105,6 +126,7 @@ final class HostTracker {
     /** Resolves the name and selects an address. This repeats while the name has connections. */
     private void refresh() {
         if (bindings.isEmpty()) {
+            stale = Map.of();
             suspect = true;
         } else if (selection.isDone()) {
             HostBinding prober = Collections.max(bindings, Comparator.comparing(HostBinding::hasFullHandshake));
@@ -148,7 +170,7 @@ final class HostTracker {
         long nowNanos = LoopClock.nanoTime(loop);
         if (answer.contains(current)) {
             omissions = 0;
-            warned = false;
+            stale = Map.of();
         } else if (omissions == 0 || nowNanos - omittedAtNanos >= interval.toNanos() * 3 / 4) {
             omissions++;
             omittedAtNanos = nowNanos;
@@ -202,14 +224,17 @@ final class HostTracker {
     /** Selects an address when no other one was accepted. A rejected server may be accepted later, as after a resync. */
     private String fallback(Map<String, HostBinding.Probe> results) {
         if (isServing() || results.values().stream().anyMatch(HostBinding.Probe::accepted)) {
-            if (omissions >= MIN_OMISSIONS && !warned) {
-                warned = true;
-                LOG.warn(
-                        "{} resolves to {}, which cannot be used ({}), so {} stays in use while it works",
-                        name,
-                        answer,
-                        Objects.requireNonNull(results.get(answer.get(0))).reason(),
-                        current);
+            if (omissions >= MIN_OMISSIONS) {
+                String detail = name + " resolves to " + answer + ", which cannot be used ("
+                        + Objects.requireNonNull(results.get(answer.get(0))).reason() + "), so " + current
+                        + " stays in use while it works";
+                if (stale.isEmpty()) {
+                    LOG.warn("{}", detail);
+                }
+                stale = bindings.stream()
+                        .map(HostBinding::endpoint)
+                        .distinct()
+                        .collect(Collectors.toMap(endpoint -> endpoint, endpoint -> detail));
             }
             return current;
         }
@@ -234,7 +259,7 @@ final class HostTracker {
                             }
                             current = ip;
                             omissions = 0;
-                            warned = false;
+                            stale = Map.of();
                         },
                         loop);
     }

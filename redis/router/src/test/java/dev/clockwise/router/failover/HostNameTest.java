@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.Node;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.testing.MockDns;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.router.testing.TestFleet;
@@ -178,8 +180,13 @@ class HostNameTest {
         dns.set(NAME, NEW_IP);
         Warnings.await(NEW_IP, "it is a replica", OLD_IP + " stays in use");
         assertServedBy(fleet, "old");
+        HealthMonitor monitor = HealthMonitor.startFor(fleet.router(), fleet.source());
+        await().untilAsserted(() -> assertThat(monitor.health().problems())
+                .anyMatch(problem -> problem.cause() == HealthCause.STALE_ADDRESS
+                        && problem.detail().contains(NEW_IP)));
         ask(newServer, "REPLICAOF NO ONE");
         awaitServedBy(fleet, "new");
+        assertThat(monitor.health().problems()).noneMatch(problem -> problem.cause() == HealthCause.STALE_ADDRESS);
     }
 
     @Test
