@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ConnectionProbe {
 
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** Slightly under ten seconds, so that the tenth of the callers' ticks is not missed. */
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(9500);
+
     private static final Pattern REJECTED = Pattern.compile(
             "((?:WRONGPASS |NOAUTH |ERR max number of clients|TLS connection failed(?!.*timed out)).*?)(?:\\): nothing was sent)?$");
 
@@ -27,6 +29,7 @@ public final class ConnectionProbe {
     private final EventLoop loop;
     private final String clientName;
     private final Supplier<NodeConnection> connector;
+    private final int delayMillis;
     private long dueNanos;
     private boolean running;
     private volatile @Nullable String rejection;
@@ -36,8 +39,10 @@ public final class ConnectionProbe {
         this.loop = loop;
         this.clientName = options.name() + ",probe";
         this.connector = connector;
-        // Spread the servers of a large fleet over the interval.
-        dueNanos = LoopClock.nanoTime(loop) + INTERVAL_NANOS + INTERVAL_NANOS / 5 * Math.floorMod(server.hashCode(), 5);
+        // Fibonacci hashing spreads similar names over ten seconds, and within each second.
+        int offsetMillis = Math.floorMod(server.hashCode() * 6181L, 10_000);
+        delayMillis = offsetMillis % 1000;
+        dueNanos = LoopClock.nanoTime(loop) + TimeUnit.SECONDS.toNanos(4 + offsetMillis / 1000);
     }
 
     /** Returns why the server rejects new connections, or null. Thread-safe. */
@@ -45,13 +50,17 @@ public final class ConnectionProbe {
         return rejection;
     }
 
-    /** Opens and closes a connection, at most once in five seconds. */
+    /** Opens and closes a connection, about once in ten seconds. */
     public void runIfDue() {
         if (running || LoopClock.nanoTime(loop) - dueNanos < 0) {
             return;
         }
         running = true;
         dueNanos = LoopClock.nanoTime(loop) + INTERVAL_NANOS;
+        var unused = loop.schedule(() -> BackgroundTasks.runGuarded(this::run), delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void run() {
         NodeConnection connection = connector.get();
         CompletableFuture<?> unused = NodeClient.over(connection)
                 .execute("CLIENT", "SETNAME", clientName)
@@ -66,6 +75,8 @@ public final class ConnectionProbe {
                         rejection = "new connections fail: " + Failure.sanitize(rejected.group(1));
                     } else if (!INCONCLUSIVE.matcher(error).find()) {
                         rejection = null;
+                    } else if (rejection == null) {
+                        dueNanos = LoopClock.nanoTime(loop) + INTERVAL_NANOS / 10;
                     }
                 });
     }
