@@ -30,13 +30,15 @@ class UserRotationTest {
     private Path folder;
 
     private final HttpClient http = HttpClient.newHttpClient();
+    private String clusterName = "c";
     private List<Integer> ports = List.of();
 
     private void configure(String tokens, String users) throws IOException {
         Files.writeString(
                 folder.resolve("server.yaml"),
                 "clockwise: 1\nadmin: { address: '127.0.0.1:" + ports.get(0) + "', token: [" + tokens
-                        + "] }\nclusters: [{ name: c, topology: t.yaml, nodes: { passwordFile: password }, listen: '127.0.0.1:"
+                        + "] }\nclusters: [{ name: " + clusterName
+                        + ", topology: t.yaml, nodes: { passwordFile: password }, listen: '127.0.0.1:"
                         + ports.get(1) + "', users: [" + users + "] }]");
     }
 
@@ -77,7 +79,7 @@ class UserRotationTest {
                         .doesNotContain("s3cret");
                 rotate(oldHash, newHash);
                 await().untilAsserted(() -> assertThat(Files.readString(log))
-                        .containsOnlyOnce("cannot reload")
+                        .containsOnlyOnce("cannot turn off")
                         .doesNotContain("s3cret", oldHash, newHash));
             } finally {
                 up.destroyForcibly().waitFor();
@@ -99,14 +101,16 @@ class UserRotationTest {
             assertThat(List.of(app.call("AUTH app s3cret-2"), app.call("AUTH app s3cret-1")))
                     .containsOnly("+OK\r\n");
 
+            clusterName = "renamed";
             configure(NEW_TOKEN, user("app", newHash));
             await().until(() -> status(OLD_TOKEN).statusCode() == 401);
             assertThat(app.call("SET k v")).isEqualTo("+OK\r\n");
             assertThat(app.call("AUTH app s3cret-1")).startsWith("-WRONGPASS");
         }
 
-        configure(NEW_TOKEN, "");
-        await().until(() -> status(NEW_TOKEN).body().contains("requires authentication for"));
+        configure(OLD_TOKEN, "");
+        await().until(() -> status(OLD_TOKEN).body().contains("cannot turn off authentication for cluster c"));
+        assertThat(status(NEW_TOKEN).statusCode()).isEqualTo(401);
         try (TestClient client = new TestClient(ports.get(1))) {
             assertThat(client.call("GET k")).startsWith("-NOAUTH");
             assertThat(client.call("AUTH app s3cret-2")).isEqualTo("+OK\r\n");

@@ -18,11 +18,11 @@ import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.ClusterSettings;
 import dev.clockwise.server.document.ServerDocument;
-import dev.clockwise.server.document.ServerDocumentReloader;
 import dev.clockwise.topology.secret.Reloadable;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,8 @@ final class ServerDocumentRunner {
 
     @SuppressWarnings("try") // some try-with-resources variables are never referenced
     int serve(boolean openBrowser) throws IOException, InterruptedException {
-        Reloadable<ServerDocument> documents = ServerDocumentReloader.open(file);
+        Reloadable<ServerDocument> documents =
+                Reloadable.open("the users and the admin token", List.of(file), () -> ServerDocument.read(file));
         ServerDocument document = documents.current();
         if (openBrowser && document.admin() == null) {
             throw new CliException(
@@ -59,7 +60,10 @@ final class ServerDocumentRunner {
                         document.clusters().stream()
                                 .map(ClusterSettings::topology)
                                 .toList())) {
-            applyReloads(documents, server, admin);
+            if (admin != null) {
+                admin.addSecretFile(documents);
+            }
+            documents.watch(new LoginReloader(document, server, admin)::apply);
             WebPageLauncher.announce(terminal, admin, openBrowser);
             warnIfInsecure(document);
             server.clusters().forEach(this::printListener);
@@ -73,19 +77,6 @@ final class ServerDocumentRunner {
             documents.close();
         }
         return ExitCodes.OK;
-    }
-
-    private static void applyReloads(
-            Reloadable<ServerDocument> documents, RouterServer server, @Nullable AdminServer admin) {
-        if (admin != null) {
-            admin.addSecretFile(documents);
-        }
-        documents.watch(document -> {
-            server.setUsers(document);
-            if (admin != null && document.admin() != null) {
-                admin.setTokens(document.admin().tokens());
-            }
-        });
     }
 
     private @Nullable AdminServer startAdmin(@Nullable AdminSettings settings, RouterServer server) {

@@ -108,8 +108,9 @@ public final class RedisListener implements AutoCloseable {
         }
         options.fleet().nodes().credentials().files().forEach(secretFiles::add);
         secretFiles.addAll(source.secretFiles());
-        var unused = BackgroundTasks.repeat(
+        var logTimer = BackgroundTasks.repeat(
                 channel.eventLoop(), Duration.ofSeconds(1), () -> secretFiles.forEach(Reloadable::logChanges));
+        Future<?> unused = channel.closeFuture().addListener(done -> logTimer.cancel(false));
     }
 
     /**

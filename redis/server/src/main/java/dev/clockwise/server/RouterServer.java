@@ -128,15 +128,6 @@ public final class RouterServer implements AutoCloseable {
         return List.copyOf(clusters);
     }
 
-    /** Applies the users of a reloaded document. */
-    public void setUsers(ServerDocument document) {
-        for (ClusterSettings settings : document.clusters()) {
-            clusters.stream()
-                    .filter(running -> running.settings().name().equals(settings.name()))
-                    .forEach(running -> running.listener().setUsers(settings.users()));
-        }
-    }
-
     /** Shuts down gracefully: stops accepting clients, waits up to {@code timeout} for pending replies, and closes. */
     public void drain(Duration timeout) {
         clusters.forEach(running -> running.listener().startDraining());

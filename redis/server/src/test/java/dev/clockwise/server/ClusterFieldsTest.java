@@ -232,7 +232,7 @@ class ClusterFieldsTest {
         Files.writeString(folder.resolve("none.crt"), "nothing");
         assertThatThrownBy(() -> TestServer.ofFields(folder, ", nodes: { tls: { ca: none.crt } }"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("none.crt: specify a readable PEM file");
+                .hasMessageContaining("none.crt contains no certificate, or an invalid one: specify a PEM file");
     }
 
     private void topology(String file, String address) throws IOException {

@@ -20,15 +20,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A TLS client context loaded from PEM files.
  *
+ * @param contents the bytes of the CA and certificate files
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
-public record ClientTls(SSLContext context, Map<Path, Instant> expiry) implements Reloadable.Expiring {
+public record ClientTls(SSLContext context, Map<Path, Instant> expiry, Map<Path, byte[]> contents)
+        implements Reloadable.Expiring {
 
     private static final char[] NO_PASSWORD = new char[0];
 
     /**
-     * Loads the files and starts polling them.
+     * Loads the files.
      *
      * @param ca the trusted certificates, or null for the JDK's trust store
      * @param certificate the client's certificate chain, or null for none
@@ -40,30 +42,33 @@ public record ClientTls(SSLContext context, Map<Path, Instant> expiry) implement
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
-        return Credential.of("the TLS settings", files, () -> load(ca, certificate, key));
+        return new Credential<>("the TLS settings", files, () -> load(ca, certificate, key));
     }
 
     private static ClientTls load(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key)
             throws IOException {
         Map<Path, Instant> expiry = new TreeMap<>();
+        Map<Path, byte[]> contents = new TreeMap<>();
         try {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(ca == null ? null : readTrustStore(ca, expiry));
+            trust.init(ca == null ? null : readTrustStore(ca, expiry, contents));
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(certificate == null ? null : readKeyStore(certificate, key, expiry), NO_PASSWORD);
+            keys.init(certificate == null ? null : readKeyStore(certificate, key, expiry, contents), NO_PASSWORD);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-            return new ClientTls(context, expiry);
+            return new ClientTls(context, expiry, contents);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot set up TLS: " + e.getMessage(), e);
         }
     }
 
-    private static KeyStore readTrustStore(Path file, Map<Path, Instant> expiry)
+    private static KeyStore readTrustStore(Path file, Map<Path, Instant> expiry, Map<Path, byte[]> contents)
             throws IOException, GeneralSecurityException {
+        byte[] pem = Reloadable.read(file);
+        contents.put(file, pem);
         KeyStore store = emptyKeyStore();
         try {
-            for (X509Certificate certificate : PemPair.parseCertificates(Reloadable.read(file))) {
+            for (X509Certificate certificate : PemPair.parseCertificates(pem)) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
                 // Bundles often keep expired CAs, so only the last to expire counts.
                 expiry.merge(file, certificate.getNotAfter().toInstant(), (a, b) -> a.isAfter(b) ? a : b);
@@ -74,9 +79,11 @@ public record ClientTls(SSLContext context, Map<Path, Instant> expiry) implement
         }
     }
 
-    private static KeyStore readKeyStore(Path certificate, @Nullable Path key, Map<Path, Instant> expiry)
+    private static KeyStore readKeyStore(
+            Path certificate, @Nullable Path key, Map<Path, Instant> expiry, Map<Path, byte[]> contents)
             throws IOException, GeneralSecurityException {
         byte[] pem = Reloadable.read(certificate);
+        contents.put(certificate, pem);
         try {
             PemPair pair = PemPair.parse(pem, key == null ? pem : Reloadable.read(key));
             expiry.put(certificate, pair.expiry());

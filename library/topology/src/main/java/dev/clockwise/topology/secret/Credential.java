@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * A reloadable secret for outbound connections. Its files may change before the servers do, so earlier values remain
- * as fallbacks until servers have accepted only the current value for ten minutes. Thread-safe.
+ * as fallbacks. Trust in an old CA must end, so TLS settings are dropped once servers have accepted only the current
+ * ones for ten minutes. Passwords are kept for servers that were down during the rotation. Thread-safe.
  *
  * @hidden internal
  */
@@ -33,21 +34,15 @@ public final class Credential<T> extends Reloadable<T> {
     private long polls;
     private long retireAtPoll = Long.MAX_VALUE;
 
-    private Credential(String description, List<Path> files, Loader<T> loader) throws IOException {
+    Credential(String description, List<Path> files, Loader<T> loader) throws IOException {
         super(description, files, loader);
-        lastAccepted = current();
+        lastAccepted = peek();
         candidates.add(lastAccepted);
-    }
-
-    static <T> Credential<T> of(String description, List<Path> files, Loader<T> loader) throws IOException {
-        Credential<T> credential = new Credential<>(description, files, loader);
-        credential.start();
-        return credential;
     }
 
     /** Loads the password in the first line of a file. */
     public static Credential<String> password(Path file) throws IOException {
-        return of("the password", List.of(file), () -> readPassword(file));
+        return new Credential<>("the password", List.of(file), () -> readPassword(file));
     }
 
     private static String readPassword(Path file) throws IOException {
@@ -107,7 +102,7 @@ public final class Credential<T> extends Reloadable<T> {
         synchronized (lock) {
             polls++;
             rejectedAtPoll.values().removeIf(rejected -> polls - rejected > REJECTION_POLLS);
-            if (polls >= retireAtPoll) {
+            if (polls >= retireAtPoll && lastAccepted instanceof ClientTls) {
                 candidates.subList(1, candidates.size()).clear();
             }
         }

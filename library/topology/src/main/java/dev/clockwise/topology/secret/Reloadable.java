@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A value that is loaded from files, and reloaded when they change. One daemon thread reads the files every second,
- * until the instance is closed or unreachable. A change is applied once two consecutive polls have read the same
- * content. Invalid files leave the last good value in use. Pipes are read only once. Thread-safe.
+ * from the first use until the instance is closed or unreachable. A change is applied once two consecutive polls have
+ * read the same content. Invalid files leave the last good value in use. Pipes are read only once. Thread-safe.
  *
  * @hidden internal
  */
@@ -62,11 +63,13 @@ public sealed class Reloadable<T> permits Credential {
     /** Logged when the value is next used, so that an abandoned instance stays silent until it is collected. */
     private final AtomicReference<@Nullable Runnable> pendingLog = new AtomicReference<>();
 
+    private final AtomicBoolean needsPoller;
     private List<Long> loadedChecksums;
     private List<Long> polledChecksums;
     private volatile T value;
     private volatile @Nullable String error;
-    private volatile @Nullable Consumer<T> listener;
+    private volatile @Nullable Function<T, List<String>> listener;
+    private volatile List<String> listenerProblems = List.of();
     private volatile boolean closed;
 
     Reloadable(String description, List<Path> files, Loader<T> loader) throws IOException {
@@ -76,6 +79,7 @@ public sealed class Reloadable<T> permits Credential {
         loadedChecksums = checksums(files);
         polledChecksums = loadedChecksums;
         value = loader.load();
+        needsPoller = new AtomicBoolean(!files.isEmpty() && files.stream().allMatch(Files::isRegularFile));
     }
 
     /**
@@ -89,8 +93,8 @@ public sealed class Reloadable<T> permits Credential {
         return reloadable;
     }
 
-    final void start() {
-        if (!files.isEmpty() && files.stream().allMatch(Files::isRegularFile)) {
+    private void start() {
+        if (needsPoller.getAndSet(false)) {
             pollLater(new WeakReference<>(this));
         }
     }
@@ -115,18 +119,24 @@ public sealed class Reloadable<T> permits Credential {
         return value;
     }
 
-    /** Logs the result of the last reload, unless that has been done. */
+    /** Returns the last good value without starting to poll. */
+    public final T peek() {
+        return value;
+    }
+
+    /** Marks the value as in use, and logs the result of the last reload unless that has been done. */
     public final void logChanges() {
+        start();
         Runnable log = pendingLog.getAndSet(null);
         if (log != null) {
             log.run();
         }
     }
 
-    /** Sets the listener, which receives the current value and each later one. */
-    public final synchronized void watch(Consumer<T> newListener) {
+    /** Sets the listener, which receives the current value and each later one, and returns what it could not apply. */
+    public final synchronized void watch(Function<T, List<String>> newListener) {
         listener = newListener;
-        newListener.accept(current());
+        listenerProblems = newListener.apply(current());
     }
 
     /** Reads the files once. Performs blocking I/O. */
@@ -163,9 +173,10 @@ public sealed class Reloadable<T> permits Credential {
     }
 
     void onReload(T loaded) {
-        Consumer<T> target = listener;
+        Function<T, List<String>> target = listener;
         if (target != null) {
-            target.accept(loaded);
+            listenerProblems = target.apply(loaded);
+            listenerProblems.forEach(problem -> LOG.warn("{}", problem));
         }
     }
 
@@ -177,7 +188,7 @@ public sealed class Reloadable<T> permits Credential {
     /** Returns one line for each condition that an operator must correct. */
     public Stream<String> problems() {
         return Stream.concat(
-                Stream.ofNullable(error),
+                Stream.concat(Stream.ofNullable(error), listenerProblems.stream()),
                 expiry().entrySet().stream()
                         .filter(file -> file.getValue().isBefore(Instant.now()))
                         .map(file -> "the certificate in " + file.getKey() + " expired at " + file.getValue()));

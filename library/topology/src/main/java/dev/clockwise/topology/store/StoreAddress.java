@@ -82,7 +82,7 @@ public record StoreAddress(
         Map<String, String> options = parseOptions(displayName, parts.group("options"));
         String user = decode(displayName, parts.group("user"));
         Credential<String> passwordFile = openPassword(displayName, file(displayName, options, "password-file"));
-        String password = passwordFile == null ? decode(displayName, parts.group("password")) : passwordFile.current();
+        String password = passwordFile == null ? decode(displayName, parts.group("password")) : passwordFile.peek();
 
         List<String> members = Stream.of(parts.group("members").split(",", -1))
                 .map(member -> withPort(displayName, member, defaultPort))
@@ -160,7 +160,7 @@ public record StoreAddress(
         return passwordFile == null ? List.of(password) : passwordFile.candidates();
     }
 
-    /** Loads the TLS files and starts polling them. */
+    /** Loads the TLS files. */
     public Credential<ClientTls> openTls() {
         try {
             return ClientTls.open(ca, identity, null);

@@ -3,9 +3,12 @@ package dev.clockwise.topology.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -55,6 +59,7 @@ public final class ZooKeeperStore extends EnsembleStore {
     }
 
     private final CuratorFramework curator;
+    private final Map<Path, Path> tlsCopies = new ConcurrentHashMap<>();
     private final int maxWriteBytes;
     private long watchedSessionId;
     private @Nullable ZooKeeper authenticatedSession;
@@ -62,7 +67,7 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     private ZooKeeperStore(StoreAddress address) {
         super(address);
-        ZKClientConfig config = config(address);
+        ZKClientConfig config = config();
         maxWriteBytes = config.getInt(ZKClientConfig.JUTE_MAXBUFFER, ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT);
         CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
                 .connectString(String.join(",", address.members()))
@@ -73,6 +78,11 @@ public final class ZooKeeperStore extends EnsembleStore {
                 .zkClientConfig(config);
 
         curator = builder.build();
+        curator.getConnectionStateListenable().addListener((client, state) -> {
+            if (state.isConnected()) {
+                deleteTlsCopies();
+            }
+        });
         curator.start();
     }
 
@@ -81,8 +91,16 @@ public final class ZooKeeperStore extends EnsembleStore {
         return new ZooKeeperStore(StoreAddress.parse(name, DEFAULT_PORT));
     }
 
-    private static ZKClientConfig config(StoreAddress address) {
-        ZKClientConfig config = new ZKClientConfig();
+    private ZKClientConfig config() {
+        ZKClientConfig config = new ZKClientConfig() {
+            @Override
+            public String getProperty(String key, String defaultValue) {
+                String value = super.getProperty(key, defaultValue);
+                return key.endsWith("Store.location")
+                        ? lastGoodFile(Path.of(value)).toString()
+                        : value;
+            }
+        };
         // SASL does a reverse DNS lookup, and TLS would then verify that name instead of the configured one.
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         if (address.tls()) {
@@ -94,6 +112,39 @@ public final class ZooKeeperStore extends EnsembleStore {
             setPem(config, "zookeeper.ssl.keyStore", address.identity());
         }
         return config;
+    }
+
+    /**
+     * Returns a TLS file if it has its last good content, and otherwise a temporary copy of that content. The Netty
+     * client of ZooKeeper 3.9 ignores {@code ssl.context.supplier.class}, and reads files for each connection.
+     */
+    private Path lastGoodFile(Path file) {
+        byte[] content = tls == null ? null : tls.current().contents().get(file);
+        try {
+            if (content == null
+                    || (Files.isReadable(file)
+                            && Files.size(file) == content.length
+                            && Arrays.equals(content, Files.readAllBytes(file)))) {
+                return file;
+            }
+            deleteTlsCopy(file);
+            Path copy = Files.createTempFile("clockwise-zk-", ".pem"); // readable only by its owner
+            tlsCopies.put(file, copy);
+            return Files.write(copy, content, StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            return file;
+        }
+    }
+
+    private void deleteTlsCopies() {
+        tlsCopies.keySet().forEach(this::deleteTlsCopy);
+    }
+
+    private void deleteTlsCopy(Path file) {
+        Path copy = tlsCopies.remove(file);
+        if (copy != null && !copy.toFile().delete()) {
+            copy.toFile().deleteOnExit();
+        }
     }
 
     /** Loads the TLS files with ZooKeeper's own reader, because the client would only log a bad file. */
@@ -315,5 +366,6 @@ public final class ZooKeeperStore extends EnsembleStore {
     @Override
     void disconnect() {
         curator.close();
+        deleteTlsCopies();
     }
 }

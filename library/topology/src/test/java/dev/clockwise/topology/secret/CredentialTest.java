@@ -1,6 +1,7 @@
 package dev.clockwise.topology.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,19 +86,43 @@ class CredentialTest {
     }
 
     @Test
-    void previousPasswordIsKeptUntilNoServerNeedsIt() throws IOException {
+    void previousPasswordIsKeptForAServerThatWasDown() throws IOException {
         Credential<String> password = open(write("old"));
         write("new");
         poll(password, 2);
-        List<String> both = password.candidates();
-        password.onAccepted("a", both, 0);
-        password.onAccepted("b", both, 1);
-        assertThat(password.problems()).singleElement().asString().startsWith("connections to b fail");
+        password.onAccepted("a", password.candidates(), 0);
         poll(password, Credential.RETENTION_POLLS);
         assertThat(password.candidates()).containsExactly("new", "old");
-        password.onAccepted("b", both, 0);
-        poll(password, Credential.RETENTION_POLLS);
-        assertThat(password.candidates()).containsExactly("new");
+    }
+
+    @Test
+    void previousCaIsTrustedUntilNoServerNeedsIt() throws IOException {
+        Path files = Path.of("src/test/resources/tls");
+        Credential<ClientTls> tls = ClientTls.open(write(Files.readString(files.resolve("server.pem"))), null, null);
+        tls.close();
+        write(Files.readString(files.resolve("stranger.pem")));
+        poll(tls, 2);
+        List<ClientTls> both = tls.candidates();
+        tls.onAccepted("a", both, 0);
+        tls.onAccepted("b", both, 1);
+        assertThat(tls.problems()).singleElement().asString().startsWith("connections to b fail");
+        poll(tls, Credential.RETENTION_POLLS);
+        assertThat(tls.candidates()).isEqualTo(both);
+        tls.onAccepted("b", both, 0);
+        poll(tls, Credential.RETENTION_POLLS);
+        assertThat(tls.candidates()).containsExactly(both.get(0));
+    }
+
+    @Test
+    @Tag("long")
+    void pollingStartsAtTheFirstUse() throws IOException {
+        Credential<String> unused = Credential.password(write("old"));
+        Credential<String> used = Credential.password(write("old"));
+        write("new");
+        await().until(() -> used.current().equals("new"));
+        assertThat(unused.current()).isEqualTo("old");
+        used.close();
+        unused.close();
     }
 
     @Test

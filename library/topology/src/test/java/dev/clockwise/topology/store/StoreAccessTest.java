@@ -320,6 +320,7 @@ class StoreAccessTest {
                             "./zoo.cfg"));
             bothSidesAreChecked("zk://127.0.0.1:" + port + "/site");
             assertIdentityIsReloaded("zk://127.0.0.1:" + port + "/site", server.directory());
+            assertReconnectsWithBrokenFiles(port, server.directory());
         }
     }
 
@@ -378,6 +379,20 @@ class StoreAccessTest {
             rewrite(store, identity, "broken");
             assertThat(store.read()).isPresent();
             assertThat(problems(store)).anyMatch(problem -> problem.startsWith("cannot reload"));
+        }
+    }
+
+    private static void assertReconnectsWithBrokenFiles(int port, Path folder) throws IOException {
+        Path ca = Files.copy(pem("server"), folder.resolve("ca.pem"));
+        Path identity = Files.copy(pem("client"), folder.resolve("client.pem"));
+        try (FaultProxy proxy = FaultProxy.start(port);
+                Store store = open("zk://127.0.0.1:" + proxy.port() + "/site?ca=" + ca + "&identity=" + identity)) {
+            assertThat(store.read()).isPresent();
+            Files.delete(ca);
+            rewrite(store, identity, "broken");
+            proxy.resetAll();
+            await().ignoreExceptions()
+                    .until(() -> proxy.acceptedCount() > 1 && store.read().isPresent());
         }
     }
 

@@ -138,11 +138,11 @@ final class FenceCheck {
         if (failed.error().startsWith("BUSY ")) {
             handshake.rejectAsBusy();
         } else if (failed.error().startsWith("NOAUTH ")) {
-            handshake.reject(
-                    handshake.address().sentinelAddress() != null
+            handshake.reject((handshake.address().sentinelAddress() != null
                             ? "it requires a password: write :PASSWORD@ or USER:PASSWORD@ before the Sentinels"
                             : "it requires a password: write redis://:PASSWORD@HOST:PORT, or"
-                                    + " redis://USER:PASSWORD@HOST:PORT, as its address");
+                                    + " redis://USER:PASSWORD@HOST:PORT, as its address")
+                    + ", or use nodes.passwordFile or --nodes-password-file");
         } else {
             handshake.reject("its fence cannot be read (GETRANGE " + Fence.KEY + " answered -"
                     + Failure.sanitize(failed.error()) + ")");

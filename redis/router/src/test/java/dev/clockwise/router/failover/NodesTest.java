@@ -79,7 +79,10 @@ class NodesTest {
             try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
                     TestClient client = fleet.talk()) {
                 await().untilAsserted(() -> assertThat(client.call("SET k 1"))
-                        .contains("it requires a password: write redis://:PASSWORD@HOST:PORT"));
+                        .contains(
+                                "it requires a password: write redis://:PASSWORD@HOST:PORT",
+                                "nodes.passwordFile",
+                                "--nodes-password-file"));
             }
         }
     }
