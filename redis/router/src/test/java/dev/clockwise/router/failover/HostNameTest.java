@@ -65,9 +65,17 @@ class HostNameTest {
         newServer = resources.add(RedisServer.start());
         ask(oldServer, "SET server old");
         ask(newServer, "SET server new");
+        accept(oldServer);
+        accept(newServer);
         oldAddress = resources.add(FaultProxy.start(new InetSocketAddress(OLD_IP, port), oldServer.port()));
         newAddress = resources.add(FaultProxy.start(new InetSocketAddress(NEW_IP, port), newServer.port()));
         Warnings.take();
+    }
+
+    /** Marks a nonempty server as the fleet's, as {@code clockwise accept} does. */
+    private static void accept(RedisServer server) throws IOException {
+        String runId = ask(server, "INFO server").replaceFirst("(?s).*run_id:(\\w+).*", "$1");
+        ask(server, "HSET clockwise:replication " + "accepted" + " " + runId);
     }
 
     private MockDns startDns(Duration interval, String... addresses) throws IOException {
@@ -187,6 +195,16 @@ class HostNameTest {
         ask(newServer, "REPLICAOF NO ONE");
         awaitServedBy(fleet, "new");
         assertThat(monitor.health().problems()).noneMatch(problem -> problem.cause() == HealthCause.STALE_ADDRESS);
+    }
+
+    @Test
+    void workingAddressIsNotLeftForANonemptyServerWithoutAMark() throws Exception {
+        ask(newServer, "DEL clockwise:replication");
+        MockDns dns = startDns(OFTEN, OLD_IP);
+        TestFleet fleet = startRouter("old");
+        dns.set(NAME, NEW_IP);
+        Warnings.await(NEW_IP, OLD_IP + " stays in use");
+        assertServedBy(fleet, "old");
     }
 
     @Test
