@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.Router;
+import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.monitor.HealthMonitor;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.document.ServerDocument;
@@ -15,14 +18,21 @@ import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -238,6 +248,51 @@ class NodeSecretRotationTest {
 
         assertThat(admin.call("CONFIG SET" + identity("ed25519"))).isEqualTo(OK);
         router.awaitProblem("new connections fail: TLS");
+    }
+
+    @Test
+    void expiredServerCertificateDegradesHealthAlthoughSessionsCanBeResumed() throws Exception {
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "it sets a certificate and its key in one command");
+        int port = FreePorts.take();
+        TestClient admin = closeLater(closeLater(RedisServer.start()).connect());
+        assertThat(admin.call("CONFIG SET tls-auth-clients no tls-port " + port + identity("server")))
+                .isEqualTo(OK);
+        ExpiringTrust trust = new ExpiringTrust();
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {trust}, null);
+        Router router = closeLater(Router.connect(
+                closeLater(TopologySource.open(topology("rediss://127.0.0.1:" + port))),
+                FleetOptions.of(NodeOptions.of("test").withSslContext(context))));
+        await().until(() -> admin.call("CLIENT LIST").contains("cmd=setrange"));
+
+        trust.expired = true;
+
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(router.health().problems(HealthCause.CREDENTIALS))
+                        .anyMatch(problem -> problem.detail().contains("certificate has expired")));
+        router.set("k", "v").join();
+    }
+
+    /** Trusts any server certificate until the test declares it expired. */
+    private static final class ExpiringTrust implements X509TrustManager {
+        volatile boolean expired;
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            if (expired) {
+                throw new CertificateExpiredException("PKIX path validation failed: validity check failed");
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
     }
 
     private static String identity(String name) {

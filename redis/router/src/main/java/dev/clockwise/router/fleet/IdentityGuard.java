@@ -138,11 +138,19 @@ public final class IdentityGuard {
         });
     }
 
-    /** Adopts an unmarked server, unless other routers should have marked it before this one started. */
+    /**
+     * Adopts an unmarked server if it is one of the first servers of a fleet without marks, or the target of a move, which
+     * the mover has checked.
+     */
     private Verdict decide(Revision revision, Node node, ServerIdentity identity) {
-        boolean mayBeUnmarked = !Endpoint.of(node).isIn(initialTopology) || hasStatus(node, Status.VERIFIED);
+        Endpoint endpoint = Endpoint.of(node);
+        boolean mayBeUnmarked = !endpoint.isIn(revision.topology()) || hasStatus(node, Status.VERIFIED);
         Verdict verdict = verifier.checkAgainstOthers(revision, node, identity, mayBeUnmarked);
-        return verdict.isTrusted() ? verdict.withStatus(Status.VERIFIED) : verdict;
+        if (verdict.status() != Status.UNDECIDED) {
+            return verdict;
+        }
+        boolean adopt = mayBeUnmarked || endpoint.isIn(initialTopology) || !identity.markReadable();
+        return verdict.withStatus(adopt ? Status.VERIFIED : Status.UNVERIFIED);
     }
 
     private boolean mustReject(Verdict verdict, boolean requireProof) {

@@ -49,7 +49,10 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** Describes why the server is not trusted. */
     public String problem() {
-        return PROBLEM_PREFIX + "the server at " + NodeAddress.of(node)
+        NodeAddress address = NodeAddress.of(node);
+        return PROBLEM_PREFIX
+                + (address.sentinelAddress() == null ? "the server at " : "the primary of ")
+                + address
                 + (status == Status.MISPLACED
                         ? " has the data of node " + otherNode.quotedId() + ", whose address is "
                                 + NodeAddress.of(otherNode)
@@ -58,7 +61,8 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** Describes why the server is not trusted, and what to do. */
     public String problemAndRemedy() {
-        return problem() + ": correct the address, the DNS record or the data files of node " + node.quotedId()
+        return problem() + ": correct the address (plan --address), the DNS record or the data files of node "
+                + node.quotedId()
                 + ", or, if this server is right, " + (identity.markReadable() ? "" : ACL_REMEDY + " and ") + "run "
                 + ACCEPT_COMMAND + " " + Formatting.shellQuote(node.id());
     }

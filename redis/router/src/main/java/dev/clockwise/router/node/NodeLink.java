@@ -266,7 +266,14 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return DisconnectReason.of("TLS connection failed: " + reason + tlsRemedy(reason));
     }
 
+    boolean isControl() {
+        return protocol == RedisProtocol.CONTROL;
+    }
+
     private static String tlsRemedy(String reason) {
+        if (reason.contains("validity check failed")) {
+            return "; the server's certificate has expired or is not valid yet";
+        }
         if (reason.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*")) {
             return "; the server requires a trusted client certificate: set nodes.tls.certificate or --nodes-certificate"
                     + JAVA_TLS_REMEDY;

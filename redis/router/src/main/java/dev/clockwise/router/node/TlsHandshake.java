@@ -61,7 +61,9 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
                 SslContext context = candidates.isEmpty()
                         ? options.tlsContext()
                         : options.credentials().contextOf(candidates.get(index));
-                SslHandler tls = context.newHandler(channel.alloc(), address.host(), address.port());
+                // Probes must verify the certificates, which a resumed session skips. Without a port, none is resumed.
+                int sessionPort = link.isControl() ? -1 : address.port();
+                SslHandler tls = context.newHandler(channel.alloc(), address.host(), sessionPort);
                 tls.setHandshakeTimeoutMillis(options.connectTimeout().toMillis());
                 channel.pipeline().addLast(tls, TlsHandshake.this);
             }

@@ -89,7 +89,7 @@ class StandaloneIdentityTest {
         redirect(addressB, serverA.port());
         fleet.await("a", NodeState.DOWN);
 
-        RedisServer serverC = startNonempty();
+        RedisServer serverC = resources.add(RedisServer.start());
         fleet.change(fleet.topology().plus(TestFleet.node('c', serverC.port())));
 
         awaitMark(serverC, "c");
@@ -106,6 +106,23 @@ class StandaloneIdentityTest {
         awaitWrite(router, "a", serverA);
         awaitMark(serverA, "a");
         awaitCauses(router);
+    }
+
+    @Test
+    void mistypedAddressDoesNotMakeAnUnrelatedServerTrusted() throws Exception {
+        TestFleet fleet = resources.add(TestFleet.of(
+                folder, List.of(addressA.port(), addressB.port()), options -> options.withChecks(OPTIONS.checks())));
+        awaitMark(serverA, "a");
+        RedisServer foreign = startNonempty();
+
+        fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('b', foreign.port()))));
+
+        await().until(() -> call(foreign, "EXISTS " + ReservedKeys.REPLICATION).equals(":1\r\n"));
+        assertThat(fleet.router()
+                        .fleet()
+                        .identities()
+                        .problems(fleet.router().fleet().table()))
+                .hasSize(1);
     }
 
     @Test
