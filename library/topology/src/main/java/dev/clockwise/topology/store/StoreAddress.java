@@ -51,6 +51,19 @@ public record StoreAddress(
                     + "(?<path>(?:/\\w[\\w.-]*)*)(?:\\?(?<options>[^@]*))?");
     private static final Pattern OPTION = Pattern.compile("tls=true|(?:ca|identity|password-file)=.+");
 
+    /** Creates an address whose password is not reloaded. */
+    public StoreAddress(
+            String shown,
+            List<String> members,
+            String path,
+            String user,
+            String password,
+            boolean tls,
+            @Nullable Path ca,
+            @Nullable Path identity) {
+        this(shown, members, path, user, password, null, tls, ca, identity);
+    }
+
     /** Parses a store URI. Error messages never include parts that may be secret. */
     static StoreAddress parse(String name, int defaultPort) {
         Matcher parts = URI_PATTERN.matcher(name);
