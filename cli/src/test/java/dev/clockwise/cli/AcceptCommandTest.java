@@ -75,7 +75,8 @@ class AcceptCommandTest {
     void foreignServerInAStandaloneFleetIsNeitherMovedNorCleanedUntilItIsAccepted() throws Exception {
         RoutedFile router = startRouterAndAwaitMarks();
         replaceWithForeignServer("a");
-        await().until(() -> status(router).text().contains("unverified server"));
+        await().untilAsserted(() -> assertThat(status(router).text())
+                .contains("unverified server", "clockwise accept -t " + site.file + " a"));
 
         assertRefused("move --remove a --yes --force", UNKNOWN);
         assertRefused("audit --remove --yes", UNKNOWN);
@@ -102,10 +103,8 @@ class AcceptCommandTest {
         RoutedFile router = startRouterAndAwaitMarks();
         swapDataFiles();
         await().untilAsserted(() -> assertThat(status(router).text().replaceAll("\\s+", " "))
-                .contains(
-                        "has the data of node \"a\"",
-                        "has the data of node \"b\"",
-                        "clockwise accept -t " + site.file + " a"));
+                .contains("has the data of node \"a\"", "has the data of node \"b\"")
+                .doesNotContain("clockwise accept"));
         assertRefused("move --remove a --yes --force", "has the data of node");
         assertRefused("audit --remove --trust-file --yes", "has the data of node");
 

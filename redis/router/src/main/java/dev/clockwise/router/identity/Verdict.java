@@ -61,7 +61,12 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** Describes why the server is not trusted, and what to do. */
     public String problemAndRemedy() {
-        return problem() + ": correct the address (plan --address), the DNS record or the data files of node "
+        if (status == Status.MISPLACED) {
+            // Accepting the server is not suggested, because that could delete the other node's only copy.
+            return problem() + ": correct the DNS record or the data files, or give node " + otherNode.quotedId()
+                    + " this address with clockwise plan --address";
+        }
+        return problem() + ": correct the address, the DNS record or the data files of node "
                 + node.quotedId()
                 + ", or, if this server is right, " + (identity.markReadable() ? "" : ACL_REMEDY + " and ") + "run "
                 + ACCEPT_COMMAND + " " + Formatting.shellQuote(node.id());
