@@ -3,7 +3,6 @@ package dev.clockwise.inspect;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.identity.IdentityVerifier;
-import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.topology.document.Revision;
@@ -22,8 +21,7 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
     /** Checks one server, and records it if it is trusted. Writes nothing. */
     public CompletableFuture<Verdict> check(AsyncNodeClient client) {
         return client.infoField("server", "run_id")
-                .thenCompose(runId ->
-                        ServerIdentity.read(client, () -> runId, verifier.isReplicated(revision, client.node())))
+                .thenCompose(runId -> verifier.read(revision, client.node(), client, () -> runId))
                 .thenApply(identity -> {
                     Verdict verdict = verifier.check(revision, client.node(), identity, false);
                     if (verdict.isTrusted()) {

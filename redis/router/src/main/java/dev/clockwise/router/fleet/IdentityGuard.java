@@ -83,7 +83,7 @@ public final class IdentityGuard {
         Node node = handshake.node();
         Revision revision = table.revision();
         boolean replicated = verifier.isReplicated(revision, node);
-        return ServerIdentity.read(handshake.client(), handshake::runId, replicated)
+        return verifier.read(revision, node, handshake.client(), handshake::runId)
                 .thenAccept(identity -> {
                     if (handshake.isDone() || handshake.isClusterNode()) {
                         return;
@@ -105,7 +105,7 @@ public final class IdentityGuard {
 
     /** Checks the server behind a connection that does not reconnect, before it is claimed for a replicated node. */
     public CompletableFuture<Verdict> checkReplicated(Revision revision, NodeConnection connection) {
-        return ServerIdentity.read(NodeClient.over(connection), connection::runId, true)
+        return verifier.read(revision, connection.node(), NodeClient.over(connection), connection::runId)
                 .thenApply(identity -> verifier.check(revision, connection.node(), identity, true));
     }
 
@@ -119,7 +119,7 @@ public final class IdentityGuard {
         String runId = connection.runId();
         CompletableFuture<ServerIdentity> read = hasStatus(node, Status.VERIFIED)
                 ? ServerIdentity.readMark(client, runId)
-                : ServerIdentity.read(client, () -> runId, false);
+                : verifier.read(loop.adoptedTable().revision(), node, client, () -> runId);
         CompletableFuture<?> unused = read.thenAccept(identity -> {
             RoutingTable table = loop.adoptedTable();
             if (table.membership() != null

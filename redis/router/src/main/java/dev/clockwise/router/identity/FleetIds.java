@@ -32,6 +32,10 @@ final class FleetIds {
         return known.contains(id);
     }
 
+    synchronized List<String> all() {
+        return List.copyOf(known);
+    }
+
     synchronized boolean isEmpty() {
         return known.isEmpty();
     }

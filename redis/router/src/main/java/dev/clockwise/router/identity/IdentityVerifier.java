@@ -2,13 +2,17 @@ package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.identity.Verdict.Status;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,21 @@ public final class IdentityVerifier {
     }
 
     /**
+     * Reads a server's identity in one round trip, without writing anything. What its ACL denies counts as missing.
+     *
+     * @param runId called after the replies have arrived
+     */
+    public CompletableFuture<ServerIdentity> read(
+            Revision revision, Node node, NodeClient client, Supplier<String> runId) {
+        if (!isReplicated(revision, node)) {
+            return ServerIdentity.read(client, runId);
+        }
+        List<String> markFields = new ArrayList<>(fleetIds.all());
+        markFields.addAll(expected(revision).fieldsAt(node));
+        return ServerIdentity.readReplicated(client, runId, markFields);
+    }
+
+    /**
      * Checks a server, without recording the result.
      *
      * @param requireProof whether to distrust an unmarked server even if no other one was seen for this node
@@ -56,8 +75,11 @@ public final class IdentityVerifier {
             }
         }
         if (member != null) {
-            boolean proven =
-                    identity.isEmpty() || identity.hasLineageOf(member.incarnation()) || continues(last, identity);
+            // A snapshot from before replication has a mark instead of an incarnation.
+            boolean proven = identity.isEmpty()
+                    || identity.hasLineageOf(member.incarnation())
+                    || continues(last, identity)
+                    || (hasKnownFleetId(identity) && expected.isMarkedFor(node, identity));
             return new Verdict(proven ? Status.VERIFIED : Status.UNVERIFIED, node, Node.NONE, identity);
         }
         return findMarkedOwner(expected, last, node, identity)
@@ -112,6 +134,10 @@ public final class IdentityVerifier {
                         || identity.hasLineageOf(last.verdict().identity().incarnation()));
     }
 
+    private boolean hasKnownFleetId(ServerIdentity identity) {
+        return identity.fleetIds().stream().anyMatch(fleetIds::contains);
+    }
+
     private static boolean isSameRun(@Nullable Observation last, ServerIdentity identity) {
         return last != null
                 && identity.hasRunId()
@@ -142,7 +168,7 @@ public final class IdentityVerifier {
             boolean namesNode, @Nullable Observation last, ServerIdentity identity, boolean requireProof) {
         if (identity.isEmpty()
                 || continues(last, identity)
-                || identity.fleetIds().stream().anyMatch(fleetIds::contains)
+                || hasKnownFleetId(identity)
                 || identity.field(Mark.ACCEPTED).equals(identity.runId())) {
             return Status.VERIFIED;
         }

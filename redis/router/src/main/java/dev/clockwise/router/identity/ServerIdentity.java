@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What a server says about its data.
@@ -26,33 +27,36 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
     private static final Pattern DENIED = Pattern.compile("NOPERM|WRONGTYPE|ERR unknown command");
     private static final List<String> REPLICATION_FIELDS = List.of("incarnation", "version", "previous");
 
-    /**
-     * Reads the identity in one round trip, without writing anything. What the server's ACL denies counts as missing.
-     *
-     * @param runId called after the replies have arrived
-     * @param replicated whether to read only the fields of a replicated node, whose state may be large
-     */
-    public static CompletableFuture<ServerIdentity> read(
-            NodeClient client, Supplier<String> runId, boolean replicated) {
-        // Count the keys first. A process that has found the server empty marks it before it stores any key.
-        CompletableFuture<Long> keys = query(client, "EXISTS", ReservedKeys.ALL)
-                .thenCombine(query(client, "INFO", "keyspace"), ServerIdentity::countKeys);
-        if (!replicated) {
-            return keys.thenCombine(queryMark(client), (count, mark) -> ofMark(runId.get(), count, mark));
-        }
-        return readReplicationFields(client, ReservedKeys.REPLICATION)
+    /** Reads an unreplicated server. See {@link IdentityVerifier#read}. */
+    static CompletableFuture<ServerIdentity> read(NodeClient client, Supplier<String> runId) {
+        return countKeys(client).thenCombine(queryMark(client), (count, mark) -> ofMark(runId.get(), count, mark));
+    }
+
+    /** Reads a replicated server. Its state may be large, so only the given fields of the mark are read. */
+    static CompletableFuture<ServerIdentity> readReplicated(
+            NodeClient client, Supplier<String> runId, List<String> markFields) {
+        CompletableFuture<Long> keys = countKeys(client);
+        List<String> names =
+                Stream.concat(REPLICATION_FIELDS.stream(), markFields.stream()).toList();
+        return readFields(client, ReservedKeys.REPLICATION, names)
                 .thenCombine(
-                        readReplicationFields(client, ReservedKeys.REPLICATION + ":floors"),
+                        readFields(client, ReservedKeys.REPLICATION + ":floors", REPLICATION_FIELDS),
                         (state, backup) -> state.isEmpty() ? backup : state)
                 .thenCombine(keys, (fields, count) -> new ServerIdentity(runId.get(), count, fields, true));
     }
 
-    /** Like {@link #read}, but with a single command that does not count the keys. */
+    /** Reads an unreplicated server's mark with a single command, without counting its keys. */
     public static CompletableFuture<ServerIdentity> readMark(NodeClient client, String runId) {
         return queryMark(client).thenApply(mark -> ofMark(runId, -1, mark));
     }
 
-    private static long countKeys(Value reservedKeys, Value keyspace) {
+    /** Must be sent before the mark is read. A process that has found the server empty marks it before storing a key. */
+    private static CompletableFuture<Long> countKeys(NodeClient client) {
+        return query(client, "EXISTS", ReservedKeys.ALL)
+                .thenCombine(query(client, "INFO", "keyspace"), ServerIdentity::parseKeyCount);
+    }
+
+    private static long parseKeyCount(Value reservedKeys, Value keyspace) {
         if (keyspace instanceof Value.Nothing) {
             return -1;
         }
@@ -75,13 +79,14 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
         return new ServerIdentity(runId, keys, fields, !(mark instanceof Value.Nothing));
     }
 
-    private static CompletableFuture<Map<String, String>> readReplicationFields(NodeClient client, String key) {
-        return query(client, "HMGET", key, REPLICATION_FIELDS).thenApply(reply -> {
+    private static CompletableFuture<Map<String, String>> readFields(
+            NodeClient client, String key, List<String> names) {
+        return query(client, "HMGET", key, names).thenApply(reply -> {
             Map<String, String> fields = new HashMap<>();
             List<Value> values = RespConversions.listOf(reply);
             for (int i = 0; i < values.size(); i++) {
                 if (values.get(i) instanceof Value.Text text) {
-                    fields.put(REPLICATION_FIELDS.get(i), text.toString());
+                    fields.put(names.get(i), text.toString());
                 }
             }
             return fields;

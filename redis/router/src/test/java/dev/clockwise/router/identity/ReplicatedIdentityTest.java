@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.Router;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.testkit.RedisServer;
@@ -90,6 +91,21 @@ class ReplicatedIdentityTest {
         stop("a");
         fleet.start("a");
         fleet.awaitCalm();
+        fleet.fill(KEYS, "new");
+
+        restartFromSnapshot("a");
+
+        fleet.awaitCalm();
+        fleet.assertPlaced(KEYS, "new");
+    }
+
+    @Test
+    void markedSnapshotFromBeforeReplicationRejoins() throws Exception {
+        fleet.close();
+        fleet = new ReplicatedFleet(Files.createDirectory(folder.resolve("other")), 3, ReplicationOptions.DEFAULT);
+        fleet.fill(KEYS, "old");
+        fleet.snapshot("a", snapshot);
+        fleet.startReplication(topology -> topology.withReplicas(2));
         fleet.fill(KEYS, "new");
 
         restartFromSnapshot("a");
