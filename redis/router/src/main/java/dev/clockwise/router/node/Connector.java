@@ -18,11 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListener {
 
-    /** An idle channel sends PING within twice this interval, so that the server's {@code timeout} does not close it. */
+    /** How often a channel checks whether it needs a PING, so that the server's {@code timeout} does not close it. */
     private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(2);
 
-    /** The shortest value of the server's {@code timeout} setting. */
-    private static final Duration MIN_IDLE_TIMEOUT = Duration.ofSeconds(1);
+    /** The idle time after which a PING is due. A server with {@code timeout 1} has closed the channel by then. */
+    private static final Duration KEEPALIVE_IDLE_TIME = Duration.ofMillis(2500);
+
+    /** Below the shortest {@code timeout} of a server, because the router may have read the last reply late. */
+    private static final Duration MIN_IDLE_TIMEOUT = Duration.ofMillis(500);
 
     enum State {
         /** Not connected; may connect at any time. */
@@ -68,6 +71,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     private @Nullable Handshake handshake;
     private @Nullable Future<?> reconnect;
     private @Nullable Future<?> keepalive;
+    private int unansweredKeepalives;
     private int failures;
     private boolean forClient;
 
@@ -381,13 +385,19 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     private void pingIfIdle(NodeLink channel) {
-        if (isIdle(channel, KEEPALIVE_INTERVAL)) {
-            queue.sendAhead(channel, InternalCall.read(InternalCall.encode("PING"), reply -> {}, failure -> {}));
+        if (unansweredKeepalives == 0 && isIdle(channel, KEEPALIVE_IDLE_TIME)) {
+            unansweredKeepalives++;
+            queue.sendAhead(
+                    channel,
+                    InternalCall.read(
+                            InternalCall.encode("PING"),
+                            reply -> unansweredKeepalives--,
+                            failure -> unansweredKeepalives--));
         }
     }
 
     private boolean isIdle(NodeLink channel, Duration duration) {
-        return calls.unansweredCount() == 0
+        return calls.unansweredCount() <= unansweredKeepalives
                 && LoopClock.nanoTime(dialer.loop()) - channel.lastReadNanos() >= duration.toNanos();
     }
 

@@ -8,7 +8,9 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.testing.ScriptedNode;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
@@ -51,6 +53,29 @@ class IdleTimeoutTest implements FleetEvents {
         assertThat(client.call("WATCH other")).isEqualTo("+OK\r\n");
         assertThat(transact(client)).isEqualTo("*-1\r\n");
         assertThat(transact(client)).isEqualTo("*1\r\n+OK\r\n");
+        assertThat(stateChanges).isEmpty();
+    }
+
+    @Test
+    void closeThatCrossesAKeepaliveIsNoNodeFailure() throws Exception {
+        ScriptedNode server = resources.add(new ScriptedNode((connection, command) -> switch (command.get(0)) {
+            case "PING" -> null;
+            case "GET", "GETRANGE" -> "$0\r\n\r\n";
+            default -> "-ERR unknown command\r\n";
+        }));
+        FaultProxy address = resources.add(FaultProxy.start(server.port()));
+        TestFleet fleet = resources.add(TestFleet.of(
+                folder,
+                List.of(address.port()),
+                Duration.ofSeconds(20),
+                options -> options.withChecks(new Checks(null, 3, 3)).plus(this)));
+        await().until(() -> server.asked().stream().anyMatch(command -> command.endsWith(" PING")));
+        int connections =
+                address.acceptedCount() + fleet.router().fleet().loops().size();
+
+        address.resetAll();
+
+        await().until(() -> address.acceptedCount() >= connections);
         assertThat(stateChanges).isEmpty();
     }
 
