@@ -47,7 +47,7 @@ public final class ServerAcceptance implements AutoCloseable {
                 .map(factory::newClient)
                 .toList();
         identities.checkEach(others);
-        Verdict verdict = identities.compare(client.await("INFO", identities.check(client.async())));
+        Verdict verdict = identities.checkAgainstOthers(client.await("INFO", identities.check(client.async())));
         if (!verdict.identity().markReadable()) {
             throw new MoveException("the mark of " + AsyncNodeClient.describe(client.node()) + " cannot be read: "
                     + Verdict.ACL_REMEDY);

@@ -41,16 +41,16 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
         if (verdicts.values().stream()
                 .anyMatch(verdict -> verdict.isTrusted()
                         && isInTopology(verdict)
-                        && !compare(verdict).isTrusted())) {
+                        && !checkAgainstOthers(verdict).isTrusted())) {
             factory.delay(RESTORE_WAIT_NANOS).join();
             verdicts.putAll(checkEach(List.copyOf(verdicts.keySet())));
         }
-        verdicts.replaceAll((client, verdict) -> compare(verdict));
+        verdicts.replaceAll((client, verdict) -> checkAgainstOthers(verdict));
         return verdicts;
     }
 
     /** Repeats a check with the knowledge of all servers that have been checked since. */
-    Verdict compare(Verdict verdict) {
+    Verdict checkAgainstOthers(Verdict verdict) {
         return verifier.checkAgainstOthers(revision, verdict.node(), verdict.identity(), false);
     }
 

@@ -78,7 +78,7 @@ public final class IdentityVerifier {
             // A snapshot from before replication has a mark instead of an incarnation.
             boolean proven = identity.isEmpty()
                     || identity.hasLineageOf(member.incarnation())
-                    || continues(last, identity)
+                    || matchesLastVerified(last, identity)
                     || (hasKnownFleetId(identity) && expected.isMarkedFor(node, identity));
             return new Verdict(proven ? Status.VERIFIED : Status.UNVERIFIED, node, Node.NONE, identity);
         }
@@ -127,7 +127,7 @@ public final class IdentityVerifier {
     }
 
     /** Returns whether this is the server, or the replicated data, that was last verified for the node. */
-    private static boolean continues(@Nullable Observation last, ServerIdentity identity) {
+    private static boolean matchesLastVerified(@Nullable Observation last, ServerIdentity identity) {
         return last != null
                 && last.verdict().status() == Status.VERIFIED
                 && (isSameRun(last, identity)
@@ -167,7 +167,7 @@ public final class IdentityVerifier {
     private Status statusByMark(
             boolean namesNode, @Nullable Observation last, ServerIdentity identity, boolean requireProof) {
         if (identity.isEmpty()
-                || continues(last, identity)
+                || matchesLastVerified(last, identity)
                 || hasKnownFleetId(identity)
                 || identity.field(Mark.ACCEPTED).equals(identity.runId())) {
             return Status.VERIFIED;

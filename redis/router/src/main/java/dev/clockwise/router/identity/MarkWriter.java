@@ -74,11 +74,12 @@ public final class MarkWriter {
         return mark.write(client);
     }
 
-    /** Sets the fleet's ids. With {@code removeRivals}, removes other ids that would be mistaken for the fleet's. */
-    private void setFleetIds(Mark mark, ExpectedIdentities expected, ServerIdentity identity, boolean removeRivals) {
+    /** Sets the fleet's ids. With {@code removeUnknownIds}, removes other ids that would be mistaken for the fleet's. */
+    private void setFleetIds(
+            Mark mark, ExpectedIdentities expected, ServerIdentity identity, boolean removeUnknownIds) {
         mark.remove(Mark.UNVERIFIED);
         mark.set(fleetIds.oldestOrNew(identity.runId()), expected.scopes());
-        if (removeRivals) {
+        if (removeUnknownIds) {
             expected.fleetIdsIn(identity).stream()
                     .filter(id -> !fleetIds.contains(id))
                     .forEach(mark::remove);

@@ -24,7 +24,7 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
     public enum Status {
         /** The server is empty, or its data is known to be the fleet's. */
         VERIFIED,
-        /** The server is the first one seen for the node, and nothing speaks for or against it yet. */
+        /** The server is the first one seen for the node, and has not been verified or rejected yet. */
         UNDECIDED,
         /** The server has keys of unknown origin. Nothing may be deleted from it automatically. */
         UNVERIFIED,

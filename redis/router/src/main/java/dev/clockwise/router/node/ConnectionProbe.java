@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ConnectionProbe {
 
-    /** Slightly under ten seconds, so that the tenth of the callers' ticks is not missed. */
+    /** Slightly under ten seconds, because {@link #runIfDue} is called only about once a second. */
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(9500);
 
     private static final Pattern REJECTED = Pattern.compile(

@@ -2,7 +2,6 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
 import io.netty.buffer.ByteBuf;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,15 +16,6 @@ import org.jspecify.annotations.Nullable;
  * {@link CallQueue}. Confined to one event loop.
  */
 final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListener {
-
-    /** How often a channel checks whether it needs a PING, so that the server's {@code timeout} does not close it. */
-    private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(2);
-
-    /** The idle time after which a PING is due. A server with {@code timeout 1} has closed the channel by then. */
-    private static final Duration KEEPALIVE_IDLE_TIME = Duration.ofMillis(2500);
-
-    /** Below the shortest {@code timeout} of a server, because the router may have read the last reply late. */
-    private static final Duration MIN_IDLE_TIMEOUT = Duration.ofMillis(500);
 
     enum State {
         /** Not connected; may connect at any time. */
@@ -58,6 +48,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
 
     private final @Nullable PrimaryTracker tracker;
     private final HostBinding host;
+    private final Keepalive keepalive;
 
     /** The IP address to dial instead of the one that the host name's other connections use, or null. */
     private @Nullable String fixedIp;
@@ -70,8 +61,6 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     private @Nullable NodeLink link;
     private @Nullable Handshake handshake;
     private @Nullable Future<?> reconnect;
-    private @Nullable Future<?> keepalive;
-    private int unansweredKeepalives;
     private int failures;
     private boolean forClient;
 
@@ -98,6 +87,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         this.calls = queue.calls();
         this.tracker = dialer.tracker(errors.address());
         this.host = new HostBinding(this, dialer);
+        this.keepalive = new Keepalive(dialer.loop(), queue);
     }
 
     /** Returns an exclusive connection to one IP address of the host, with this handshake or only authentication. */
@@ -300,7 +290,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
                 replaceChannel(opened, queue.cause()); // a mover may kill a channel with an outdated name
             }
         } else if (fixedIp != null) {
-            serve(opened); // it sends no writes, and the guard's connection would wait for this one's result
+            serve(opened); // a probe sends no writes, and would deadlock with the StaleWriteGuard
         } else {
             host.onAccepted(completed);
             guard.onHandshakeAccepted(completed);
@@ -331,9 +321,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     private void detach(DisconnectReason reason) {
-        if (keepalive != null) {
-            keepalive.cancel(false);
-        }
+        keepalive.stop();
         host.onDetached();
         queue.detach(reason);
         link = null;
@@ -373,7 +361,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
                 queue.scheduleRename();
             }
             if (pushListener == null || name.role != ConnectionRole.OBSERVER) { // subscribers never time out
-                keepalive = BackgroundTasks.repeat(dialer.loop(), KEEPALIVE_INTERVAL, () -> pingIfIdle(opened));
+                keepalive.start(opened);
             }
             observer.onConnected(node);
         }
@@ -382,23 +370,6 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         queue.resumeSenders();
         CallQueue.runAll(onSettled);
         closeIfDrained();
-    }
-
-    private void pingIfIdle(NodeLink channel) {
-        if (unansweredKeepalives == 0 && isIdle(channel, KEEPALIVE_IDLE_TIME)) {
-            unansweredKeepalives++;
-            queue.sendAhead(
-                    channel,
-                    InternalCall.read(
-                            InternalCall.encode("PING"),
-                            reply -> unansweredKeepalives--,
-                            failure -> unansweredKeepalives--));
-        }
-    }
-
-    private boolean isIdle(NodeLink channel, Duration duration) {
-        return calls.unansweredCount() <= unansweredKeepalives
-                && LoopClock.nanoTime(dialer.loop()) - channel.lastReadNanos() >= duration.toNanos();
     }
 
     @Override
@@ -427,7 +398,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         // If the server has failed rather than closed an idle channel, the next connection attempt reports that.
         boolean idleTimeout = wasReady
                 && reason.kind() == DisconnectReason.Kind.CLOSED_BY_PEER
-                && isIdle(closedLink, MIN_IDLE_TIMEOUT);
+                && keepalive.mayHaveTimedOut(closedLink);
         if (!queue.isClosed() && !idleTimeout) {
             recordFailure(reason, wasReady);
         }

@@ -86,22 +86,22 @@ public final class Handshake {
     }
 
     /** Tries the passwords from {@code index} on. Only the last one is pipelined with the rest of the handshake. */
-    private void authenticate(NodeCredentials.Login as, int index, Runnable next) {
+    private void authenticate(NodeCredentials.Login credentials, int index, Runnable next) {
         boolean isLast = index == passwords.size() - 1;
         Consumer<Value> onReply = reply -> {
             boolean accepted = !(reply instanceof Value.Error);
-            if (accepted && as.file() != null) {
-                as.file().onAccepted(address.toString(), passwords, index);
+            if (accepted && credentials.file() != null) {
+                credentials.file().onAccepted(address.toString(), passwords, index);
             }
             if (!isLast && accepted) {
                 next.run();
             } else if (!isLast && reply.toString().startsWith("WRONGPASS")) {
-                authenticate(as, index + 1, next);
+                authenticate(credentials, index + 1, next);
             } else {
                 rejectIfError(reply);
             }
         };
-        send(onReply, "AUTH", as.user(), passwords.get(index));
+        send(onReply, "AUTH", credentials.user(), passwords.get(index));
         if (isLast) {
             next.run();
         }

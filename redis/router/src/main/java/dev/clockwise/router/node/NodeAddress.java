@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's network address and credentials.
  *
- * @param host an IP address, or a host name that is resolved for every connection attempt
+ * @param host an IP address, or a host name that a {@link HostResolver} resolves periodically
  * @param port the port
  * @param tls whether to use TLS ({@code rediss://})
  * @param user the user name, or null for the default user

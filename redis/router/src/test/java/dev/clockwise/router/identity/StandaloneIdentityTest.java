@@ -1,5 +1,6 @@
 package dev.clockwise.router.identity;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -141,6 +142,7 @@ class StandaloneIdentityTest {
         }
         Router router = connect(OPTIONS);
         awaitWrite(router, "a", serverA);
+        awaitHealthChecks(serverA);
         awaitCauses(router);
 
         redirect(addressA, replacement.port());
@@ -170,6 +172,7 @@ class StandaloneIdentityTest {
         RedisServer restartedB = resources.add(RedisServer.start());
         redirect(addressA, restartedB.port());
         awaitWrite(router, "a", restartedB);
+        awaitHealthChecks(restartedB);
 
         redirect(addressA, serverA.port());
         redirect(addressB, restartedB.port());
@@ -338,6 +341,17 @@ class StandaloneIdentityTest {
     private static void awaitMark(RedisServer server, String id) {
         await().untilAsserted(() -> assertThat(call(server, "HGETALL " + ReservedKeys.REPLICATION))
                 .contains(" " + id + "\r\n$9\r\nconfirmed"));
+    }
+
+    /** Waits for several health checks, each of which may update the mark or change the verdict on the server. */
+    private static void awaitHealthChecks(RedisServer server) throws IOException {
+        try (TestClient monitor = server.connect()) {
+            monitor.call("MONITOR");
+            int pings = 0;
+            while (pings < 5) {
+                pings += new String(monitor.read(), UTF_8).contains("\"PING\"") ? 1 : 0;
+            }
+        }
     }
 
     private static void redirect(FaultProxy address, int port) throws IOException {

@@ -77,7 +77,7 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
         return commandIf(canPublish() && allNodes(NodeView::isUp), "topology routers", "");
     }
 
-    /** Suggests {@code check} if a seed is reachable.  */
+    /** Suggests {@code check} if a seed is reachable. */
     String checkCluster() {
         return views.stream()
                 .filter(view -> view.nodes().stream().anyMatch(node -> view.reaches(node.id()) && isSeed(view, node)))
