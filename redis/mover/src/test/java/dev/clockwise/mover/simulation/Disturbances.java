@@ -50,6 +50,16 @@ final class Disturbances {
         wire.down.holdUntil(end);
     }
 
+    /** Breaks a connection just before or just after the EXEC of a pipelined transaction. */
+    void breakTransaction() {
+        cues.before(
+                (wire, command) -> !wire.program.isMover() && command.isWrite(),
+                writing -> cues.before(
+                        (wire, command) -> wire == writing && command.is("EXEC"),
+                        world.chance(50) ? Wire::truncate : Wire::cut));
+        traffic.pipelineTransactions();
+    }
+
     void acceptLate(Program program, Gate end) {
         world.report("!", program, "has its connections accepted late");
         program.accepting = end;

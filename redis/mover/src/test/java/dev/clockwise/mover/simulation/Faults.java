@@ -116,7 +116,7 @@ final class Faults {
         });
     }
 
-    /** Connections of routers break behind a write. */
+    /** Connections of routers break behind a write, and within a transaction. */
     void lostReply() {
         for (int i = 0; i < 3; i++) {
             cues.at(
@@ -127,6 +127,7 @@ final class Faults {
                         }
                         wire.cut();
                     }));
+            cues.at(world.oneOf(STEPS), mover -> disturb.breakTransaction());
         }
     }
 

@@ -77,12 +77,26 @@ final class Session {
     private void serve() {
         while (!over && blocked == null && !unread.isEmpty()) {
             Command command = unread.remove();
-            if (command.is("BLPOP") && !server.keys.has(command.word(1))) {
+            if (transaction != null && !command.is("EXEC") && !command.is("DISCARD")) {
+                queue(transaction, command);
+            } else if (wouldBlock(command)) {
                 block(command);
             } else {
                 answer(command, sabotage.run(this, command));
             }
         }
+    }
+
+    private void queue(List<Command> queued, Command command) {
+        if (command.is("MULTI") || command.is("WATCH") || command.word(0).equals("CLIENT")) {
+            throw new IllegalStateException(wire + " sent " + command + " inside the transaction " + queued);
+        }
+        queued.add(command);
+        answer(command, "+QUEUED\r\n");
+    }
+
+    private boolean wouldBlock(Command command) {
+        return command.is("BLPOP") && !server.keys.has(command.word(1));
     }
 
     private void answer(Command command, String reply) {
@@ -91,10 +105,6 @@ final class Session {
     }
 
     String run(Command command) {
-        if (transaction != null && !command.is("EXEC") && !command.is("DISCARD")) {
-            transaction.add(command);
-            return "+QUEUED\r\n";
-        }
         return switch (command.name()) {
             case "HELLO" -> ok(() -> resp3 = true);
             case "CLIENT SETNAME" -> ok(() -> name = command.word(2));
@@ -147,10 +157,14 @@ final class Session {
 
     private String exec() {
         watched.forEach(server.keys::expireIfDue);
-        List<Command> commands = requireNonNull(transaction);
+        List<Command> commands = requireNonNull(transaction, "EXEC without MULTI");
         boolean refused = touched;
         forgetTransaction();
-        return refused ? NO_ARRAY : Resp.array(commands.stream().map(this::run).toList());
+        return refused
+                ? NO_ARRAY
+                : Resp.array(commands.stream()
+                        .map(each -> wouldBlock(each) ? NO_ARRAY : sabotage.run(this, each))
+                        .toList());
     }
 
     private void forgetTransaction() {

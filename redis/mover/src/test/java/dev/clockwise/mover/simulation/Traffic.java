@@ -66,6 +66,7 @@ final class Traffic {
     private final Map<String, KeyHistory> histories = new TreeMap<>();
     private final Map<String, Long> historyStarts = new TreeMap<>();
     private final List<String> visits = new ArrayList<>();
+    private final List<String> wrongReplies = new ArrayList<>();
     private int tokens;
 
     Traffic(World world, List<Cast.RunningRouter> routers, Tampering sabotage, ModelStore store, Promise promise) {
@@ -88,7 +89,8 @@ final class Traffic {
     Optional<String> violation() {
         return histories.entrySet().stream()
                 .flatMap(each -> each.getValue().violation().map(text -> "key " + each.getKey() + ": " + text).stream())
-                .findFirst();
+                .findFirst()
+                .or(() -> wrongReplies.stream().findFirst());
     }
 
     /** Some commands on hot keys, within the next milliseconds. */
@@ -97,6 +99,10 @@ final class Traffic {
             world.after(
                     world.below(6000) * World.MICROS, () -> visit(world.oneOf(routers), world.oneOf(hot), Visit::any));
         }
+    }
+
+    void pipelineTransactions() {
+        visit(world.oneOf(routers), world.oneOf(keys), Visit::pipelineTransactions);
     }
 
     void writeAll() {
@@ -158,6 +164,17 @@ final class Traffic {
         return histories.computeIfAbsent(key, first -> new KeyHistory());
     }
 
+    private String nextToken() {
+        return "(" + ++tokens + ")";
+    }
+
+    /** Returns a string, or the joined elements of a list. */
+    private static String textOf(Value reply) {
+        return reply instanceof Value.Values items
+                ? items.values().stream().map(Value::toString).collect(Collectors.joining())
+                : reply instanceof Value.Nothing ? "" : reply.toString();
+    }
+
     private void note(String key, Call call) {
         history(key).add(call);
     }
@@ -178,7 +195,7 @@ final class Traffic {
         private final long version;
         private final String key;
         private final boolean list;
-        private final String token = "(" + ++tokens + ")";
+        private final String token = nextToken();
         private final long start = world.nanoTime();
         private @Nullable Call last;
 
@@ -195,7 +212,7 @@ final class Traffic {
             switch (world.below(10)) {
                 case 0 -> read();
                 case 1 -> delete();
-                case 2 -> transaction(Kind.APPEND, token);
+                case 2 -> pipelineTransactions();
                 case 3 -> watchedTransaction();
                 case 4, 5 -> {
                     if (list) {
@@ -212,9 +229,9 @@ final class Traffic {
             if (!list && world.chance(20)) {
                 setWithExpiry();
             } else {
-                client.ask(appending(), reply -> {
+                client.ask(appending(token), reply -> {
                     if (sabotage.sendsAgain(reply)) {
-                        client.ask(appending(), second -> wrote(Kind.APPEND, token, second));
+                        client.ask(appending(token), second -> wrote(Kind.APPEND, token, second));
                     } else {
                         wrote(Kind.APPEND, token, reply);
                     }
@@ -246,8 +263,12 @@ final class Traffic {
             });
         }
 
-        private String appending() {
-            return (list ? "RPUSH " : "APPEND ") + key + " " + token;
+        private String appending(String text) {
+            return (list ? "RPUSH " : "APPEND ") + key + " " + text;
+        }
+
+        private String reading() {
+            return list ? "LRANGE " + key + " 0 9999" : "GET " + key;
         }
 
         private void setWithExpiry() {
@@ -293,19 +314,47 @@ final class Traffic {
         private void watchedTransaction() {
             client.ask("WATCH " + key, reply -> {
                 if (!failed(reply)) {
-                    read(value -> transaction(Kind.APPEND_WATCHED, value + token));
+                    read(value -> transaction(token, value));
                 }
             });
         }
 
-        private void transaction(Kind kind, String text) {
+        /** Sends transactions, plain writes and reads without waiting. The history requires them to run in this order. */
+        void pipelineTransactions() {
+            for (int i = 0; i < 4; i++) {
+                String next = nextToken();
+                switch (world.below(5)) {
+                    case 0 -> read();
+                    case 1 -> client.ask(appending(next), reply -> wrote(Kind.APPEND, next, reply));
+                    default -> transaction(next, null);
+                }
+            }
+        }
+
+        /**
+         * Appends a token and reads the key. A string gets the token in two parts, so a partial or interleaved
+         * transaction leaves a value that no history explains.
+         */
+        private void transaction(String appended, @Nullable String watchedValue) {
+            int split = appended.length() - 1;
+            List<String> parts =
+                    list ? List.of(appended) : List.of(appended.substring(0, split), appended.substring(split));
             client.ask("MULTI", reply -> {});
-            client.ask(appending(), reply -> {});
+            parts.forEach(part -> client.ask(appending(part), reply -> {}));
+            client.ask(reading(), reply -> {});
             client.ask("EXEC", reply -> {
-                if (reply instanceof Value.Values) {
-                    ran(kind, text);
-                } else if (reply instanceof Value.Error || kind == Kind.APPEND) {
-                    wrote(Kind.APPEND, token, reply);
+                if (reply instanceof Value.Error) {
+                    wrote(Kind.APPEND, appended, reply);
+                } else if (reply instanceof Value.Values results
+                        && results.values().size() == parts.size() + 1
+                        && textOf(results.values().get(parts.size())).endsWith(appended)) {
+                    ran(
+                            Kind.APPEND_WATCHED,
+                            watchedValue == null
+                                    ? textOf(results.values().get(parts.size()))
+                                    : watchedValue + appended);
+                } else if (watchedValue == null || !(reply instanceof Value.Nothing)) {
+                    wrongReplies.add("key " + key + ": the transaction of " + appended + " returned " + reply);
                 }
             });
         }
@@ -315,11 +364,9 @@ final class Traffic {
         }
 
         private void read(Consumer<String> then) {
-            client.ask(list ? "LRANGE " + key + " 0 9999" : "GET " + key, reply -> {
+            client.ask(reading(), reply -> {
                 if (!failed(reply)) {
-                    String value = reply instanceof Value.Values items
-                            ? items.values().stream().map(Value::toString).collect(Collectors.joining())
-                            : reply instanceof Value.Nothing ? "" : reply.toString();
+                    String value = textOf(reply);
                     ran(Kind.READ, value);
                     then.accept(value);
                 }

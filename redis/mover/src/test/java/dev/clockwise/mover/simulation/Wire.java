@@ -54,7 +54,7 @@ final class Wire {
             return;
         }
         cast.cues.sending(this, command);
-        if (cast.sabotage.sends(this, command)) {
+        if (!closed && cast.sabotage.sends(this, command)) {
             up.send(() -> session.receive(command));
         }
     }
@@ -73,6 +73,12 @@ final class Wire {
             cast.world.report("!", this, "is cut");
             socket.end();
         }
+    }
+
+    /** Cuts the connection, and drops the rest of the commands that the program is writing. */
+    void truncate() {
+        cut();
+        close();
     }
 
     void close() {

@@ -121,7 +121,7 @@ final class WriteScenes extends Scenes {
         await(replica, State.IN_SYNC);
     }
 
-    /** Connections break behind a write, a take or a put. */
+    /** Connections break behind a write, a take or a put, and within a transaction. */
     void lostReply() {
         for (String step : List.of("", "take", "put", "")) {
             cues.before((wire, command) -> step.isEmpty() ? command.isWrite() : command.isStep(step), wire -> {
@@ -132,6 +132,8 @@ final class WriteScenes extends Scenes {
             });
             traffic.writeAll();
             keepBusy(2, 100);
+            disturb.breakTransaction();
+            pass(100);
         }
     }
 
