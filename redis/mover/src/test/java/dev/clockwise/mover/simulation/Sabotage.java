@@ -121,11 +121,7 @@ final class Sabotage implements Tampering {
         if (command.is("CLIENT SETNAME") && lateNames.putIfAbsent(session, command.word(2)) == null) {
             return Resp.OK;
         }
-        if (session.name.isEmpty()
-                && !command.name().endsWith("INFO")
-                && !command.readsFence()
-                && !command.is("MULTI")
-                && !command.is("EXEC")) {
+        if (session.name.isEmpty() && !command.name().endsWith("INFO") && !command.readsFence()) {
             session.name = lateNames.getOrDefault(session, "");
         }
         return null;

@@ -125,7 +125,9 @@ final class Session {
                                         : NO_ARRAY));
             case "WATCH" -> ok(() -> watched.addAll(command.from(1)));
             case "MULTI" -> ok(() -> transaction = new ArrayList<>());
-            case "UNWATCH", "DISCARD" -> ok(this::forgetTransaction);
+            case "UNWATCH" -> ok(this::forgetTransaction);
+            case "DISCARD" ->
+                transaction == null ? Resp.error("ERR DISCARD without MULTI") : ok(this::forgetTransaction);
             case "EXEC" -> exec();
             default -> Objects.requireNonNullElse(server.run(command), resp3 ? "_\r\n" : "$-1\r\n");
         };
