@@ -9,6 +9,7 @@ import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TransactionPipeline;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,7 +70,9 @@ class ClusterFailoverTest {
     /** Each reply must be the next number. */
     private static void count(TestFleet fleet, AtomicLong counted, AtomicBoolean done) {
         try (TestClient talk = fleet.talk()) {
+            TransactionPipeline transactions = new TransactionPipeline("{b}");
             while (!done.get()) {
+                transactions.run(talk);
                 talk.send("INCR b\r\n".repeat(10).getBytes(StandardCharsets.UTF_8));
                 for (int i = 0; i < 10; i++) {
                     assertThat(read(talk)).isEqualTo(":" + counted.incrementAndGet() + "\r\n");
@@ -127,11 +130,14 @@ class ClusterFailoverTest {
                     .anyMatch(status ->
                             status.node().id().endsWith(":" + primary.port()) && status.state() != NodeState.UP));
             patient.send("INCR b\r\nMGET b a\r\nINCR b\r\n".getBytes(StandardCharsets.UTF_8));
+            TransactionPipeline pipeline = new TransactionPipeline("{b}");
+            pipeline.send(transaction);
             transaction.send("MULTI\r\nRPUSH {b}jobs job\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
             blocked.send("BLPOP", "{b}jobs", "0");
 
             assertThat(read(patient) + read(patient) + read(patient) + read(patient))
                     .isEqualTo("$1\r\n1\r\n:2\r\n*2\r\n$1\r\n2\r\n$-1\r\n:3\r\n");
+            assertThat(pipeline.readErrors(transaction)).isEmpty();
             assertThat(read(transaction) + read(transaction) + read(transaction))
                     .endsWith("*1\r\n:1\r\n");
             assertThat(read(blocked)).endsWith("job\r\n");

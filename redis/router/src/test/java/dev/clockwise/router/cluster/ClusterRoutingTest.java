@@ -15,6 +15,7 @@ import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TransactionPipeline;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that know nothing of clusters, through the router, while slots move. Each test has its own slot. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -285,6 +288,82 @@ class ClusterRoutingTest {
         slot.close();
         awaitOwner(target);
         assertThat(pipeline("WATCH #n", "MULTI", "INCR #n", "EXEC")).endsWith("*1\r\n:2\r\n");
+    }
+
+    @Test
+    void pipelinedTransactionsFollowMoved() throws IOException {
+        TransactionPipeline transactions = new TransactionPipeline(tag);
+        transactions.run(client);
+        List<String> connections = sharedConnections();
+        long before = errorCount("MOVED");
+
+        // A periodic refresh can tell the router of a move before a redirect does.
+        until(() -> {
+            slot.move();
+            transactions.run(client);
+            awaitOwner(target);
+            slot.back().move();
+            transactions.run(client);
+            awaitOwner(source);
+            return errorCount("MOVED") > before;
+        });
+
+        assertThat(sharedConnections()).isEqualTo(connections);
+    }
+
+    @Test
+    void pipelinedTransactionsFollowAsk() throws IOException {
+        TransactionPipeline transactions = new TransactionPipeline(tag);
+        transactions.run(client);
+        List<String> connections = sharedConnections();
+        slot.open().migrate(tag + "a").migrate(tag + "b");
+
+        transactions.run(client);
+        transactions.run(client);
+        slot.close();
+        transactions.run(client);
+
+        assertThat(sharedConnections()).isEqualTo(connections);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void pipelinedTransactionsOnSeparatedKeysRunInOrderOrNotAtAll(String migrated) throws IOException {
+        TransactionPipeline transactions = new TransactionPipeline(tag);
+        transactions.run(client);
+        List<String> connections = sharedConnections();
+        slot.open().migrate(tag + migrated);
+        long before = errorCount("TRYAGAIN");
+
+        transactions.send(client);
+        until(() -> errorCount("TRYAGAIN") > before);
+        slot.close();
+
+        assertThat(transactions.readErrors(client)).allMatch(error -> error.startsWith("-TRYAGAIN"));
+        transactions.run(client);
+        assertThat(sharedConnections()).isEqualTo(connections);
+    }
+
+    private long errorCount(String prefix) throws IOException {
+        String field = "errorstat_" + prefix + ":count=";
+        return number(source, "INFO errorstats", field) + number(target, "INFO errorstats", field);
+    }
+
+    /** Returns the addresses of the connections that carry the client's plain commands to the source and the target. */
+    private List<String> sharedConnections() throws IOException {
+        return List.of(sharedConnection(source, "{b}probe"), sharedConnection(target, "{c}probe"));
+    }
+
+    private String sharedConnection(LocalRedis server, String key) throws IOException {
+        try (TestClient monitor = new TestClient(server.port())) {
+            monitor.call("MONITOR");
+            client.call("DEL " + key);
+            String line;
+            do {
+                line = read(monitor);
+            } while (!line.contains(key));
+            return line.substring(line.indexOf('['), line.indexOf(']') + 1);
+        }
     }
 
     @Test

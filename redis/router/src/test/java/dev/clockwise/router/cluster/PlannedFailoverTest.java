@@ -10,6 +10,7 @@ import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TransactionPipeline;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -119,6 +120,8 @@ class PlannedFailoverTest {
                 "FCALL incr 1 @fcall")) {
             traffic.repeat(commands.replace("@", tag), ":%");
         }
+        TransactionPipeline transactions = new TransactionPipeline(tag);
+        traffic.repeat("pipelined transactions " + tag, (client, round) -> transactions.run(client));
         traffic.repeat("RPUSH @jobs %;BLPOP @jobs 0".replace("@", tag), " %");
         traffic.repeat("BLPOP " + tag + "empty 0.1", "*-1");
         traffic.repeat("XREAD BLOCK 100 STREAMS " + tag + "stream $", "*-1");

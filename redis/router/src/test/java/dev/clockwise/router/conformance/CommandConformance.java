@@ -14,6 +14,7 @@ import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,7 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,6 +66,31 @@ abstract class CommandConformance {
     /** Two errors of Redis 6.2 that the router gives itself, in the words of 7.0. */
     private static final Pattern REWORDED_IN_7 =
             Pattern.compile("-ERR (wrong number of arguments for MSET|at least 1 input key is needed for z[a-z]+)\r\n");
+
+    /** Parts of a pipeline, with semicolons between commands. {@code #} stands for a hash tag. */
+    private static final List<String> PIPELINE_PARTS = List.of(
+            "INCR #k0",
+            "GET #k0",
+            "MGET {t}k0 {u}k0 {v}k0",
+            "RPUSH #k1 a b;BLPOP #k1 0",
+            "EVAL return(redis.call('INCR',KEYS[1])) 1 #k0",
+            "MULTI;INCR #k0;RPUSH #k1 c;GET #k0;EXEC",
+            "GET #k0;MULTI;INCR #k0;EXEC;MULTI;INCR #k0;EXEC;GET #k0",
+            "MULTI;GET #k0;LRANGE #k1 0 -1;GET #absent;EXEC",
+            "MULTI;MSET #k0 7 #k3 x;DEL #k1 #k3;EXEC",
+            "MULTI;INCR #k0;GET;INCR #k0;EXEC",
+            "MULTI;INCR #k0;LPOP #k0;INCR #k0;EXEC",
+            "MULTI;INCR #k0;DISCARD",
+            "EXEC;DISCARD",
+            "MULTI;EXEC",
+            "MULTI;PING;ECHO text;EXEC",
+            "MULTI;BLPOP #k1 0;BLPOP #absent 0;INCR #k0;EXEC",
+            "MULTI;HINCRBY #k2 f 1;HSCAN #k2 0;HGETALL #k2;EXEC",
+            "MULTI;INCR #k0;EVAL return(redis.call('INCR',KEYS[1])) 1 #k0;EXEC",
+            "MULTI;EVAL return(redis.pcall('INCRBY',KEYS[1],'x')) 1 #k0;INCR #k0;EXEC",
+            "WATCH #k0;GET #k0;MULTI;INCR #k0;EXEC",
+            "WATCH #k0;INCR #k0;MULTI;INCR #k0;EXEC",
+            "WATCH #k0;INCR #k0;UNWATCH;MULTI;INCR #k0;EXEC");
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
@@ -176,6 +203,16 @@ abstract class CommandConformance {
         assertSameReplies("MULTI", "INCR k0", "EXEC", "WATCH k0");
         sendFromOtherClient("INCR k0");
         assertSameReplies("UNWATCH", "MULTI", "INCR k0", "EXEC", "GET k0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void pipelinedTransactionsAndPlainCommandsRunInOrder(int version) {
+        Property.checkSequence(
+                "pipelined transactions in RESP" + version,
+                3,
+                CommandConformance::shuffledPipelineParts,
+                parts -> comparePipeline(parts, version));
     }
 
     @Test
@@ -322,6 +359,42 @@ abstract class CommandConformance {
             }
         }
         return lines;
+    }
+
+    /** Returns each part several times. Most use the same keys, so that their order matters. */
+    private static List<String> shuffledPipelineParts(SplittableRandom random) {
+        List<String> parts = new ArrayList<>();
+        for (String tag : List.of("{t}", "{t}", "{t}", "{u}", "{v}")) {
+            PIPELINE_PARTS.forEach(part -> parts.add(random.nextInt(parts.size() + 1), part.replace("#", tag)));
+        }
+        return parts;
+    }
+
+    /** Sends all commands in one write, and compares the replies. */
+    private void comparePipeline(List<String> parts, int version) {
+        List<String> lines =
+                parts.stream().flatMap(part -> Stream.of(part.split(";", -1))).toList();
+        ByteArrayOutputStream pipeline = new ByteArrayOutputStream();
+        lines.forEach(line -> pipeline.writeBytes(TestClient.request(TestClient.splitArguments(line))));
+        try (TestClient reference = redis.connect();
+                TestClient client = fleet.talk()) {
+            reset(version);
+            for (TestClient each : List.of(reference, client)) {
+                each.call("HELLO " + version);
+                each.send(pipeline.toByteArray());
+            }
+            // Read everything first, so that no command is still running when a failed pipeline is shrunk.
+            List<String> expected = new ArrayList<>();
+            List<String> actual = new ArrayList<>();
+            for (String line : lines) {
+                expected.add(line + " => " + new String(reference.read(), StandardCharsets.ISO_8859_1));
+                actual.add(line + " => " + new String(client.read(), StandardCharsets.ISO_8859_1));
+            }
+            assertThat(actual).isEqualTo(expected);
+            verifyServers();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void compare(List<String> lines, int version, boolean together) {

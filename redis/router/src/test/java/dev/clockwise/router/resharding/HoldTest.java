@@ -6,6 +6,7 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TransactionPipeline;
 import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
@@ -90,6 +91,31 @@ class HoldTest extends OnTwoServers {
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(":11\r\n:2\r\n:12\r\n");
         assertThat(value(first, "GET " + moves)).hasToString("1");
         assertThat(fleet.router().fleet().waits().longest()).isPositive();
+    }
+
+    @Test
+    void pipelinedTransactionsWaitInOrderAndRunOnTheNewOwner() throws Exception {
+        TransactionPipeline moving = new TransactionPipeline(moves);
+        TransactionPipeline staying = new TransactionPipeline(stays);
+        copy();
+        hold();
+
+        staying.send(client);
+        client.send(
+                ("MULTI\r\nINCR " + moves + "\r\nEXISTS " + moves + "a\r\nEXEC\r\n").getBytes(StandardCharsets.UTF_8));
+        moving.send(client);
+        staying.send(client);
+        assertThat(staying.readErrors(client)).isEmpty();
+        assertThat(reply(client)).isEqualTo(OK);
+        new TransactionPipeline(stays + "other").run(client());
+        assertThat(second.userKeys()).isEmpty();
+        second.call("SET " + moves + " 10");
+        switchOver();
+
+        assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(QUEUED + QUEUED + "*2\r\n:11\r\n:0\r\n");
+        assertThat(moving.readErrors(client)).isEmpty();
+        assertThat(staying.readErrors(client)).isEmpty();
+        assertThat(first.userKeys()).noneMatch(key -> key.startsWith(moves));
     }
 
     /** After the hold, a is reached on another connection. The old one is slow. */

@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,9 @@ class SentinelFailoverTest {
 
     /** Appends rising numbers to a list through the router, ten at a time, and notes what became of each. */
     private static final class Writer {
+        /** The last digits of the numbers that are appended in one transaction with the next number. */
+        private static final Set<Integer> TRANSACTION_STARTS = Set.of(1, 3, 7);
+
         final List<Integer> acknowledged = new CopyOnWriteArrayList<>();
         final List<String> errors = new CopyOnWriteArrayList<>();
         final AtomicInteger sent = new AtomicInteger();
@@ -47,18 +52,34 @@ class SentinelFailoverTest {
             try (TestClient talk = fleet.talk()) {
                 while (!done.get()) {
                     int first = sent.getAndAdd(10);
-                    for (int i = first; i < first + 10; i++) {
-                        talk.send("RPUSH", "list", "" + i);
+                    List<List<Integer>> steps = IntStream.range(first, first + 10)
+                            .filter(i -> !startsTransaction(i - 1))
+                            .mapToObj(i -> startsTransaction(i) ? List.of(i, i + 1) : List.of(i))
+                            .toList();
+                    for (List<Integer> step : steps) {
+                        talk.send(request(step).getBytes(StandardCharsets.UTF_8));
                     }
-                    for (int i = first; i < first + 10; i++) {
-                        String reply = new String(talk.read(), StandardCharsets.UTF_8);
-                        boolean unused = reply.startsWith(":") ? acknowledged.add(i) : errors.add(reply);
+                    for (List<Integer> step : steps) {
+                        String reply = "";
+                        for (long left = request(step).lines().count(); left > 0; left--) {
+                            reply = new String(talk.read(), StandardCharsets.UTF_8);
+                        }
+                        boolean unused = reply.matches("(?s)[:*].*") ? acknowledged.addAll(step) : errors.add(reply);
                     }
                     Thread.sleep(5);
                 }
             } catch (IOException | InterruptedException e) {
                 throw new IllegalStateException(e);
             }
+        }
+
+        static boolean startsTransaction(int number) {
+            return TRANSACTION_STARTS.contains(number % 10);
+        }
+
+        private static String request(List<Integer> step) {
+            String pushes = step.stream().map(i -> "RPUSH list " + i + "\r\n").collect(Collectors.joining());
+            return step.size() == 1 ? pushes : "MULTI\r\n" + pushes + "EXEC\r\n";
         }
 
         void awaitMore() {
@@ -72,12 +93,21 @@ class SentinelFailoverTest {
         }
     }
 
+    /** Returns the appended numbers, and asserts that they contain no partial transaction. */
     private static List<Integer> list(RedisServer server) throws IOException {
-        return ask(server, "LRANGE list 0 -1")
+        List<Integer> numbers = ask(server, "LRANGE list 0 -1")
                 .lines()
                 .filter(line -> line.matches("\\d+"))
                 .map(Integer::valueOf)
                 .toList();
+        assertThat(numbers.stream()
+                        .filter(Writer::startsTransaction)
+                        .map(i -> i + 1)
+                        .toList())
+                .isEqualTo(numbers.stream()
+                        .filter(i -> Writer.startsTransaction(i - 1))
+                        .toList());
+        return numbers;
     }
 
     @Test
@@ -143,7 +173,7 @@ class SentinelFailoverTest {
                             .toList());
             assertThat(writer.errors)
                     .isNotEmpty()
-                    .allMatch(error -> error.matches("(?s)-(NODEDOWN|OUTCOMEUNKNOWN) .*"));
+                    .allMatch(error -> error.matches("(?s)-((EXECABORT .* )?NODEDOWN|OUTCOMEUNKNOWN) .*"));
         }
     }
 
