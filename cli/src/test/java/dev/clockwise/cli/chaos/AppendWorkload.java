@@ -8,6 +8,7 @@ import dev.clockwise.testkit.KeyHistory.Kind;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -24,10 +26,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Clients that append unique tokens to shared keys through every router, and read them back. The keys change every few
  * seconds, because the cost of checking a history grows quickly with its length.
+ *
+ * <p>Writers also pipeline transactions and plain appends. A transaction appends its token in two parts, so a partial or
+ * interleaved one leaves a malformed token. It uses one key, because replication guarantees nothing across keys.
  */
 final class AppendWorkload implements AutoCloseable {
     /** Each router has one writer and one reader for each slot, so that a blocked key does not delay the others. */
@@ -35,6 +41,7 @@ final class AppendWorkload implements AutoCloseable {
 
     private static final long GENERATION_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_PAUSE_MILLIS = 600;
+    private static final int PIPELINE_LENGTH = 3;
 
     private enum Outcome {
         ACKNOWLEDGED,
@@ -45,6 +52,12 @@ final class AppendWorkload implements AutoCloseable {
     /** {@code text} is the token of a write, or the value of a read. */
     private record Operation(
             Machine router, String key, Kind kind, String text, Outcome outcome, long start, long end) {}
+
+    /** A plain command, or the commands of a transaction. */
+    private record Request(String token, List<String> commands) {}
+
+    /** For each pipelined token, the last acknowledged token before it in its pipeline. */
+    private final Map<String, String> predecessors = new ConcurrentHashMap<>();
 
     private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final Queue<String> unexpectedReplies = new ConcurrentLinkedQueue<>();
@@ -87,26 +100,65 @@ final class AppendWorkload implements AutoCloseable {
         }
     }
 
+    private Request newRequest(String key, Kind kind) {
+        String prefix = "(" + tokens.incrementAndGet();
+        String token = prefix + ")";
+        String append = "APPEND " + key + " ";
+        if (kind == Kind.READ) {
+            return new Request(token, List.of("GET " + key));
+        }
+        return new Request(
+                token,
+                ThreadLocalRandom.current().nextBoolean()
+                        ? List.of(append + token)
+                        : List.of("MULTI", append + prefix, append + ")", "EXEC"));
+    }
+
     private void call(TestClient client, Machine router, String key, Kind kind) throws IOException {
-        String text = "(" + tokens.incrementAndGet() + ")";
-        Outcome outcome = Outcome.UNKNOWN;
+        boolean pipelined = kind == Kind.APPEND && ThreadLocalRandom.current().nextInt(3) == 0;
+        Queue<Request> unanswered = Stream.generate(() -> newRequest(key, kind))
+                .limit(pipelined ? PIPELINE_LENGTH : 1)
+                .collect(Collectors.toCollection(ArrayDeque::new));
         long start = elapsedNanos();
         try {
-            String reply = client.call(kind == Kind.READ ? "GET " + key : "APPEND " + key + " " + text);
-            if (reply.startsWith("-")) {
-                failures.add(router + ": " + reply.strip());
-            }
-            if (!reply.startsWith("-")) {
-                outcome = Outcome.ACKNOWLEDGED;
-                text = kind == Kind.READ ? String.join("", Replies.flat(reply)) : text;
-            } else if (Replies.isRefusal(reply)) {
-                outcome = Outcome.REFUSED;
-            } else if (!reply.startsWith("-OUTCOMEUNKNOWN ")) {
-                unexpectedReplies.add(router + " answered " + kind + " " + key + " with " + reply.strip());
+            Replies.request(
+                    client,
+                    unanswered.stream()
+                            .flatMap(each -> each.commands().stream())
+                            .toList());
+            while (!unanswered.isEmpty()) {
+                String reply = "";
+                for (int left = unanswered.element().commands().size(); left > 0; left--) {
+                    reply = Replies.next(client);
+                }
+                Request request = unanswered.remove();
+                Outcome outcome = classify(router, request, kind, reply);
+                String text = kind == Kind.READ ? String.join("", Replies.flat(reply)) : request.token();
+                operations.add(new Operation(router, key, kind, text, outcome, start, elapsedNanos()));
+                if (outcome == Outcome.ACKNOWLEDGED) {
+                    unanswered.forEach(later -> predecessors.put(later.token(), request.token()));
+                }
             }
         } finally {
-            operations.add(new Operation(router, key, kind, text, outcome, start, elapsedNanos()));
+            unanswered.forEach(each -> operations.add(
+                    new Operation(router, key, kind, each.token(), Outcome.UNKNOWN, start, elapsedNanos())));
         }
+    }
+
+    /** Returns the outcome that a request's last reply reports, and records failures and unexpected replies. */
+    private Outcome classify(Machine router, Request request, Kind kind, String reply) {
+        String writeReply = request.commands().size() == 1 ? ":\\d+\r\n" : "\\*2\r\n(:\\d+\r\n){2}";
+        if (kind == Kind.READ ? reply.startsWith("$") : reply.matches(writeReply)) {
+            return Outcome.ACKNOWLEDGED;
+        }
+        failures.add(router + ": " + reply.strip());
+        if (Replies.isRefusal(reply)) {
+            return Outcome.REFUSED;
+        }
+        if (!reply.startsWith("-OUTCOMEUNKNOWN ")) {
+            unexpectedReplies.add(router + " answered " + request.commands() + " with " + reply.strip());
+        }
+        return Outcome.UNKNOWN;
     }
 
     @Override
@@ -135,14 +187,14 @@ final class AppendWorkload implements AutoCloseable {
         List<String> violations = new ArrayList<>(unexpectedReplies);
         operations.stream()
                 .collect(Collectors.groupingBy(Operation::key, TreeMap::new, Collectors.toList()))
-                .forEach((key, history) -> findPhantom(history)
+                .forEach((key, history) -> findMisappliedWrite(history)
                         .or(() -> guarantees.mayLoseWrites(key) ? Optional.empty() : findStale(history, maxStaleness))
                         .ifPresent(violation -> violations.add("key " + key + ": " + violation)));
         return violations;
     }
 
-    /** Finds a write that was applied twice or despite its refusal, which no fault excuses. */
-    private static Optional<String> findPhantom(List<Operation> history) {
+    /** Finds a write that was applied twice, in part, out of order or despite its refusal, which no fault excuses. */
+    private Optional<String> findMisappliedWrite(List<Operation> history) {
         Set<String> sent = history.stream()
                 .filter(operation -> operation.kind() == Kind.APPEND && operation.outcome() != Outcome.REFUSED)
                 .map(Operation::text)
@@ -154,8 +206,15 @@ final class AppendWorkload implements AutoCloseable {
                 Set<String> remaining = new HashSet<>(sent);
                 for (String token : read.text().split("(?=\\()", -1)) {
                     if (!remaining.remove(token)) {
-                        return Optional.of(
-                                read.router() + " returned " + token + ", which was refused or applied twice");
+                        return Optional.of(read.router() + " returned " + token
+                                + ", which was refused, or applied twice or in part");
+                    }
+                    String predecessor = predecessors.get(token);
+                    if (predecessor != null
+                            && remaining.contains(predecessor)
+                            && read.text().contains(predecessor)) {
+                        return Optional.of(read.router() + " returned " + token + " before " + predecessor
+                                + ", which was sent first");
                     }
                 }
             }

@@ -23,13 +23,15 @@ public final class Replies {
         return talk;
     }
 
-    static void request(TestClient talk, List<String> lines) throws IOException {
+    /** Sends the commands in one write. */
+    public static void request(TestClient talk, List<String> lines) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         lines.forEach(line -> bytes.writeBytes(TestClient.request(TestClient.splitArguments(line))));
         talk.send(bytes.toByteArray());
     }
 
-    static String next(TestClient talk) throws IOException {
+    /** Reads the next reply. */
+    public static String next(TestClient talk) throws IOException {
         return new String(talk.read(), UTF_8);
     }
 
