@@ -9,7 +9,6 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCall;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
@@ -19,10 +18,12 @@ import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.reply.ScanCursor;
+import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -33,6 +34,8 @@ import java.util.function.Function;
  */
 public abstract class AbstractBackend implements Backend {
     private static final int SCAN_PAGE_SIZE = 1000;
+    private static final byte[] MULTI = RespConversions.toArgument("*1\r\n$5\r\nMULTI\r\n");
+    private static final byte[] EXEC = RespConversions.toArgument("*1\r\n$4\r\nEXEC\r\n");
 
     protected final FleetLoop loop;
     protected final RoutingTable table;
@@ -65,7 +68,7 @@ public abstract class AbstractBackend implements Backend {
     }
 
     @Override
-    public boolean requiresEmptyPipeline(RoutingMode routingMode) {
+    public boolean requiresEmptyPipeline(CommandSpec spec) {
         return false;
     }
 
@@ -274,21 +277,31 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
-        for (TransactionPart part : parts) {
-            NodeConnection connection = transport(part.connection());
-            connection.send(part.queueCall().apply(InternalCall.encode("MULTI")).countedAs(CommandKind.KEYLESS));
-            for (QueuedCommand queued : part.commands()) {
-                connection.send(part.queueCall()
-                        .apply(frameOf(queued))
-                        .countedAs(queued.spec().kind()));
+        // A call can fail as soon as it is sent, so all calls are created first.
+        List<Call> calls = new ArrayList<>(parts.size());
+        parts.forEach(part -> calls.add(transactionCall(part)));
+        for (int i = 0; i < parts.size(); i++) {
+            DedicatedConnection connection = parts.get(i).connection();
+            if (connection == null) {
+                writeToNode(exec, parts.get(i).node(), calls.get(i));
+            } else {
+                exec.session().send(connection.transport(), calls.get(i).countedAs(CommandKind.KEYLESS));
             }
-            exec.session().send(connection, part.execCall().countedAs(CommandKind.KEYLESS));
         }
     }
 
-    /** Returns the frame that is sent for a command of a transaction. */
-    protected ByteBuf frameOf(QueuedCommand queued) {
-        return Unpooled.wrappedBuffer(queued.frame());
+    /** Encodes a transaction as one call, so that it is admitted, written and failed as a whole. */
+    private static Call transactionCall(TransactionPart part) {
+        List<CommandKind> kinds = new ArrayList<>(1 + part.commands().size());
+        kinds.add(CommandKind.KEYLESS);
+        int bytes = MULTI.length + EXEC.length;
+        for (QueuedCommand queued : part.commands()) {
+            kinds.add(queued.spec().kind());
+            bytes = Math.addExact(bytes, queued.frame().length);
+        }
+        ByteBuf frame = ReadBuffers.allocate(bytes).writeBytes(MULTI);
+        part.commands().forEach(queued -> frame.writeBytes(queued.frame()));
+        return part.callFactory().apply(frame.writeBytes(EXEC)).asTransaction(kinds);
     }
 
     /** Returns the underlying connection, which only backends may use. */

@@ -5,7 +5,6 @@ import dev.clockwise.router.node.Call;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
@@ -33,7 +32,7 @@ public interface Backend {
     boolean supports(CommandSpec spec);
 
     /** Returns whether a command must wait until all earlier commands of its client have their replies. */
-    boolean requiresEmptyPipeline(RoutingMode routingMode);
+    boolean requiresEmptyPipeline(CommandSpec spec);
 
     /** Returns whether a failed read may be retried after later reads of the same client have run. */
     boolean mayReorderReads();
@@ -63,7 +62,7 @@ public interface Backend {
     /** Sends a blocking command. {@code call} supplies the frame and receives the result. */
     void sendBlocking(Command command, DedicatedConnection connection, Call call);
 
-    /** Sends MULTI, the queued commands and EXEC to each node of a transaction. */
+    /** Sends each part of a transaction as one call. Either all parts have a dedicated connection, or none has. */
     void sendTransaction(Command exec, List<TransactionPart> parts);
 
     /** Merges the replies to the parts of a plan. */

@@ -11,6 +11,7 @@ import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -35,6 +36,7 @@ public final class Command {
     private boolean failedOver;
     private boolean ignoresReadPolicy;
     private Set<Node> ringReplicas = Set.of();
+    private List<byte[]> transactionKeys = List.of();
 
     public Command(
             ClientContext client, CommandSpec spec, RoutingMode routingMode, Request request, PendingReply pending) {
@@ -77,6 +79,15 @@ public final class Command {
      */
     public Request request() {
         return request;
+    }
+
+    /** Returns the keys of the transaction that this EXEC has sent; empty for other commands. */
+    public List<byte[]> transactionKeys() {
+        return transactionKeys;
+    }
+
+    public void transactionKeys(List<byte[]> keys) {
+        transactionKeys = keys;
     }
 
     /** Replies locally, without contacting a node. */

@@ -74,11 +74,6 @@ public final class DedicatedConnection {
         return connection.isDraining();
     }
 
-    /** Returns whether the connection is neither ready nor closed. */
-    public boolean isConnecting() {
-        return !connection.isReady() && !connection.isClosed();
-    }
-
     /** Returns a future that completes when the connection is ready or has failed. */
     public CompletableFuture<Void> connectNow() {
         return connection.connectNow();

@@ -64,6 +64,8 @@ public record Redirect(Kind kind, String error) {
             kind = Kind.DOWN;
         } else if (error.startsWith("EXECABORT Transaction discarded because of: ")) {
             return parse(error.substring(error.indexOf(':') + 2));
+        } else if (error.startsWith(RedisProtocol.DISCARDED_ERROR + " ")) {
+            return parse(error.substring(RedisProtocol.DISCARDED_ERROR.length() + 1));
         } else {
             return null;
         }

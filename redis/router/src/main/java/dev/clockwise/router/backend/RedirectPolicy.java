@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles Redis Cluster redirects for blocking commands, transactions and subscriptions. The default methods suit
+ * Handles Redis Cluster redirects on dedicated connections. The default methods suit
  * standalone nodes, which never redirect. An instance is confined to one event loop and survives routing table changes.
  */
 public interface RedirectPolicy {

@@ -67,9 +67,16 @@ public final class ClientMemory {
     }
 
     /** Returns whether another reply of this size would put the client's unread replies over the backlog limit. */
-    boolean exceedsBacklog(int bytes) {
+    boolean exceedsBacklog(int bytes, boolean readAhead) {
         return bytes >= MemoryBudget.GRANULARITY_BYTES
-                && bufferedReplyBytes + sink.pendingBytes() + bytes > budget.backlogLimit();
+                && bufferedReplyBytes + sink.pendingBytes() + bytes
+                        > (readAhead && !budget.hasSpareCapacity()
+                                ? InFlightWindow.BUDGET_BYTES
+                                : budget.backlogLimit());
+    }
+
+    long bufferedReplyBytes() {
+        return bufferedReplyBytes;
     }
 
     void addBufferedReplyBytes(long delta) {

@@ -27,7 +27,7 @@ public final class ClientSession {
     public interface Handler {
         /**
          * Executes a request and takes ownership of it. Returns false, without taking ownership, if the request must
-         * wait for all earlier replies.
+         * wait for all earlier replies, or if {@link ClientSession#tryAdmit} has rejected it.
          */
         boolean serve(Request request);
 
@@ -65,10 +65,11 @@ public final class ClientSession {
     private final RequestBuffer requests;
     private final ClientMemory memory;
     private final ReplyQueue replies;
+    private final AdmissionControl admission;
     private final FlowControl flow;
     private final Handler handler;
     private RedisProtocol protocol = RedisProtocol.RESP2;
-    /** A request that must wait until all earlier requests have been answered. */
+    /** A request that must wait for earlier replies. */
     private @Nullable Request deferredRequest;
 
     private boolean serving;
@@ -82,6 +83,7 @@ public final class ClientSession {
     /** Creates a session. A {@code maxRequestsPerSecond} of 0 means no rate limit. */
     public ClientSession(
             FleetLoop loop,
+            ReadAheadBudget readAhead,
             long id,
             ReplySink sink,
             Limits limits,
@@ -94,7 +96,8 @@ public final class ClientSession {
         this.requests = new RequestBuffer(loginRequired, limits, this::reserveOrEvict);
         this.memory = new ClientMemory(loop, sink, this::requestBytes, this::evict);
         this.replies = new ReplyQueue(sink, memory);
-        this.flow = new FlowControl(loop, sink, replies, maxRequestsPerSecond, this::serveRequests);
+        this.admission = new AdmissionControl(loop, readAhead, replies, memory);
+        this.flow = new FlowControl(loop, sink, replies, admission, maxRequestsPerSecond, this::serveRequests);
         this.handler = handlerFactory.apply(this);
     }
 
@@ -165,7 +168,9 @@ public final class ClientSession {
             return true;
         }
         deferredRequest = request;
-        pauseUntilReplied();
+        if (!admission.isWaiting()) {
+            pauseUntilReplied();
+        }
         return false;
     }
 
@@ -181,10 +186,14 @@ public final class ClientSession {
                         + (deferredRequest == null ? 0 : ReadBuffers.retainedBytes(deferredRequest.frame()));
     }
 
-    /** Reserves the next position in the reply queue. */
-    public PendingReply nextReply() {
-        pipelined = pipelined || unanswered() > 0;
+    /** Reserves the next position in the reply queue, or returns null if the request must wait for earlier replies. */
+    public @Nullable PendingReply tryAdmit(RequestClass requestClass) {
         PendingReply pending = new PendingReply(this);
+        return admission.tryAdmit(pending, requestClass) ? enqueue(pending) : null;
+    }
+
+    private PendingReply enqueue(PendingReply pending) {
+        pipelined = pipelined || unanswered() > 0;
         replies.add(pending);
         return pending;
     }
@@ -205,13 +214,8 @@ public final class ClientSession {
         flow.pauseUntilReplied();
     }
 
-    /**
-     * Returns whether the replies to in-flight reads may exceed the memory limit. If so, a write must wait for those
-     * replies. The router frees memory by dropping replies and repeating the reads later, which is unsafe once a later
-     * write has been sent.
-     */
-    public boolean expectsLargeReplies() {
-        return flow.expectsLargeReplies();
+    void onDropped(PendingReply pending) {
+        admission.release(pending);
     }
 
     boolean isNext(PendingReply pending) {
@@ -234,7 +238,7 @@ public final class ClientSession {
             reply.release();
             return null;
         }
-        if (memory.exceedsBacklog(bytes)
+        if (memory.exceedsBacklog(bytes, pending.readAheadBytes > 0)
                 && !(isNext(pending) && sink.isWritable())
                 && !closing
                 && pending.canPostponeFromHere()) {
@@ -255,8 +259,9 @@ public final class ClientSession {
             deferredRequest = null;
         }
         requests.putBack(pending.copyRequestsFromHere());
+        admission.onReply(pending, bytes);
         replies.dropFrom(pending);
-        flow.onReply(bytes, false);
+        flow.onProgress();
         pauseUntilReplied();
         handler.onRepliesCompleted();
         memory.update();
@@ -265,9 +270,9 @@ public final class ClientSession {
     /** Queues a completed reply. {@code bytes} is the size of the node's original reply. */
     void complete(PendingReply pending, ByteBuf reply, int bytes) {
         boolean wasPaused = isPaused();
-        boolean pipelinedRead = pending.mayBePostponed();
+        admission.onReply(pending, bytes);
         replies.complete(pending, reply);
-        flow.onReply(bytes, pipelinedRead);
+        flow.onProgress();
         handler.onRepliesCompleted();
         if (closing && inFlight() == 0) {
             finish();
@@ -346,7 +351,7 @@ public final class ClientSession {
     /** Sends an error after the pending replies, and then closes the session. */
     public void closeWithError(String error) {
         closingWithError = true;
-        nextReply().completeWithError("ERR " + error);
+        enqueue(new PendingReply(this)).completeWithError("ERR " + error);
         closeGracefully();
     }
 

@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backpressure for one client. Requests are paused while the client's {@link InFlightWindow} is full, its socket or a
- * node connection is not writable, or it exceeds its rate limit. Confined to the client's event loop.
+ * Backpressure for one client. Requests are paused while {@link AdmissionControl} rejects the next one, the client's
+ * socket or a node connection is not writable, or the client exceeds its rate limit. Confined to the client's event loop.
  */
 final class FlowControl {
     private static final long STALL_TIMEOUT_NANOS = 1_000_000_000;
@@ -16,10 +16,8 @@ final class FlowControl {
     private final ReplySink sink;
     private final ReplyQueue replies;
     private final Runnable onResume;
-    private final InFlightWindow window = new InFlightWindow();
+    private final AdmissionControl admission;
     private final @Nullable ClientRateLimiter rateLimiter;
-    /** Whether a pipelined read has been answered. Until then, replies are assumed to have the maximum size. */
-    private boolean replySizesKnown;
     /** When the client's socket last became writable. */
     private long resumedAtNanos;
 
@@ -34,21 +32,24 @@ final class FlowControl {
      * Creates flow control for a client. A {@code maxRequestsPerSecond} of 0 means no limit. {@code onResume} runs when
      * a pause ends.
      */
-    FlowControl(FleetLoop loop, ReplySink sink, ReplyQueue replies, int maxRequestsPerSecond, Runnable onResume) {
+    FlowControl(
+            FleetLoop loop,
+            ReplySink sink,
+            ReplyQueue replies,
+            AdmissionControl admission,
+            int maxRequestsPerSecond,
+            Runnable onResume) {
         this.loop = loop;
         this.sink = sink;
         this.replies = replies;
+        this.admission = admission;
         this.onResume = onResume;
         this.rateLimiter =
                 maxRequestsPerSecond == 0 ? null : new ClientRateLimiter(maxRequestsPerSecond, loop.nanoTime());
     }
 
     boolean isPaused() {
-        return rateLimited
-                || awaitingReplies
-                || nodeUnwritable
-                || replies.size() >= window.size()
-                || !sink.isWritable();
+        return rateLimited || awaitingReplies || nodeUnwritable || admission.isWaiting() || !sink.isWritable();
     }
 
     /**
@@ -82,21 +83,14 @@ final class FlowControl {
         }
     }
 
-    void onReply(int bytes, boolean pipelinedRead) {
-        window.onReply(bytes);
-        replySizesKnown |= pipelinedRead;
+    /** Called after replies have been completed or dropped. */
+    void onProgress() {
+        admission.onProgress();
         awaitingReplies &= replies.size() > 0;
     }
 
     void pauseUntilReplied() {
         awaitingReplies = replies.size() > 0;
-    }
-
-    boolean expectsLargeReplies() {
-        long bytesPerReply =
-                replySizesKnown ? window.peakReplyBytes() : loop.memory().maxValueBytes();
-        return replies.endsWithRead()
-                && 3 * bytesPerReply * replies.size() > loop.memory().totalLimit();
     }
 
     /** Starts the stall timer when the client's socket stops being writable. */
@@ -125,7 +119,7 @@ final class FlowControl {
 
     @Override
     public String toString() {
-        return "window=" + window.size() + ", awaitingReplies=" + awaitingReplies + ", nodeUnwritable=" + nodeUnwritable
+        return admission + ", awaitingReplies=" + awaitingReplies + ", nodeUnwritable=" + nodeUnwritable
                 + ", rateLimited=" + rateLimited + ", writable=" + sink.isWritable();
     }
 }

@@ -1,13 +1,13 @@
 package dev.clockwise.router.client;
 
 /**
- * Limits a client's in-flight requests to the number of average-sized replies that fit in {@value #BUDGET_BYTES} bytes.
+ * Limits a client's in-flight requests for data to the number of average-sized replies that fit in {@value #BUDGET_BYTES} bytes.
  * This bounds the memory of a client that pipelines without reading. Confined to one event loop.
  */
 final class InFlightWindow {
 
     static final int MAX_SIZE = 1024;
-    private static final int BUDGET_BYTES = 512 << 10;
+    static final int BUDGET_BYTES = 512 << 10;
     private static final int INITIAL_SIZE = 8;
     private static final int SMOOTHING = 8;
 
@@ -20,6 +20,10 @@ final class InFlightWindow {
     /** Returns the size of the largest recent reply. The value decays by half every 2,800 replies. */
     int peakReplyBytes() {
         return peakReplyBytes;
+    }
+
+    long averageReplyBytes() {
+        return averageReplyBytes;
     }
 
     /** Returns the current maximum number of in-flight requests. */

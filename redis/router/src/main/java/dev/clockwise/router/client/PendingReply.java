@@ -33,6 +33,12 @@ public final class PendingReply {
     @Nullable
     PendingReply next;
 
+    /** How {@link AdmissionControl} counts the request while it is unanswered. */
+    RequestClass requestClass = RequestClass.SMALL_REPLY;
+
+    /** The request's reservation in the {@link ReadAheadBudget}. */
+    int readAheadBytes;
+
     PendingReply(ClientSession session) {
         this.session = session;
     }
@@ -145,6 +151,7 @@ public final class PendingReply {
     /** Drops the reply because the client disconnected or the request was postponed. */
     void drop() {
         dropped = true;
+        session.onDropped(this);
         removeGate();
         releaseRequest();
         if (onDrop != null) {

@@ -9,6 +9,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import java.util.Comparator;
@@ -65,7 +66,9 @@ final class CommandExecutor {
             enqueue(client, command);
             return;
         } catch (RefusedException refused) {
-            client.transaction().markAborted();
+            if (command.routingMode() == RoutingMode.TRANSACTION) { // a retried command may precede the open MULTI
+                client.transaction().markAborted();
+            }
             command.pending().completeWithError(refused.error());
         } finally {
             if (!ownershipTransferred) {

@@ -6,7 +6,9 @@ import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.client.ReadAheadBudget;
 import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.client.RequestClass;
 import dev.clockwise.router.command.blocking.BlockingCommands;
 import dev.clockwise.router.command.session.AuthCommands;
 import dev.clockwise.router.command.session.ClientRegistry;
@@ -40,6 +42,7 @@ public final class RedisCommands {
     private final ClientPolicy clientPolicy;
     private final CommandDiscovery discovery;
     private final Sampler sampler;
+    private final ReadAheadBudget readAhead;
     private final Set<RedisClient> localClients = new LinkedHashSet<>();
 
     /**
@@ -57,6 +60,7 @@ public final class RedisCommands {
         this.clients = shared.clients();
         this.clientPolicy = clientPolicy;
         this.sampler = new Sampler(loop, shared.samples());
+        this.readAhead = new ReadAheadBudget(loop);
         this.blocking = new BlockingCommands(loop);
         LocalCommands local = new LocalCommands(clients, new AuthCommands(clientPolicy.users(), discovery::version));
         CommandDispatcher dispatcher = new CommandDispatcher(local, blocking, new SubscriptionHub(loop, backends));
@@ -76,6 +80,7 @@ public final class RedisCommands {
     public ClientSession open(Limits limits, ReplySink sink) {
         return new ClientSession(
                 loop,
+                readAhead,
                 clients.nextId(),
                 sink,
                 limits,
@@ -101,18 +106,20 @@ public final class RedisCommands {
                 : inTransaction && !LocalCommands.bypassesTransaction(spec)
                         ? RoutingMode.TRANSACTION
                         : spec.routingMode(request);
-        boolean smallRead = spec != null && isSmallRead(spec, routingMode, request);
         // A new routing table may use a different connection to the same server, on which this request could overtake
-        // earlier ones. A write could likewise overtake a read that was sent to a replica.
+        // earlier ones.
         if (session.inFlight() > 0
                 && (client.lastGeneration != table.generation()
-                        || (spec != null && !inTransaction && requiresEmptyPipeline(backend, spec, routingMode))
-                        || (client.hasReplicaReadInFlight() && spec != null && spec.kind() != CommandKind.READ)
-                        || (!smallRead && session.expectsLargeReplies()))) {
+                        || (spec != null && requiresEmptyPipeline(client, backend, spec, routingMode)))) {
+            return false;
+        }
+        RequestClass requestClass =
+                spec == null ? RequestClass.SMALL_REPLY : classify(client, spec, routingMode, request);
+        PendingReply pending = session.tryAdmit(requestClass);
+        if (pending == null) {
             return false;
         }
         client.lastGeneration = table.generation();
-        PendingReply pending = session.nextReply();
         String error = spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
         if (spec == null || !error.isEmpty()) {
             request.release();
@@ -120,12 +127,27 @@ public final class RedisCommands {
             pending.completeWithError(error);
             return true;
         }
-        if (smallRead) {
+        if (requestClass == RequestClass.REPEATABLE_READ) {
             pending.allowPostponing(request.frame());
         }
         sampler.onCommand(backend.planner(), spec, request);
         executor.execute(client, new Command(client, spec, routingMode, request, pending), backend);
         return true;
+    }
+
+    private static RequestClass classify(
+            RedisClient client, CommandSpec spec, RoutingMode routingMode, Request request) {
+        if (routingMode == RoutingMode.TRANSACTION) {
+            return client.transaction().returnsData() && spec.name().equals("exec")
+                    ? RequestClass.DATA_TRANSACTION
+                    : RequestClass.SMALL_REPLY;
+        }
+        if (isSmallRead(spec, routingMode, request)) {
+            return RequestClass.REPEATABLE_READ;
+        }
+        return routingMode == RoutingMode.LOCAL || spec.hasSmallReply(request)
+                ? RequestClass.SMALL_REPLY
+                : RequestClass.DATA_COMMAND;
     }
 
     private static boolean isSmallRead(CommandSpec spec, RoutingMode routingMode, Request request) {
@@ -140,13 +162,19 @@ public final class RedisCommands {
      * Returns whether a command must wait for the replies to all earlier commands, for example because it changes
      * connection state or uses a different node connection.
      */
-    private static boolean requiresEmptyPipeline(Backend backend, CommandSpec spec, RoutingMode routingMode) {
+    private static boolean requiresEmptyPipeline(
+            RedisClient client, Backend backend, CommandSpec spec, RoutingMode routingMode) {
+        if (client.hasReplicaReadInFlight() && spec.kind() != CommandKind.READ && routingMode != RoutingMode.LOCAL) {
+            return true; // the read could otherwise see this write
+        }
         return switch (routingMode) {
-            case BLOCKING, TRANSACTION, SUBSCRIBE -> true;
+            case BLOCKING, SUBSCRIBE -> true;
+            case TRANSACTION ->
+                spec.name().equals("watch")
+                        || (spec.name().equals("exec") && client.transaction().needsDedicatedConnection(backend));
             case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
             case REFUSED -> spec.name().equals("wait");
-            default ->
-                backend.requiresEmptyPipeline(routingMode) || backend.planner().requiresIsolation(spec, routingMode);
+            default -> backend.requiresEmptyPipeline(spec) || backend.planner().requiresIsolation(spec, routingMode);
         };
     }
 

@@ -2,6 +2,7 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.router.node.DescriptorBudget;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.RedisProtocol;
@@ -11,27 +12,33 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A pool of idle dedicated connections. A client borrows one for a transaction or blocking command, so idle clients
- * hold no sockets on the nodes. Confined to one event loop.
+ * A pool of idle dedicated connections. A client borrows one for WATCH or a blocking command, so idle clients hold no
+ * sockets on the nodes. A few connections stay open, so that occasional users do not pay for a handshake. Confined to one event loop.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class ConnectionPool {
-    /** Idle time after which a connection is closed. Also the interval between sweeps. */
-    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The interval between sweeps. Also the idle time after which a connection beyond the limits below is closed. */
+    private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long MAX_IDLE_NANOS = TimeUnit.MINUTES.toNanos(30);
+    private static final int MAX_IDLE_PER_NODE = 4;
+    private static final int MAX_IDLE_TOTAL = 128;
 
     private record PoolKey(Endpoint endpoint, RedisProtocol protocol) {}
 
     private record IdleConnection(NodeConnection connection, long sinceNanos) {}
 
     private final FleetLoop loop;
+    private final DescriptorBudget descriptors;
 
     /** The idle connections, oldest first. A sweep is scheduled while the map is not empty. */
     private final Map<PoolKey, ArrayDeque<IdleConnection>> idle = new LinkedHashMap<>();
 
-    ConnectionPool(FleetLoop loop) {
+    ConnectionPool(FleetLoop loop, DescriptorBudget descriptors) {
         this.loop = loop;
+        this.descriptors = descriptors;
     }
 
     /** Returns an idle or new connection. The caller must release or close it. */
@@ -52,7 +59,7 @@ public final class ConnectionPool {
         connection.markStateless();
         connection.announceVersion();
         if (idle.isEmpty()) {
-            loop.schedule(IDLE_TIMEOUT_NANOS, this::sweep);
+            loop.schedule(SWEEP_INTERVAL_NANOS, this::sweep);
         }
         idle.computeIfAbsent(
                         new PoolKey(Endpoint.of(connection.node()), connection.protocol()), key -> new ArrayDeque<>())
@@ -67,15 +74,27 @@ public final class ConnectionPool {
         idle.values().forEach(queue -> queue.forEach(entry -> entry.connection().announceVersion()));
     }
 
-    private void sweep() {
-        for (ArrayDeque<IdleConnection> queue : idle.values()) {
-            while (!queue.isEmpty() && loop.nanoTime() - queue.getFirst().sinceNanos() >= IDLE_TIMEOUT_NANOS) {
-                BackgroundTasks.runGuarded(queue.removeFirst().connection()::close);
-            }
+    private void trim(ArrayDeque<IdleConnection> queue, int limit) {
+        queue.removeIf(entry -> entry.connection().isClosed());
+        while (!queue.isEmpty()
+                && loop.nanoTime() - queue.getFirst().sinceNanos()
+                        >= (queue.size() > limit ? SWEEP_INTERVAL_NANOS : MAX_IDLE_NANOS)) {
+            BackgroundTasks.runGuarded(queue.removeFirst().connection()::close);
         }
+    }
+
+    private void sweep() {
+        int remaining = descriptors.hasSpareCapacity() ? MAX_IDLE_TOTAL : 0;
+        int perNode = Math.max(1, Math.min(MAX_IDLE_PER_NODE, remaining / idle.size()));
+        for (Map.Entry<PoolKey, ArrayDeque<IdleConnection>> entry : idle.entrySet()) {
+            int limit = loop.adoptedTable().has(entry.getKey().endpoint()) ? Math.min(perNode, remaining) : 0;
+            trim(entry.getValue(), limit);
+            remaining -= Math.min(limit, entry.getValue().size());
+        }
+        announceVersion(); // a busy server may have rejected the last announcement
         idle.values().removeIf(ArrayDeque::isEmpty);
         if (!idle.isEmpty()) {
-            loop.schedule(IDLE_TIMEOUT_NANOS, this::sweep);
+            loop.schedule(SWEEP_INTERVAL_NANOS, this::sweep);
         }
     }
 }

@@ -55,7 +55,7 @@ public final class FleetLoop {
     private final ConnectionPolicies policies;
     private final NodeObserver health;
     private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
-    private final ConnectionPool pool = new ConnectionPool(this);
+    private final ConnectionPool pool;
     private final Set<NodeConnection> exclusiveConnections = new LinkedHashSet<>();
 
     /** For each node, one shared connection for each protocol in use. */
@@ -112,6 +112,7 @@ public final class FleetLoop {
         this.health = state.observer(isControlLoop, node -> watchers.forEach(watcher -> watcher.onConnected(node)));
 
         this.table = state.table();
+        this.pool = new ConnectionPool(this, environment.descriptors());
     }
 
     /** Returns the current table, first {@linkplain #adoptLatestTable adopting} it if it is new. Call this once per command. */

@@ -10,7 +10,6 @@ import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
@@ -51,8 +50,8 @@ record NearCacheBackend(Backend delegate, NearCacheReader reader) implements Bac
     }
 
     @Override
-    public boolean requiresEmptyPipeline(RoutingMode routingMode) {
-        return delegate.requiresEmptyPipeline(routingMode);
+    public boolean requiresEmptyPipeline(CommandSpec spec) {
+        return delegate.requiresEmptyPipeline(spec);
     }
 
     @Override

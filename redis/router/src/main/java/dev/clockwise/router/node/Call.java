@@ -2,6 +2,7 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.wire.command.CommandKind;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,12 @@ public abstract class Call {
     private final ByteBuf frame;
     private final boolean repeatable;
     private boolean needsEndMarker;
+    private boolean belongsToTransaction;
+
+    /** The kinds of MULTI and the queued commands; empty unless the frame is a transaction. */
+    private List<CommandKind> queuedKinds = List.of();
+
+    private int recordedQueueReplies;
     private int sendCount;
 
     private boolean done;
@@ -58,6 +65,44 @@ public abstract class Call {
 
     final boolean needsEndMarker() {
         return needsEndMarker;
+    }
+
+    /**
+     * Declares that the frame is a whole transaction, whose only reply is the result of EXEC. Returns this call.
+     *
+     * @param kinds the kind of each command before EXEC, starting with MULTI
+     */
+    public final Call asTransaction(List<CommandKind> kinds) {
+        queuedKinds = kinds;
+        belongsToTransaction = !kinds.isEmpty();
+        return this;
+    }
+
+    /** Declares that this call applies to the next one, so that no probe is sent between them. Returns this call. */
+    public final Call asPrefixOf(Call next) {
+        belongsToTransaction = next.belongsToTransaction;
+        return this;
+    }
+
+    final boolean belongsToTransaction() {
+        return belongsToTransaction;
+    }
+
+    final List<CommandKind> queuedKinds() {
+        return queuedKinds;
+    }
+
+    /** Returns the number of replies that precede the result, which is 0 unless this is a transaction. */
+    final int repliesBeforeResult() {
+        return queuedKinds.size();
+    }
+
+    /** Counts the reply to MULTI or to a queued command in the node's metrics. */
+    final void recordQueueReply(int index, ByteBuf reply) {
+        if (meter != null && !done) {
+            meter.recordReply(queuedKinds.get(index), isError(reply), reply.readableBytes());
+            recordedQueueReplies = index + 1;
+        }
     }
 
     /** Records the meter, start time and routing version when the call is queued. */
@@ -153,6 +198,9 @@ public abstract class Call {
         markDone();
         if (meter != null && kind != null) {
             meter.recordFailure(kind, failure.kind());
+            for (int i = recordedQueueReplies; i < queuedKinds.size(); i++) {
+                meter.recordFailure(queuedKinds.get(i), failure.kind());
+            }
         }
         try {
             onFailure(failure);

@@ -18,6 +18,7 @@ public abstract class CallAttempt extends Call {
     protected CallAttempt(Call call) {
         super(call.frame().retain(), call.isRead());
         this.call = call;
+        asTransaction(call.queuedKinds());
     }
 
     /** Returns the underlying call. */

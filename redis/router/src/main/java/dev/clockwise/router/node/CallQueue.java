@@ -48,6 +48,9 @@ final class CallQueue implements PendingCalls.Listener {
     private final Runnable onExpiry;
     private long reservedBytes;
     private @Nullable NodeLink link;
+
+    /** The guard of the latest channel. */
+    private @Nullable TransactionGuard transactions;
     /** Whether the channel has completed its handshake. */
     private boolean serving;
 
@@ -75,6 +78,11 @@ final class CallQueue implements PendingCalls.Listener {
         this.onExpiry = onExpiry;
         this.meter = dialer.meters().of(errors.node().id());
         this.calls = new PendingCalls(dialer.loop(), this);
+    }
+
+    /** Returns the failure of a call that is added while the queue is closed or down. */
+    Failure notSent() {
+        return errors.notSent(cause);
     }
 
     /** Returns why the last channel was closed. */
@@ -130,7 +138,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     boolean isWritable() {
-        if (!serving || isPaused() || guard.isWaiting()) {
+        if (!serving || isPaused() || guard.isWaiting() || transactions().isProbing()) {
             return calls.waitingBytes() < HIGH_WATER_MARK_BYTES;
         }
         return link == null || link.isWritable();
@@ -159,10 +167,14 @@ final class CallQueue implements PendingCalls.Listener {
         call.onQueued(meter, nowNanos, name.currentVersion());
         call.deadlineNanos = nowNanos + replyTimeoutNanos;
         if (closed || down) {
-            call.fail(errors.notSent(cause));
+            call.fail(notSent());
         } else if (!reserveMemory(call)) {
             call.fail(errors.outOfMemory(call.size()));
-        } else if (serving && link != null && !isPaused() && !guard.mustWait()) {
+        } else if (serving
+                && link != null
+                && !isPaused()
+                && !guard.mustWait()
+                && !transactions().blocks(call)) {
             send(link, call);
             stateful = true;
         } else if (calls.waitingCount() >= dialer.options().waiting()) {
@@ -200,7 +212,7 @@ final class CallQueue implements PendingCalls.Listener {
     /** Sends an internal call ahead of the waiting calls. */
     void sendAhead(NodeLink channel, Call call) {
         if (channel.isClosed()) {
-            call.fail(errors.notSent(cause));
+            call.fail(notSent());
             return;
         }
         long timeoutNanos =
@@ -213,6 +225,11 @@ final class CallQueue implements PendingCalls.Listener {
     /** Attaches a new channel that is starting its handshake. */
     void attach(NodeLink opened) {
         link = opened;
+        transactions = new TransactionGuard(opened, errors, exclusive);
+    }
+
+    private TransactionGuard transactions() {
+        return Objects.requireNonNull(transactions);
     }
 
     /** Starts sending new calls immediately. */
@@ -222,11 +239,16 @@ final class CallQueue implements PendingCalls.Listener {
         cause = cause.kind() == DisconnectReason.Kind.BUSY ? DisconnectReason.of("the server was busy") : cause;
     }
 
-    void sendWaiting(NodeLink channel) {
+    /** Sends the waiting calls. If they must wait for a probe, {@code resume} runs after it. */
+    void sendWaiting(NodeLink channel, Runnable resume) {
         while (calls.waitingCount() > 0 && !isPaused() && !channel.isClosed()) {
+            if (transactions().blocks(calls.firstWaiting())) {
+                transactions().probe(calls, probe -> sendAhead(channel, probe), resume);
+                break;
+            }
             Call call = Objects.requireNonNull(calls.pollWaiting());
             if (call.isAbandoned()) {
-                call.fail(errors.notSent(cause));
+                call.fail(notSent());
                 continue;
             }
             if (name.isBelow(call.requiredNameVersion)) {
@@ -266,12 +288,19 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     /** Completes the oldest call with a reply. */
-    void onReply(NodeLink from, ByteBuf reply) {
-        Call call = calls.pollSent();
+    void onReply(NodeLink from, ByteBuf frame) {
+        Call call = calls.peekSent();
         if (call == null) {
-            reply.release();
+            frame.release();
             from.fail(DisconnectReason.of("the server sent an unexpected reply"));
-        } else if (call.isDone()) {
+            return;
+        }
+        ByteBuf reply = call.repliesBeforeResult() == 0 ? frame : transactions().onReply(call, frame);
+        if (reply == null) {
+            return;
+        }
+        calls.removeSent();
+        if (call.isDone()) {
             reply.release();
             if (!calls.hasTimedOutCalls()) {
                 guard.clearInDoubt();
@@ -305,7 +334,7 @@ final class CallQueue implements PendingCalls.Listener {
         if (retry) {
             calls.requeueRetryable(call -> call.fail(unanswered));
         } else {
-            calls.failAll(call -> call.fail(unanswered), call -> call.fail(errors.notSent(cause)));
+            calls.failAll(call -> call.fail(unanswered), call -> call.fail(notSent()));
         }
     }
 

@@ -365,7 +365,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             }
             observer.onConnected(node);
         }
-        queue.sendWaiting(opened);
+        queue.sendWaiting(opened, this::sendWaiting);
         queue.renameIfDue();
         queue.resumeSenders();
         CallQueue.runAll(onSettled);

@@ -50,6 +50,11 @@ public final class DescriptorBudget {
         return tryAcquire(clientLimit() / 4 * 3);
     }
 
+    /** Returns whether idle connections may keep their descriptors. */
+    public boolean hasSpareCapacity() {
+        return inUse.get() < clientLimit() / 2;
+    }
+
     boolean tryAcquireForConnection() {
         return tryAcquire(clientLimit());
     }

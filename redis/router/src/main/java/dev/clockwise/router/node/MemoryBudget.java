@@ -78,6 +78,11 @@ public final class MemoryBudget {
                 / Math.max(1, evictableAccounts.size());
     }
 
+    /** Returns whether so little memory is in use that clients may read ahead. */
+    public boolean hasSpareCapacity() {
+        return total.get() < totalLimit / 8;
+    }
+
     /** Returns the usage at which a client's reads are postponed. */
     public long backlogLimit() {
         return totalLimit / 16;

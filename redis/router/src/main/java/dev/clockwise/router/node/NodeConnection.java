@@ -148,6 +148,11 @@ public final class NodeConnection {
         return queue.isDown();
     }
 
+    /** Returns the failure that a call would get immediately, or null if it would be sent or queued. */
+    public @Nullable Failure immediateFailure() {
+        return isDown() || isClosed() ? queue.notSent() : null;
+    }
+
     /** Returns whether the connection is closed or closing. */
     public boolean isClosed() {
         return queue.isClosed();
@@ -207,8 +212,7 @@ public final class NodeConnection {
     }
 
     /**
-     * Updates the client name with the current topology version, after all earlier calls. Must not be used inside
-     * MULTI.
+     * Updates the client name with the current topology version, after all earlier calls.
      */
     public void announceVersion() {
         queue.scheduleRename();

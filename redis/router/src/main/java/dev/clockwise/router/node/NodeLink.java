@@ -99,7 +99,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     void send(Call call) {
         call.markSent();
         if (outgoing != null && !closed) {
-            callCount++;
+            callCount += 1 + call.repliesBeforeResult();
             outgoing.write(call.frame());
             if (call.needsEndMarker()) {
                 outgoing.add(replyGuard.createMarker(callCount));

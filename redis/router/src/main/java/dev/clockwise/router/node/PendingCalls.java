@@ -113,6 +113,11 @@ final class PendingCalls {
         scheduleTimer();
     }
 
+    /** Returns the oldest unsent call, which must exist. */
+    Call firstWaiting() {
+        return waiting.getFirst();
+    }
+
     /** Removes and returns the oldest unsent call, or null. */
     @Nullable
     Call pollWaiting() {
@@ -133,11 +138,15 @@ final class PendingCalls {
         return taken;
     }
 
-    /** Removes and returns the call that the next reply belongs to, which may have timed out; null if there is none. */
+    /** Returns the call that the next reply belongs to, which may have timed out; null if there is none. */
     @Nullable
-    Call pollSent() {
-        Call failed = timedOut.poll();
-        return failed != null ? failed : sent.poll();
+    Call peekSent() {
+        return (timedOut.isEmpty() ? sent : timedOut).peek();
+    }
+
+    /** Removes the call that {@link #peekSent} returns. */
+    void removeSent() {
+        (timedOut.isEmpty() ? sent : timedOut).remove();
     }
 
     /**

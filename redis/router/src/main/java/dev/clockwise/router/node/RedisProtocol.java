@@ -29,6 +29,9 @@ public enum RedisProtocol {
      */
     public static final String DROPPED = "dropped";
 
+    /** The reply to EXEC after a queued command was rejected. The router appends the cause. */
+    public static final String DISCARDED_ERROR = "EXECABORT Transaction discarded because of previous errors.";
+
     private static final String READ_ONLY = "-READONLY You can't write against a read only replica";
 
     /** Returns the RESP version. */

@@ -16,6 +16,15 @@ public final class CommandSpec {
 
     private static final Pattern SCRIPT_COMMANDS =
             Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
+
+    /** Common commands that reply with a status, a number or an ID. */
+    private static final Pattern SMALL_REPLY_COMMANDS =
+            Pattern.compile("m?set(nx)?|p?setex|append|setrange|[sg]etbit|strlen"
+                    + "|h?(incr|decr)(by(float)?)?|del|unlink|h?exists|touch|type|p?expire(at)?|persist|p?ttl|rename(nx)?|copy|restore"
+                    + "|hm?set|hsetnx|hdel|[hlx]len|[lr]pushx?|lset|linsert|[lsz]rem|[lx]trim|([sxz]|pf|geo)add|smove|[sz]card|sismember"
+                    + "|zincrby|zremrangeby(lex|rank|score)|(z|pf|bit)count|zscore|z(rev)?rank|[sz](union|inter|diff)store|pfmerge"
+                    + "|xack|xdel|s?publish");
+
     private static final String CONFLICT_MARKER = "' disagree about";
 
     private final CommandMetadata metadata;
@@ -32,12 +41,14 @@ public final class CommandSpec {
     private final int firstChannelIndex;
     private final boolean singleChannel;
     private final boolean script;
+    private final boolean smallReply;
     private final boolean mayIncreaseMemory;
 
     CommandSpec(CommandMetadata metadata, RoutingPolicy policy) {
         this.metadata = metadata;
         this.policy = policy;
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
+        this.smallReply = SMALL_REPLY_COMMANDS.matcher(metadata.name()).matches();
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
         this.keyFinder = KeyFinder.of(metadata.name());
         this.numKeysRule = NumKeysRule.of(metadata.name());
@@ -120,6 +131,18 @@ public final class CommandSpec {
     /** Returns whether the command loads or runs a script or function. */
     public boolean isScript() {
         return script;
+    }
+
+    /** Returns whether the reply to a request is known to be small, whatever its keys contain. */
+    public boolean hasSmallReply(Request request) {
+        if (smallReply && request.argumentCount() > 3 && name().equals("set")) {
+            for (int i = 3; i < request.argumentCount(); i++) {
+                if (request.argumentEquals(i, "get")) {
+                    return false;
+                }
+            }
+        }
+        return smallReply;
     }
 
     /** Returns how replies from several nodes are combined. */

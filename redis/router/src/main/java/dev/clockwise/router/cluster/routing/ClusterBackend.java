@@ -14,8 +14,8 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.ReplyAggregation;
-import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -57,8 +57,8 @@ public final class ClusterBackend extends AbstractBackend {
      * redirected command.
      */
     @Override
-    public boolean requiresEmptyPipeline(RoutingMode routingMode) {
-        return ClusterCallTracker.addressesWholeShard(routingMode);
+    public boolean requiresEmptyPipeline(CommandSpec spec) {
+        return ClusterCallTracker.isOrderedWithAllKeys(spec);
     }
 
     @Override
@@ -102,8 +102,10 @@ public final class ClusterBackend extends AbstractBackend {
 
     @Override
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
-        for (TransactionPart part : parts) {
-            NodeConnection connection = transport(part.connection());
+        TransactionPart part = parts.get(0); // a cluster's transactions are never split
+        DedicatedConnection dedicated = part.connection();
+        if (dedicated != null) {
+            NodeConnection connection = transport(dedicated);
             part.commands()
                     .forEach(queued ->
                             scripts.preload(connection, queued.spec(), Unpooled.wrappedBuffer(queued.frame())));

@@ -13,6 +13,7 @@ import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
@@ -45,6 +46,9 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
     private static final int NO_SLOT = -1;
 
+    /** Commands for all nodes that client libraries add to pipelines, and that neither read nor write keys. */
+    private static final Set<String> UNORDERED_BROADCASTS = Set.of("script|load", "script|exists", "config|get");
+
     private final ClientContext client;
     private final ClusterRedirects redirects;
     private final ScriptRegistry scripts;
@@ -62,14 +66,18 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
     /** Sends a call whose keys are in one slot, or one node's part of a broadcast command. */
     void send(RoutePlanner planner, Command command, Node node, Call call) {
-        if (addressesWholeShard(command.routingMode())
-                && !redirects.failoverWait().isZero()) {
+        if (isOrderedWithAllKeys(command.spec()) && !redirects.failoverWait().isZero()) {
             client.session().pauseUntilReplied(); // a later command could otherwise overtake a retry of this one
         }
         send(new SlotCall(planner, command, call, ++lastSequence, node, null, false));
     }
 
-    static boolean addressesWholeShard(RoutingMode routingMode) {
+    /** Returns whether a command must keep its order with the client's commands for any key. */
+    static boolean isOrderedWithAllKeys(CommandSpec spec) {
+        return addressesWholeShard(spec.routingMode()) && !UNORDERED_BROADCASTS.contains(spec.name());
+    }
+
+    private static boolean addressesWholeShard(RoutingMode routingMode) {
         return routingMode == RoutingMode.EVERY || routingMode == RoutingMode.SCAN;
     }
 
@@ -78,7 +86,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         inFlight++;
         scripts.preload(connection, attempt.command.spec(), attempt.requestFrame());
         if (attempt.asking) {
-            ClusterRedirects.sendAndForget(connection, "ASKING");
+            connection.send(ClusterRedirects.callWithoutResult("ASKING").asPrefixOf(attempt));
         }
         client.session()
                 .send(
@@ -86,9 +94,8 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                         attempt.countedAs(attempt.command.spec().kind())
                                 .withEndMarkerIf(attempt.command.spec().isScript()));
         if (attempt.asking && attempt.isCompleted()) {
-            ClusterRedirects.sendAndForget(
-                    connection,
-                    "PING"); // consumes the ASKING flag, which would otherwise apply to another client's command
+            // Consumes the ASKING flag, which would otherwise apply to another client's command.
+            connection.send(ClusterRedirects.callWithoutResult("PING"));
         }
     }
 
@@ -228,7 +235,9 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             Request request = Objects.requireNonNull(
                     new RequestReader(Limits.DEFAULT).read(requestFrame().duplicate()));
             keys = new HashSet<>();
-            for (byte[] key : planner.knownKeysOf(command.spec(), request)) {
+            boolean isTransaction = command.routingMode() == RoutingMode.TRANSACTION;
+            for (byte[] key :
+                    isTransaction ? command.transactionKeys() : planner.knownKeysOf(command.spec(), request)) {
                 keys.add(ByteBuffer.wrap(key));
                 slot = slot == NO_SLOT ? ClusterPlanner.slot(key) : slot;
             }

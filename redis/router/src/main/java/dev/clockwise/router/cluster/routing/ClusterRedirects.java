@@ -176,11 +176,11 @@ final class ClusterRedirects implements RedirectPolicy {
         RedirectState state = stateOf(command);
         Node target = state != null && state.needsAsking() ? state.target(loop.adoptedTable()) : null;
         if (target != null && Endpoint.of(target).equals(Endpoint.of(connection.node()))) {
-            sendAndForget(connection, "ASKING");
+            connection.send(callWithoutResult("ASKING"));
         }
     }
 
-    static void sendAndForget(NodeConnection connection, String command) {
-        connection.send(new InternalCall(InternalCall.encode(command), reply -> {}, failure -> {}));
+    static InternalCall callWithoutResult(String command) {
+        return new InternalCall(InternalCall.encode(command), reply -> {}, failure -> {});
     }
 }

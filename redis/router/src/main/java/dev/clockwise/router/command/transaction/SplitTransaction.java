@@ -90,12 +90,12 @@ final class SplitTransaction {
     }
 
     /** Returns the transaction for each node. Their replies together complete the client's EXEC. */
-    List<TransactionPart> toParts(Command exec, Function<Node, DedicatedConnection> connections) {
+    List<TransactionPart> toParts(Command exec, Function<Node, @Nullable DedicatedConnection> connections) {
         JoinedReply joined = new JoinedReply(exec.pending(), this::join, parts.size());
         List<TransactionPart> result = new ArrayList<>();
-        parts.forEach((node, part) ->
-                result.add(ExecCall.forSplitPart(exec, connections.apply(node), reply -> joined.put(part.number, reply))
-                        .toPart(part.commands)));
+        parts.forEach((node, part) -> result.add(new ExecHandler(exec, node, connections.apply(node))
+                .replyTo(reply -> joined.put(part.number, reply))
+                .toPart(part.commands)));
         return result;
     }
 
@@ -146,7 +146,7 @@ final class SplitTransaction {
         }
         String cause = reply.toString(StandardCharsets.UTF_8)
                 .substring(1)
-                .replace(ExecCall.DISCARDED_ERROR, "")
+                .replace(RedisProtocol.DISCARDED_ERROR, "")
                 .strip();
         return client.session()
                 .encodeError("ERR this command's node discarded its part of a split transaction, but other"

@@ -7,34 +7,33 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.Redirect;
+import dev.clockwise.router.backend.RedirectPolicy;
+import dev.clockwise.router.backend.TransactionConnections;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client's WATCH, MULTI and EXEC state. Confined to one event loop.
  *
- * <p>Commands are queued in the router and sent together at EXEC, on a pooled connection. The transaction therefore
- * goes to the node that owns its keys at that time, and a slow client cannot delay resharding. Only WATCH keeps state
- * on a node. A watched key that moves is treated as modified.
+ * <p>Commands are queued in the router and sent as one call at EXEC, usually on a shared connection and without pausing
+ * the client. The transaction therefore goes to the node that owns its keys at that time, and a slow client cannot delay
+ * resharding. Only WATCH keeps state on a node. A watched key that moves is treated as modified.
  */
 public final class Transaction {
     /**
@@ -45,6 +44,9 @@ public final class Transaction {
 
     /** Approximate memory per stored key or command, excluding its bytes. */
     private static final int ENTRY_OVERHEAD_BYTES = 48;
+
+    /** A larger transaction would delay the other users of a shared connection, and could fill the replication backlog. */
+    private static final int MAX_SHARED_BYTES = 4 << 20;
 
     private final ClientContext client;
 
@@ -58,8 +60,8 @@ public final class Transaction {
     /** The node that owns {@link #keys}; null if there are no keys, or if the routing table has changed. */
     private @Nullable Node node;
 
-    /** The connection on which WATCH was sent, or that is being opened for WATCH or EXEC. */
-    private @Nullable DedicatedConnection pinnedConnection;
+    /** The connection on which WATCH was sent. */
+    private @Nullable DedicatedConnection watchConnection;
 
     /** The latest topology version under which the watch was valid. */
     private long watchVersion;
@@ -78,18 +80,15 @@ public final class Transaction {
     /** Whether a transaction without WATCH may span several nodes. */
     private final boolean maySplit;
 
-    /** The connections that are being opened for the EXEC of a split transaction. */
-    private final Map<Node, DedicatedConnection> openingConnections = new LinkedHashMap<>();
+    /** Whether a queued command has a reply of unknown size. */
+    private boolean returnsData;
 
-    /** The keys of the WATCH or EXEC that is waiting for its connections to open. */
-    private List<byte[]> openingKeys = List.of();
-
-    /** The topology version under which those connections were opened. */
-    private long openingVersion;
+    private final TransactionConnections connections;
 
     public Transaction(ClientContext client, boolean maySplit) {
         this.client = client;
         this.maySplit = maySplit;
+        this.connections = new TransactionConnections(client);
     }
 
     public boolean isOpen() {
@@ -105,6 +104,30 @@ public final class Transaction {
         return bytes;
     }
 
+    /** Returns whether the size of the reply to EXEC depends on stored data. */
+    public boolean returnsData() {
+        return returnsData;
+    }
+
+    /**
+     * Returns whether EXEC needs dedicated connections, and so must run apart from the client's other commands. The error of
+     * a script can leave stray bytes on a connection, and a scan cursor must be rewritten after a redirect.
+     */
+    public boolean needsDedicatedConnection(Backend backend) {
+        for (QueuedCommand command : queued) {
+            if (command.spec().isScript()
+                    || (command.spec().routingMode() == RoutingMode.ELEMENT_SCAN
+                            && backend.redirects().mayRetry())) {
+                return true;
+            }
+        }
+        return watching
+                || bytes
+                        > Math.min(
+                                MAX_SHARED_BYTES,
+                                client.session().loop().memory().backlogLimit());
+    }
+
     /** Makes the next EXEC fail if a transaction is open. */
     public void markAborted() {
         aborted |= open;
@@ -112,30 +135,18 @@ public final class Transaction {
 
     public void onTableChanged(RoutePlanner planner) {
         node = null;
-        if (!watching && areOpeningConnectionsValid(planner)) {
-            return; // reconnecting would restart the connect timeout at each change of any node's health
-        }
-        closeOpeningConnections();
-        DedicatedConnection connection = pinnedConnection;
+        connections.onTableChanged(planner);
+        DedicatedConnection connection = watchConnection;
         if (connection == null) {
             return;
         }
-        if (watching && !isWatchInvalid(planner, connection)) {
+        if (!isWatchInvalid(planner, connection)) {
             watchVersion = planner.table().version();
             connection.announceVersion();
         } else {
-            keysMoved |= watching;
+            keysMoved = true;
             unpin();
         }
-    }
-
-    /** Returns whether the connections that are being opened still lead to the nodes that serve their keys. */
-    private boolean areOpeningConnectionsValid(RoutePlanner planner) {
-        Set<Node> nodes = pinnedConnection == null ? openingConnections.keySet() : Set.of(pinnedConnection.node());
-        return planner.table().version() == openingVersion
-                && openingKeys.stream()
-                        .allMatch(key ->
-                                nodes.stream().anyMatch(target -> planner.serves(target, key, KeyPolicy.Use.PINNED)));
     }
 
     /**
@@ -176,7 +187,7 @@ public final class Transaction {
 
     /** Treats the watched keys as modified if the node confirmed the watch, but its connection has closed since. */
     private void checkWatchConnection() {
-        if (pinnedConnection != null && pinnedConnection.hasLostWatch()) {
+        if (watchConnection != null && watchConnection.hasLostWatch()) {
             keysMoved = true;
             node = null;
             unpin();
@@ -191,10 +202,9 @@ public final class Transaction {
             command.reply("OK");
             return;
         }
-        openingKeys = planner.keysOf(command.spec(), command.request());
-        openingVersion = planner.table().version();
-        DedicatedConnection connection = acquireConnection(target);
-        openingKeys = List.of();
+        DedicatedConnection connection =
+                acquireDedicated(planner, target, planner.keysOf(command.spec(), command.request()));
+        watchConnection = connection;
         recordKeys(planner, target, command);
         watching = true;
         watchVersion = planner.table().version();
@@ -232,6 +242,7 @@ public final class Transaction {
             target = resolveCommonNode(planner, command);
         }
         backend.checkLimits(command);
+        returnsData |= !command.spec().hasSmallReply(command.request());
         int firstKeyIndex = keys.size();
         recordKeys(planner, target, command);
         bytes += command.request().frame().readableBytes() + ENTRY_OVERHEAD_BYTES;
@@ -253,7 +264,7 @@ public final class Transaction {
         }
     }
 
-    /** Rejects commands that need several nodes, or that would change the state of the pooled connection. */
+    /** Rejects commands that need several nodes, or that would change the state of the node connection. */
     private static void requireAllowed(CommandSpec spec, Request request) {
         if (spec.name().equals("select")) {
             RoutePlanner.requireDatabaseZero(request);
@@ -298,36 +309,19 @@ public final class Transaction {
         }
     }
 
-    /**
-     * Returns a connection that is ready or has failed. If the connection is still being opened, throws
-     * {@link HeldException}, so that the command is routed again afterward; its keys may move in the meantime.
-     */
-    private DedicatedConnection acquireConnection(Node target) {
-        if (pinnedConnection == null) {
-            pinnedConnection = DedicatedConnection.borrow(client.session(), target);
+    /** Returns the watch's connection, or else a new one. Throws {@link HeldException} while that is being opened. */
+    private DedicatedConnection acquireDedicated(RoutePlanner planner, Node target, List<byte[]> usedKeys) {
+        if (watchConnection != null) {
+            return watchConnection;
         }
-        DedicatedConnection connection = pinnedConnection;
-        holdWhileConnecting(List.of(connection));
-        return connection;
-    }
-
-    private void holdWhileConnecting(Collection<DedicatedConnection> connections) {
-        List<CompletableFuture<Void>> connecting = connections.stream()
-                .filter(DedicatedConnection::isConnecting)
-                .map(DedicatedConnection::connectNow)
-                .toList();
-        if (!connecting.isEmpty()) {
-            CompletableFuture<?> unused = Futures.allOf(connecting)
-                    .thenRunAsync(client::resume, client.session().loop().eventLoop());
-            throw new HeldException();
-        }
+        connections.awaitDedicated(planner, List.of(target), usedKeys);
+        return Objects.requireNonNull(connections.take(target));
     }
 
     private void exec(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
         checkWatchConnection();
-        openingKeys = keys;
-        openingVersion = planner.table().version();
+
         try {
             if (isSplittable(planner) && !aborted && !keys.isEmpty()) {
                 node = planner.transactionNode(keys);
@@ -338,7 +332,7 @@ public final class Transaction {
             }
             Node target = aborted ? null : resolveNode(planner);
             if (aborted) {
-                command.pending().completeWithError(ExecCall.DISCARDED_ERROR);
+                command.pending().completeWithError(RedisProtocol.DISCARDED_ERROR);
             } else if (keysMoved && watching) {
                 command.reply(RespWriter::nullArray);
             } else if (keysMoved) {
@@ -346,15 +340,15 @@ public final class Transaction {
                         .completeWithError("EXECABORT Transaction discarded because its keys are no longer on one node:"
                                 + " nothing was executed; give them the same hash tag");
             } else if (target != null) {
-                send(acquireConnection(backend.redirects().target(command, target)), command, backend);
+                send(target, command, backend);
             } else if (queued.isEmpty()) {
                 command.reply(out -> out.array(0));
             } else {
                 planner.holdDuringCutover();
-                send(acquireConnection(planner.anyNode()), command, backend);
+                send(keylessNode(planner), command, backend);
             }
         } catch (RefusedException refused) {
-            command.pending().completeWithError(ExecCall.DISCARDED_ERROR + " " + refused.error());
+            command.pending().completeWithError(ExecHandler.abortError(refused.error()));
         }
         reset();
     }
@@ -363,42 +357,51 @@ public final class Transaction {
     private void sendSplit(Command exec, Backend backend) {
         Node first = Objects.requireNonNull(backend.planner().transactionNode(keys.subList(0, 1)));
         SplitTransaction split = new SplitTransaction(client, backend.planner(), queued, first);
-        for (Node target : split.nodes()) {
-            DedicatedConnection connection = openingConnections.computeIfAbsent(
-                    target, unused -> DedicatedConnection.borrow(client.session(), target));
-            if (connection.isClosed()) {
-                // Sending on the closed connection produces the same error as for a single-node transaction.
-                openingConnections.remove(target);
-                send(connection, exec, backend);
-                return;
-            }
+        if (needsDedicatedConnection(backend)) {
+            connections.awaitDedicated(backend.planner(), split.nodes(), keys);
+        } else {
+            connections.awaitShared(split.nodes());
         }
-        holdWhileConnecting(openingConnections.values());
-        submit(exec, backend, split.toParts(exec, target -> Objects.requireNonNull(openingConnections.remove(target))));
+        submit(exec, backend, split.toParts(exec, connections::take));
     }
 
-    private void closeOpeningConnections() {
-        openingConnections.values().forEach(DedicatedConnection::close);
-        openingConnections.clear();
-        openingKeys = List.of();
+    /** Returns a node for a transaction without keys. Messages to one channel use one node, which keeps them in order. */
+    private Node keylessNode(RoutePlanner planner) {
+        for (QueuedCommand command : queued) {
+            if (planner.runsOnAnyNode(command.spec())) {
+                Request request = command.parseRequest();
+                Node channelNode = planner.channelNode(command.spec(), request);
+                request.release();
+                return channelNode.isNone() ? planner.anyNode() : channelNode;
+            }
+        }
+        return connections.anyNode(planner);
     }
 
     /** Sends the whole transaction to one node. */
-    private void send(DedicatedConnection connection, Command exec, Backend backend) {
-        ExecCall call = ExecCall.forSingleNode(
-                exec,
-                connection,
-                backend.redirects(),
-                watching || !backend.redirects().mayRetry() ? null : retryAction(exec));
-        pinnedConnection = null;
-        submit(exec, backend, List.of(call.toPart(queued)));
+    private void send(Node owner, Command exec, Backend backend) {
+        ExecHandler handler;
+        if (needsDedicatedConnection(backend)) {
+            RedirectPolicy redirects = backend.redirects();
+            DedicatedConnection connection = acquireDedicated(backend.planner(), redirects.target(exec, owner), keys);
+            watchConnection = null;
+            handler = new ExecHandler(exec, connection.node(), connection)
+                    .followRedirects(redirects, watching || !redirects.mayRetry() ? null : retryAction(exec));
+        } else {
+            connections.awaitShared(List.of(owner));
+            exec.transactionKeys(keys);
+            handler = new ExecHandler(exec, owner, null);
+        }
+        submit(exec, backend, List.of(handler.toPart(queued)));
     }
 
     private void submit(Command exec, Backend backend, List<TransactionPart> parts) {
         backend.planner().onTransaction(keys);
         reset();
         client.session().memory().update(); // from now on, the commands are charged to the node connections
-        client.session().pauseUntilReplied();
+        if (parts.get(0).connection() != null) {
+            client.session().pauseUntilReplied();
+        }
         backend.sendTransaction(exec, parts);
     }
 
@@ -423,7 +426,9 @@ public final class Transaction {
      * can reuse it.
      */
     private void cancel(Command command) {
-        client.session().pauseUntilReplied();
+        if (watchConnection != null) {
+            client.session().pauseUntilReplied();
+        }
         unpin(() -> command.reply("OK"));
         reset();
     }
@@ -431,10 +436,11 @@ public final class Transaction {
     /** Discards the queued commands and any watch. */
     public void reset() {
         unpin();
-        closeOpeningConnections();
+        connections.close();
         open = false;
         watching = false;
         aborted = false;
+        returnsData = false;
         keysMoved = false;
         node = null;
         queued = new ArrayList<>();
@@ -448,32 +454,29 @@ public final class Transaction {
 
     /** Cancels the watch on the node and releases the connection. */
     private void unpin(Runnable callback) {
-        DedicatedConnection connection = pinnedConnection;
-        pinnedConnection = null;
-        if (connection != null && watching) {
+        DedicatedConnection connection = watchConnection;
+        watchConnection = null;
+        if (connection == null) {
+            callback.run();
+        } else {
             connection.unwatch(callback);
-            return;
         }
-        if (connection != null) {
-            connection.close();
-        }
-        callback.run();
     }
 
     /** Applies the client's new RESP version to the connection that holds its watch. */
     public void switchProtocol(int protocol) {
-        if (pinnedConnection != null) {
-            pinnedConnection.switchProtocol(protocol);
+        if (watchConnection != null) {
+            watchConnection.switchProtocol(protocol);
         }
     }
 
     /** Releases all resources after the client has disconnected. */
     public void close() {
-        closeOpeningConnections();
+        connections.close();
         queued = new ArrayList<>();
         keys = new ArrayList<>();
-        if (pinnedConnection != null) {
-            pinnedConnection.abort();
+        if (watchConnection != null) {
+            watchConnection.abort();
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Replicates the keys of a transaction or a blocking command. Copying starts when all of the command's calls have
+ * Replicates the keys of a transaction or a blocking command on dedicated connections. Copying starts when all of the command's calls have
  * completed, just before the last call receives its result. Confined to one event loop.
  */
 final class DeferredCopies {

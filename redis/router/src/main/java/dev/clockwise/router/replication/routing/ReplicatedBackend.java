@@ -27,6 +27,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -263,26 +264,47 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     @Override
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
-        DeferredCopies copies = new DeferredCopies(replicator, membership, exec);
-        super.sendTransaction(
-                exec, parts.stream().map(part -> track(exec, part, copies)).toList());
+        if (parts.get(0).connection() != null) {
+            DeferredCopies copies = new DeferredCopies(replicator, membership, exec);
+            super.sendTransaction(
+                    exec, parts.stream().map(part -> track(exec, part, copies)).toList());
+            return;
+        }
+        List<byte[]> keys = new ArrayList<>();
+        List<Node> nodeOfKey = new ArrayList<>();
+        for (TransactionPart part : parts) {
+            for (byte[] key : keysToReplicate(part)) {
+                keys.add(key);
+                nodeOfKey.add(part.node());
+            }
+        }
+        replicateKeys(exec, keys, nodeOfKey::get);
+        super.sendTransaction(exec, parts);
     }
 
-    private TransactionPart track(Command exec, TransactionPart part, DeferredCopies copies) {
-        List<byte[]> keys = part.commands().stream()
+    private List<byte[]> keysToReplicate(TransactionPart part) {
+        return part.commands().stream()
                 .filter(queued -> planner.requiresReplication(queued.spec()))
                 .flatMap(queued -> queued.keys().stream())
                 .toList();
+    }
+
+    /** Prepares a transaction on a dedicated connection, whose keys are replicated after its reply. */
+    private TransactionPart track(Command exec, TransactionPart part, DeferredCopies copies) {
         boolean hasScript =
                 part.commands().stream().anyMatch(queued -> queued.spec().isScript());
-        Node node = part.connection().node();
-        Call tracked = copies.track(
-                transport(part.connection()),
-                part.execCall(),
-                keys,
-                reply -> !RedisProtocol.isNil(reply),
-                (reply, undeclared) -> hasScript ? unwrap(exec, node, reply, undeclared) : reply);
-        return new TransactionPart(part.connection(), part.commands(), part.queueCall(), tracked);
+        Node node = part.node();
+        DedicatedConnection connection = Objects.requireNonNull(part.connection());
+        return new TransactionPart(
+                node,
+                connection,
+                part.commands().stream().map(this::wrapIfScript).toList(),
+                frame -> copies.track(
+                        transport(connection),
+                        part.callFactory().apply(frame),
+                        keysToReplicate(part),
+                        reply -> !RedisProtocol.isNil(reply),
+                        (reply, undeclared) -> hasScript ? unwrap(exec, node, reply, undeclared) : reply));
     }
 
     private ByteBuf unwrap(Command exec, Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
@@ -292,15 +314,14 @@ public final class ReplicatedBackend extends StandaloneBackend {
         return reply;
     }
 
-    @Override
-    protected ByteBuf frameOf(QueuedCommand queued) {
+    private QueuedCommand wrapIfScript(QueuedCommand queued) {
         if (!ReplicatedScripts.isWrapped(queued.spec())) {
-            return super.frameOf(queued);
+            return queued;
         }
         Request request = queued.parseRequest();
         ByteBuf frame = wrap(queued.spec(), request).frame();
         request.release();
-        return frame;
+        return QueuedCommand.of(frame, queued.spec(), queued.keys());
     }
 
     @Override
