@@ -1,19 +1,13 @@
 package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.Topology;
 import dev.clockwise.inspect.Presence;
-import dev.clockwise.mover.move.MoveListener;
-import dev.clockwise.mover.move.MoveOptions;
-import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
-import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -21,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -122,36 +115,17 @@ class MoveReplicasTest {
     @Test
     void aKilledMoveIsCancelledOrRunAgain() throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 3, 1)) {
-            kill(site, "--replicas 2", Step.HOLD, topology -> topology.withReplicas(2));
+            site.killMove("--replicas 2", Step.HOLD, topology -> topology.withReplicas(2));
             site.run(0, "move --cancel");
             site.assertCopies(1);
 
-            kill(site, "--replicas 2", Step.HOLD, topology -> topology.withReplicas(2));
+            site.killMove("--replicas 2", Step.HOLD, topology -> topology.withReplicas(2));
             assertThat(site.run(0, "move --replicas 2 --yes").text()).contains("under-way");
             site.assertCopies(2);
 
-            kill(site, "--remove c", Step.REMOVE, topology -> topology.minus("c"));
+            site.killMove("--remove c", Step.REMOVE, topology -> topology.minus("c"));
             assertThat(site.run(0, "move --remove c --yes").err()).contains("has already cut over");
             site.assertCopies(2);
-        }
-    }
-
-    /** The mover does not catch an error, so it leaves all as it is. */
-    private static void kill(ReplicatedSite site, String change, Step last, UnaryOperator<Topology> after) {
-        MoveListener dying = new MoveListener() {
-            @Override
-            public void onStep(Step step) {
-                if (step == last) {
-                    throw new AssertionError("killed");
-                }
-            }
-        };
-        try (TopologySource source = TopologySource.open(site.file);
-                Mover mover = Mover.open(
-                        source, MoveOptions.of("clockwise move " + change).withListener(dying))) {
-            Topology before = source.current().topology();
-            assertThatThrownBy(() -> mover.replicate(before, after.apply(before)))
-                    .hasMessage("killed");
         }
     }
 
@@ -185,11 +159,8 @@ class MoveReplicasTest {
             site.run(0, "move --replicas 2 --yes");
             String address = site.start("d");
             // The mover cannot remove its copies, and the failover and the return then publish several versions.
-            kill(
-                    site,
-                    "--add d",
-                    Step.HOLD,
-                    topology -> topology.plus(Node.of("d").withAddress(address)));
+            site.killMove(
+                    "--add d", Step.HOLD, topology -> topology.plus(Node.of("d").withAddress(address)));
             for (int crash = 0; crash < 2; crash++) {
                 failOver(site, "b");
                 site.restart("b");

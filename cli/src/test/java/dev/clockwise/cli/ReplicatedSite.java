@@ -1,17 +1,23 @@
 package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveListener;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Step;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -25,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -117,6 +124,25 @@ final class ReplicatedSite implements AutoCloseable {
 
     CommandRun run(int code, String line) {
         return CommandRun.expecting(code, line + " -t " + file);
+    }
+
+    /** Ends a move at a step as a crash would, by throwing an error that the mover does not catch. */
+    void killMove(String change, Step last, UnaryOperator<Topology> after) {
+        MoveListener dying = new MoveListener() {
+            @Override
+            public void onStep(Step step) {
+                if (step == last) {
+                    throw new AssertionError("killed");
+                }
+            }
+        };
+        try (TopologySource source = TopologySource.open(file);
+                Mover mover = Mover.open(
+                        source, MoveOptions.of("clockwise move " + change).withListener(dying))) {
+            Topology before = source.current().topology();
+            assertThatThrownBy(() -> mover.replicate(before, after.apply(before)))
+                    .hasMessage("killed");
+        }
     }
 
     Revision revision() {

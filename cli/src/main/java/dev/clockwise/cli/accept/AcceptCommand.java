@@ -74,7 +74,8 @@ public final class AcceptCommand implements Callable<Integer> {
         store = store.orLocalDefault(terminal);
         Revision revision = BusyIndicator.run(terminal, "reading the topology", this::readRevision);
         Node node = findNode(revision.topology());
-        try (ServerAcceptance acceptance = new ServerAcceptance(revision, node, credentials::applyTo)) {
+        try (ServerAcceptance acceptance =
+                new ServerAcceptance(revision, store::readHistory, node, credentials::applyTo)) {
             Verdict verdict = BusyIndicator.run(terminal, "querying the nodes", acceptance::inspect);
             printText(describe(verdict, acceptance.isReplicated()));
             boolean interactive = terminal.stdinIsTty() && !json;

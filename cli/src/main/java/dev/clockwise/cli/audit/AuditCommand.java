@@ -108,7 +108,7 @@ public final class AuditCommand extends ReportCommand {
         try (Audit audit = BusyIndicator.run(
                 terminal,
                 "scanning the nodes",
-                () -> Audit.run(revision, placement, maxKeysPerServer, credentials::applyTo))) {
+                () -> Audit.run(revision, location::readHistory, placement, maxKeysPerServer, credentials::applyTo))) {
             AuditReport report = new AuditReport(
                     location.toString(), revision, maxKeysPerServer, audit.serverResults(), audit.divergence());
             printUnlessJson(() -> AuditText.print(report, terminal));

@@ -10,6 +10,7 @@ import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
@@ -17,6 +18,7 @@ import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.RedactedAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,6 +134,16 @@ public final class TopologyLocation {
         try (TopologySource source =
                 isCluster() ? ClusterSource.open(withSecrets(), credentials::applyTo) : TopologySource.open(text)) {
             return isCluster() ? prepareClusterForDisplay(source.current()) : source.current();
+        }
+    }
+
+    /** Reads the store's history. Standard input and pipes have none. */
+    public List<HistoryEntry> readHistory() {
+        if (stdin != null || !files().stream().allMatch(Files::isRegularFile)) {
+            return List.of();
+        }
+        try (TopologySource source = TopologySource.open(text)) {
+            return source.history();
         }
     }
 

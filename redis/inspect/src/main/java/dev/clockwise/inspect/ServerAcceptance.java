@@ -12,12 +12,14 @@ import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.replication.Incarnation;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -33,11 +35,12 @@ public final class ServerAcceptance implements AutoCloseable {
     private final ServerIdentities identities;
 
     /** Prepares connections that ignore fences, because a server of another fleet may have any fence. */
-    public ServerAcceptance(Revision revision, Node node, UnaryOperator<NodeOptions> options) {
+    public ServerAcceptance(
+            Revision revision, Supplier<List<HistoryEntry>> history, Node node, UnaryOperator<NodeOptions> options) {
         this.factory = NodeClientFactory.unfenced(options);
         this.revision = revision;
         this.client = new BlockingNodeClient(factory, node, Long.MAX_VALUE);
-        this.identities = new ServerIdentities(new IdentityVerifier(Instant.now()), revision);
+        this.identities = new ServerIdentities(new IdentityVerifier(Instant.now()), revision, history);
     }
 
     /** Checks the server against the other servers of the fleet, and fails if it must not be accepted. */

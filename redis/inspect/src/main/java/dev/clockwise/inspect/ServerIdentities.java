@@ -5,15 +5,22 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Applies an {@link IdentityVerifier} to the connections of a command, such as a move or an audit. */
-public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
+/**
+ * Applies an {@link IdentityVerifier} to the connections of a command, such as a move or an audit.
+ *
+ * @param history reads the topology's history, which identifies the former members of a replicated fleet
+ */
+public record ServerIdentities(IdentityVerifier verifier, Revision revision, Supplier<List<HistoryEntry>> history) {
 
     /** The time in which a running router restores a mark that was flushed or evicted. */
     private static final long RESTORE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -49,9 +56,29 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision) {
         return verdicts;
     }
 
-    /** Repeats a check with the knowledge of all servers that have been checked since. */
+    /** Repeats a check with the knowledge of all servers that have been checked since, and of the history. Blocks. */
     Verdict checkAgainstOthers(Verdict verdict) {
-        return verifier.checkAgainstOthers(revision, verdict.node(), verdict.identity(), false);
+        return verdict.status() == Verdict.Status.UNDECIDED && wasMember(verdict)
+                ? verdict.withStatus(Verdict.Status.VERIFIED)
+                : verifier.checkAgainstOthers(revision, verdict.node(), verdict.identity(), false);
+    }
+
+    /** Returns whether this fleet is replicated, and the server has keys that another fleet has replicated. Blocks. */
+    public boolean isFromAnotherFleet(Verdict verdict) {
+        // Version 0 may be from a mover of this fleet that died before it could publish the incarnation.
+        return revision.replication().isPresent()
+                && verdict.status() != Verdict.Status.VERIFIED
+                && verdict.identity().replicationVersion() > 0
+                && !wasMember(verdict);
+    }
+
+    private boolean wasMember(Verdict verdict) {
+        return revision.replication().isPresent()
+                && !verdict.identity().incarnation().isEmpty()
+                && history.get().stream()
+                        .flatMap(entry -> entry.revision().replication().stream())
+                        .flatMap(state -> Stream.concat(state.members().stream(), state.next().stream()))
+                        .anyMatch(member -> verdict.identity().hasLineageOf(member.incarnation()));
     }
 
     Map<AsyncNodeClient, Verdict> checkEach(List<AsyncNodeClient> clients) {

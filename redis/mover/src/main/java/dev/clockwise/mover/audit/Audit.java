@@ -15,6 +15,7 @@ import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.IncarnationNames;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -148,19 +150,24 @@ public final class Audit implements AutoCloseable {
     /**
      * Scans all nodes, including drained ones, without modifying them.
      *
+     * @param history reads the topology's history, if a drained node must be identified
      * @param maxKeysPerServer the number of keys after which the scan of a server stops
      * @param options customizes the connection options
      * @throws IllegalArgumentException if a node has no Redis address, or the replication section does not match the
      *     topology
      */
     public static Audit run(
-            Revision revision, Placement placement, long maxKeysPerServer, UnaryOperator<NodeOptions> options) {
+            Revision revision,
+            Supplier<List<HistoryEntry>> history,
+            Placement placement,
+            long maxKeysPerServer,
+            UnaryOperator<NodeOptions> options) {
         Topology topology = placement.topology();
         Membership membership = revision.storedReplicas() > 1 ? Membership.of(revision) : null;
         Audit audit = new Audit(
                 revision, placement, membership, NodeClientFactory.open(topology.nodes(), revision.version(), options));
         try {
-            audit.groupByRunId();
+            audit.groupByRunId(new ServerIdentities(new IdentityVerifier(Instant.now()), revision, history));
             audit.servers.forEach(server -> server.runIfAvailable(() -> audit.scan(server, maxKeysPerServer)));
             audit.comparator.recheckMismatches();
             audit.verifyReplicationState();
@@ -171,7 +178,7 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    private void groupByRunId() {
+    private void groupByRunId(ServerIdentities identities) {
         List<Server> all = placement.topology().nodes().stream()
                 .map(node -> new Server(new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)))
                 .toList();
@@ -180,7 +187,7 @@ public final class Audit implements AutoCloseable {
                 .isPresent());
         BlockingNodeClient.forEachConcurrently(
                 all, server -> server.runIfAvailable(() -> server.runId = server.client.infoField("server", "run_id")));
-        excludeUnexpectedData(all);
+        excludeUnexpectedData(all, identities);
         Map<String, Server> byRunId = new HashMap<>();
         for (Server candidate : all) {
             Server server =
@@ -194,13 +201,12 @@ public final class Audit implements AutoCloseable {
     }
 
     /** Records a problem for each server whose data is not its node's, because those keys would look like stray keys. */
-    private void excludeUnexpectedData(List<Server> all) {
+    private void excludeUnexpectedData(List<Server> all, ServerIdentities identities) {
         List<Server> reachable =
                 all.stream().filter(server -> server.runId != null).toList();
-        Map<AsyncNodeClient, Verdict> verdicts = new ServerIdentities(new IdentityVerifier(Instant.now()), revision)
-                .checkAll(
-                        clientFactory,
-                        reachable.stream().map(server -> server.client.async()).toList());
+        Map<AsyncNodeClient, Verdict> verdicts = identities.checkAll(
+                clientFactory,
+                reachable.stream().map(server -> server.client.async()).toList());
         for (Server server : reachable) {
             Verdict verdict = verdicts.get(server.client.async());
             if (verdict == null || !verdict.isTrusted()) {

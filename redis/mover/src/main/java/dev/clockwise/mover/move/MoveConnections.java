@@ -117,12 +117,12 @@ final class MoveConnections implements AutoCloseable {
      * address since an earlier step. Call this before writing.
      */
     List<Verdict> requireOwnData(Revision revision, List<AsyncNodeClient> subset) {
-        ServerIdentities identities = new ServerIdentities(job.identityVerifier(), revision);
+        ServerIdentities identities = new ServerIdentities(job.identityVerifier(), revision, job.source()::history);
         List<AsyncNodeClient> standalone =
                 subset.stream().filter(client -> !client.isClusterMember()).toList();
         List<Verdict> verdicts = job.waiter().awaitAll(standalone, identities::check);
         for (Verdict verdict : verdicts) {
-            if (!verdict.isTrusted()) {
+            if (!verdict.isTrusted() || identities.isFromAnotherFleet(verdict)) {
                 throw new MoveException(identities.describe(verdict));
             }
             job.identityVerifier().record(revision, verdict.withStatus(Verdict.Status.VERIFIED));

@@ -224,7 +224,7 @@ final class ReplicatedMove implements Cutover.Copy {
 
     /** Deletes one server's state, unless another server, or a current member, has taken its address. */
     private static CompletableFuture<?> deleteReplicationState(MoveJob job, AsyncNodeClient client, Revision stable) {
-        return new ServerIdentities(job.identityVerifier(), stable)
+        return new ServerIdentities(job.identityVerifier(), stable, job.source()::history)
                 .check(client)
                 .thenCompose(verdict -> verdict.status() != Verdict.Status.VERIFIED
                                 || verdict.identity().incarnation().isEmpty()

@@ -8,6 +8,7 @@ import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.Verdict;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ import java.util.stream.Collectors;
 record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers) {
 
     /** Checks the participants. The other nodes are read too, because they show whether the fleet has marks. */
-    static IdentityCheck run(NodeClientFactory factory, Revision copying, Participants participants) {
+    static IdentityCheck run(
+            NodeClientFactory factory, TopologySource source, Revision copying, Participants participants) {
         List<Node> nodes = new Participants(copying.topology().nodes(), participants.all())
                 .excludingOutOfSync(copying)
                 .all();
@@ -35,11 +37,14 @@ record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers
                 .toList();
         Set<String> servers =
                 participants.all().stream().map(MovingKeys::server).collect(Collectors.toSet());
-        ServerIdentities identities = new ServerIdentities(new IdentityVerifier(Instant.now()), copying);
+        ServerIdentities identities =
+                new ServerIdentities(new IdentityVerifier(Instant.now()), copying, source::history);
         IdentityCheck result = new IdentityCheck(new ArrayList<>(), new HashSet<>());
         for (Verdict verdict : identities.checkAll(factory, clients).values()) {
             String server = MovingKeys.server(verdict.node());
-            if (verdict.status() == Verdict.Status.UNVERIFIED && !identities.isInTopology(verdict)) {
+            if (verdict.status() == Verdict.Status.UNVERIFIED
+                    && !identities.isInTopology(verdict)
+                    && !identities.isFromAnotherFleet(verdict)) {
                 result.unknownServers.add(server);
             } else if (!verdict.isTrusted() && servers.contains(server)) {
                 result.findings.add(

@@ -142,7 +142,7 @@ public record Preflight(
                 findings.addAll(ServerAliasCheck.check(clientFactory, moving, new TreeMap<>(surveys).values()));
                 if (findings.stream().noneMatch(Preflight::isWrongAddress)) {
                     IdentityCheck identities =
-                            IdentityCheck.run(clientFactory, current.thenCopying(after), participants);
+                            IdentityCheck.run(clientFactory, source, current.thenCopying(after), participants);
                     findings.addAll(identities.findings());
                     unknownServers.addAll(identities.unknownServers());
                 }

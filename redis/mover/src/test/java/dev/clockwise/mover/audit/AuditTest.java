@@ -93,6 +93,7 @@ class AuditTest {
         for (Revision revision : List.of(plain.thenCopying(topology), plain)) {
             try (Audit audit = Audit.run(
                     revision,
+                    List::of,
                     Placement.of(topology),
                     1000,
                     options -> options.withConnectTimeout(Duration.ofSeconds(30)))) {
@@ -187,6 +188,7 @@ class AuditTest {
     private static Audit walk(Topology topology) {
         return Audit.run(
                 Revision.of(topology),
+                List::of,
                 Placement.of(topology),
                 1000,
                 options -> options.withConnectTimeout(Duration.ofSeconds(30)));

@@ -417,11 +417,11 @@ class MoverTest {
             }
             return true;
         };
-        try (Audit audit = Audit.run(plain, Placement.of(two), 1000, MoverTest::patient)) {
+        try (Audit audit = Audit.run(plain, List::of, Placement.of(two), 1000, MoverTest::patient)) {
             assertThat(audit.prepareRemoval(lateCheck, true).run(() -> true).stopReason())
                     .contains("MULTI failed");
         }
-        try (Audit late = Audit.run(plain, Placement.of(two), 1000, MoverTest::patient)) {
+        try (Audit late = Audit.run(plain, List::of, Placement.of(two), 1000, MoverTest::patient)) {
             assertThat(late.serverResults().get(0).problem()).contains("fenced");
             assertThat(late.prepareRemoval(() -> true, true).run(() -> true).removed())
                     .isZero();

@@ -93,14 +93,14 @@ public final class IdentityVerifier {
 
     /**
      * Like {@link #check}, for use after the other servers have been {@linkplain #record recorded}. A server that lacks
-     * their fleet id is then unverified, unless {@code mayBeUnmarked} is set.
+     * their fleet id, or is not a member of a replicated fleet, is then unverified rather than undecided, unless
+     * {@code mayBeUnmarked} is set.
      */
     public synchronized Verdict checkAgainstOthers(
             Revision revision, Node node, ServerIdentity identity, boolean mayBeUnmarked) {
         fleetIds.learnMostCommonCandidates();
         Verdict verdict = check(revision, node, identity, false);
-        boolean lacksProof =
-                revision.replication().isPresent() ? identity.incarnation().isEmpty() : fleetIds.hasCandidates();
+        boolean lacksProof = revision.replication().isPresent() || fleetIds.hasCandidates();
         return verdict.status() == Status.UNDECIDED && lacksProof && identity.markReadable() && !mayBeUnmarked
                 ? verdict.withStatus(Status.UNVERIFIED)
                 : verdict;

@@ -136,12 +136,12 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
     }
 
     /** Returns the highest topology version that the incarnation has seen; 0 if it was never used. */
-    long replicationVersion() {
+    public long replicationVersion() {
         return field("version").matches("[0-9]{1,19}") ? Long.parseUnsignedLong(field("version")) : 0;
     }
 
     /** Returns whether the data descends from the same node as the given incarnation. */
-    boolean hasLineageOf(String otherIncarnation) {
+    public boolean hasLineageOf(String otherIncarnation) {
         String lineage = IncarnationNames.lineageOf(otherIncarnation);
         return !lineage.isEmpty()
                 && (lineage.equals(IncarnationNames.lineageOf(incarnation()))

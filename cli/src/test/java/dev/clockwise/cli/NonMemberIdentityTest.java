@@ -1,0 +1,180 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
+import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.move.Step;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how a replicated fleet identifies drained nodes and move targets, which have no incarnation in its topology. */
+@Tag("long")
+class NonMemberIdentityTest {
+
+    private static final String UNKNOWN = "not known to belong to this fleet";
+    private static final String DRAIN = "--weight c=0";
+    private static final String REMOVE_STRAY_KEYS = "audit --remove --trust-file --yes";
+
+    @RegisterExtension
+    final Resources resources = new Resources();
+
+    @TempDir
+    Path folder;
+
+    private ReplicatedSite site;
+    private Topology original;
+    private Node nodeC;
+
+    @BeforeEach
+    void startFleet() throws Exception {
+        site = resources.add(new ReplicatedSite(folder, 3, 1));
+        site.run(0, "move --replicas 2 --yes");
+        original = site.revision().topology();
+        nodeC = original.node("c").orElseThrow();
+    }
+
+    @Test
+    void auditKeepsAnotherFleetsKeysAtADrainedNodeUntilItIsAccepted() throws Exception {
+        site.run(0, "move --yes " + DRAIN);
+        TestClient foreign = replaceWithServerOfAnotherFleet();
+
+        assertRefused(REMOVE_STRAY_KEYS, foreign);
+
+        site.run(0, "accept c --yes");
+        site.run(0, REMOVE_STRAY_KEYS);
+        assertThat(foreign.call("KEYS foreign*")).startsWith("*0");
+    }
+
+    @Test
+    void moveKeepsAnotherFleetsKeysAtADrainedNodeUntilItIsAccepted() throws Exception {
+        site.run(0, "move --yes " + DRAIN);
+        TestClient foreign = replaceWithServerOfAnotherFleet();
+
+        assertRefused("move --yes --force --weight c=1", foreign);
+
+        site.run(0, "accept c --yes");
+        site.run(0, "move --yes --weight c=1");
+    }
+
+    @Test
+    void moveKeepsAnotherFleetsKeysAtARemovedNodesAddress() throws Exception {
+        site.run(0, "move --yes --remove c");
+        TestClient foreign = replaceWithServerOfAnotherFleet();
+
+        assertRefused("move --yes --reverse", foreign);
+        assertRefused("move --yes --reverse --force", foreign);
+    }
+
+    @Test
+    void moverRefusesAnotherFleetsServerWithoutThePreflightCheck() throws Exception {
+        site.run(0, "move --yes --remove c");
+        TestClient foreign = replaceWithServerOfAnotherFleet();
+        String state = foreign.call("HGETALL clockwise:replication");
+
+        try (TopologySource source = TopologySource.open(site.file.toString());
+                Mover mover = Mover.open(source, MoveOptions.of("test"))) {
+            MoveOutcome outcome = mover.move(source.current().topology(), original);
+
+            assertKeysKept(foreign);
+            assertThat(outcome.problem()).contains(UNKNOWN);
+        }
+        assertThat(foreign.call("HGETALL clockwise:replication")).isEqualTo(state);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {REMOVE_STRAY_KEYS, "move --yes " + DRAIN, "move --cancel", "move --yes --weight c=1"})
+    void ownDrainedNodeWithLeftoversNeedsNoAcceptance(String command) {
+        killDrainBeforeCleanup();
+
+        site.run(0, command);
+
+        site.assertCopies(2);
+    }
+
+    @Test
+    void ownDrainedNodeIsRecognizedInABackup() throws Exception {
+        killDrainBeforeCleanup();
+        site.stopWithSnapshot("c", folder);
+        site.run(0, "move --yes --weight a=2");
+        site.restart("c", "--dir", folder.toString());
+
+        assertThat(site.run(1, "accept c --json").json().at("/found").asString())
+                .isEqualTo("verified");
+        site.run(0, "move --yes --weight c=1");
+        site.run(0, REMOVE_STRAY_KEYS);
+        site.assertCopies(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--remove c", "--reverse"})
+    void ownRemovedNodeWithLeftoversNeedsNoAcceptance(String change) {
+        site.killMove("--remove c", Step.REMOVE, topology -> topology.minus("c"));
+
+        site.run(0, "move --yes " + change);
+
+        site.assertCopies(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--cancel", "--yes --weight c=1"})
+    void killedMoveOntoADrainedNodeNeedsNoAcceptance(String arguments) {
+        site.run(0, "move --yes " + DRAIN);
+        site.killMove("--weight c=1", Step.HOLD, topology -> original);
+
+        site.run(0, "move " + arguments);
+
+        site.assertCopies(2);
+    }
+
+    private void killDrainBeforeCleanup() {
+        site.killMove(DRAIN, Step.REMOVE, topology -> topology.minus("c").plus(nodeC.withWeight(0)));
+        assertThat(site.at("c", "KEYS k*")).doesNotStartWith("*0");
+    }
+
+    private TestClient replaceWithServerOfAnotherFleet() throws Exception {
+        Path directory = Files.createDirectory(folder.resolve("other"));
+        try (ReplicatedSite other = new ReplicatedSite(directory, 2, 1)) {
+            other.run(0, "move --replicas 2 --yes");
+            other.at(
+                    "a",
+                    ReplicatedSite.keys()
+                            .map(key -> " foreign" + key + " x")
+                            .collect(Collectors.joining("", "MSET", "")));
+            other.stopWithSnapshot("a", directory);
+        }
+        site.kill("c");
+        RedisServer server =
+                resources.add(RedisServer.start(NodeAddress.of(nodeC).port(), "--dir", directory.toString()));
+        return resources.add(server.connect());
+    }
+
+    private void assertRefused(String command, TestClient foreign) throws Exception {
+        CommandRun run = CommandRun.of((command + " -t " + site.file).split(" ", -1));
+
+        assertKeysKept(foreign);
+        assertThat(run.code()).isEqualTo(2);
+        assertThat((run.text() + run.err()).replaceAll("\\s+", " ")).contains(UNKNOWN);
+    }
+
+    private static void assertKeysKept(TestClient foreign) throws Exception {
+        assertThat(foreign.call("KEYS foreign*").lines().findFirst()).contains("*" + ReplicatedSite.KEYS);
+        foreign.call("PING"); // the preflight check reports clients whose last command accessed keys
+    }
+}
