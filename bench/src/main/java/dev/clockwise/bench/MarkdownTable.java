@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A Markdown table with aligned columns. Not thread-safe. */
-final class MarkdownTable {
+public final class MarkdownTable {
 
     private final List<List<String>> rows = new ArrayList<>();
 
-    MarkdownTable(List<String> headings) {
+    public MarkdownTable(List<String> headings) {
         rows.add(List.copyOf(headings));
     }
 
-    void addRow(List<String> cells) {
+    public void addRow(List<String> cells) {
         if (cells.size() != rows.get(0).size()) {
             throw new IllegalArgumentException(
                     "expected a row of " + rows.get(0).size() + " cells but got " + cells);

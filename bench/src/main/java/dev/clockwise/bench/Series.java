@@ -1,16 +1,35 @@
 package dev.clockwise.bench;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
 /** Collects measurements and summarizes them as mean, percentile and extreme value. Not thread-safe. */
-final class Series {
+public final class Series {
 
     private final List<Double> values = new ArrayList<>();
 
-    void add(double value) {
+    public void add(double value) {
         values.add(value);
+    }
+
+    public double median() {
+        List<Double> sorted = values.stream().sorted().toList();
+        return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+    }
+
+    public double max() {
+        return Collections.max(values);
+    }
+
+    /** Returns the ratio of each measurement to the one at the same position in another series. */
+    public Series dividedBy(Series baseline) {
+        Series ratios = new Series();
+        for (int i = 0; i < values.size(); i++) {
+            ratios.add(values.get(i) / baseline.values.get(i));
+        }
+        return ratios;
     }
 
     double mean() {

@@ -1,5 +1,6 @@
 package dev.clockwise.bench.replication;
 
+import dev.clockwise.bench.Series;
 import dev.clockwise.bench.limits.LoadGenerator;
 import dev.clockwise.bench.limits.RouterProcess;
 import dev.clockwise.local.Watchdog;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
@@ -177,21 +177,22 @@ public final class ReplicationBench {
             int replicatedPort)
             throws IOException {
         int commands = pipelineDepth == 1 ? 40_000 : 300_000;
-        double[][] results = new double[3][rounds];
-        for (int round = -1; round < rounds; round++) {
-            int index = Math.max(0, round);
-            results[0][index] = baseline.run(baselinePort, round < 0 ? 2 * commands : commands);
-            results[1][index] = replicated.run(replicatedPort, round < 0 ? 2 * commands : commands);
-            results[2][index] = results[1][index] / results[0][index];
+        baseline.run(baselinePort, 2 * commands);
+        replicated.run(replicatedPort, 2 * commands);
+        Series without = new Series();
+        Series with = new Series();
+        for (int round = 0; round < rounds; round++) {
+            without.add(baseline.run(baselinePort, commands));
+            with.add(replicated.run(replicatedPort, commands));
         }
         System.out.printf(
                 Locale.ROOT,
                 "| %s | %d | %,.0f | %,.0f | %.2f |%n",
                 label,
                 pipelineDepth,
-                median(results[0]),
-                median(results[1]),
-                median(results[2]));
+                without.median(),
+                with.median(),
+                with.dividedBy(without).median());
     }
 
     private static void printCostBySize(Fleet unreplicated, Fleet replicated) throws IOException {
@@ -228,11 +229,6 @@ public final class ReplicationBench {
                 .mapToLong(server ->
                         server.process().info().totalCpuDuration().orElseThrow().toNanos())
                 .sum();
-    }
-
-    private static double median(double[] results) {
-        double[] sorted = DoubleStream.of(results).sorted().toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
     /**
