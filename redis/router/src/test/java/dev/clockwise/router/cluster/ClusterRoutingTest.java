@@ -333,14 +333,32 @@ class ClusterRoutingTest {
         transactions.run(client);
         List<String> connections = sharedConnections();
         slot.open().migrate(tag + migrated);
-        long before = errorCount("TRYAGAIN");
+        long before = errorCount("ASK");
 
         transactions.send(client);
-        until(() -> errorCount("TRYAGAIN") > before);
+        until(() -> errorCount("ASK") > before + 1);
         slot.close();
 
-        assertThat(transactions.readErrors(client)).allMatch(error -> error.startsWith("-TRYAGAIN"));
+        assertThat(transactions.readErrors(client)).allMatch(error -> error.matches("(?s)-EXECABORT .* TRYAGAIN .*"));
         transactions.run(client);
+        assertThat(sharedConnections()).isEqualTo(connections);
+    }
+
+    @Test
+    void pipelinedTransactionsOnSeparatedKeysWaitIfNoLaterCommandHasRun() throws IOException {
+        pipeline("MSET #a 0 #b 0");
+        List<String> connections = sharedConnections();
+        slot.open().migrate(tag + "a");
+        long before = errorCount("TRYAGAIN");
+
+        send(client, "MULTI", "INCR #a", "INCR #b", "EXEC", "MULTI", "INCR #b", "INCR #a", "EXEC");
+        until(() -> errorCount("TRYAGAIN") > before + 1);
+        slot.close();
+
+        for (String result : List.of(":1\r\n", ":2\r\n")) {
+            assertThat(read(client) + read(client) + read(client) + read(client))
+                    .isEqualTo(OK + QUEUED + QUEUED + "*2\r\n" + result + result);
+        }
         assertThat(sharedConnections()).isEqualTo(connections);
     }
 
