@@ -152,7 +152,8 @@ class LocalRouterTest {
                             "*7\r\n+PONG\r\n+OK\r\n:6\r\n:2\r\n*2\r\n$1\r\n6\r\n$1\r\n2\r\n*2\r\n$1\r\n0\r\n*0\r\n:2\r\n");
         }
         assertThat(at(0, "INFO commandstats") + at(1, "INFO commandstats"))
-                .containsPattern("(?s)cmdstat_exec:calls=2,.*cmdstat_exec:calls=2,");
+                .as("one probe and one transaction for each protocol")
+                .containsPattern("(?s)cmdstat_exec:calls=4,.*cmdstat_exec:calls=4,");
         assertThat(exec(talk, "SET " + a + " 1", "INCR " + a)).isEqualTo("*2\r\n+OK\r\n:2\r\n");
     }
 

@@ -30,6 +30,7 @@ public abstract class ClientContext {
     private long lastCommandSequence;
     private long lastWriteSequence;
     private long lastReplicaReadSequence;
+    private long lastSequenceBeforeBatch;
     private boolean pipelinedBehindWrite;
 
     protected ClientContext(ClientSession session) {
@@ -104,7 +105,13 @@ public abstract class ClientContext {
 
     /** See {@link ClientSession.Handler#onBatchStart}. */
     public final void onBatchStart() {
+        lastSequenceBeforeBatch = lastCommandSequence;
         pipelinedBehindWrite = mayBeInFlight(lastWriteSequence);
+    }
+
+    /** Returns whether the command with this sequence number arrived together with the current request. */
+    public final boolean isInCurrentBatch(long sequence) {
+        return sequence > lastSequenceBeforeBatch;
     }
 
     /** Returns whether the current request arrived before the reply to a command other than a read. */

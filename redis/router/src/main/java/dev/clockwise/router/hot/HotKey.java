@@ -46,7 +46,7 @@ public final class HotKey {
         return later(clientBarrierNanos, writtenAtNanos.get());
     }
 
-    private static long later(long a, long b) {
+    static long later(long a, long b) {
         return a - b > 0 ? a : b;
     }
 }

@@ -14,28 +14,36 @@ import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves one event loop's reads of hot keys from the {@link NearCache}, with read-your-writes and monotonic reads per
- * client. Each client has a barrier: the time at which its last write, or its last uncached read of a hot key, was
- * answered. A client receives only cached replies that were validated after its barrier. Confined to one event loop.
+ * client, which {@link ReadBarrier}s enforce. Confined to one event loop.
+ *
+ * <p>A read that waits for a fill pauses its client for a round trip, so only one read of a pipeline waits. The other
+ * misses go to the node, and the cache is filled in the background. A client that never waited would keep advancing
+ * its barriers, and would never return to the cache.
  */
 public final class NearCacheReader {
+    /** The number of commands after which a client may wait again within one pipeline. */
+    private static final int COMMANDS_PER_WAIT = 1024;
 
     private final class ClientState implements ClientContext.Attachment {
         private final ClientContext client;
 
-        /** The sequence number of the last command that may have written, or that read a hot key from a node. */
-        private long lastBypassSequence;
+        /** Applies to all keys. Advanced by writes, and by reads that may cover several hot keys. */
+        private final ReadBarrier barrier;
 
-        /** Whether the barrier must be advanced once the command at {@link #lastBypassSequence} is answered. */
-        private boolean barrierPending;
+        /** The barriers of the hot keys that the client last read from a node. */
+        private final Map<HotKey, ReadBarrier> keyBarriers = new HashMap<>();
 
-        private long barrierNanos;
+        /** The sequence number of the last read that paused the client. */
+        private long lastWaitSequence;
 
         /**
          * {@link HotKeySet#additions} at the client's last hot read. If it has changed, an earlier command may have
@@ -52,28 +60,27 @@ public final class NearCacheReader {
         ClientState(ClientContext client) {
             this.client = client;
             this.seenAdditions = cache.keys().additions();
-            this.barrierNanos = loop.nanoTime() - TimeUnit.HOURS.toNanos(1);
+            this.barrier = new ReadBarrier(loop.nanoTime() - TimeUnit.HOURS.toNanos(1));
         }
 
         @Override
         public void onProgress() {
             // Postponed reads leave gaps in the sequence numbers, so only an empty queue proves that all earlier
             // commands are answered.
-            if (client.session().inFlight() == 0) {
-                onAnsweredUpTo(client.lastCommandSequence());
+            if (client.session().inFlight() == 0 && (barrier.isPending() || !keyBarriers.isEmpty())) {
+                long nowNanos = loop.nanoTime();
+                barrier.settle(nowNanos);
+                keyBarriers.values().forEach(keyBarrier -> keyBarrier.settle(nowNanos));
             }
         }
 
-        void onAnsweredUpTo(long sequence) {
-            if (barrierPending && lastBypassSequence <= sequence) {
-                barrierPending = false;
-                barrierNanos = loop.nanoTime();
-            }
-        }
-
-        private void onBypass(long sequence) {
-            lastBypassSequence = Math.max(lastBypassSequence, sequence);
-            barrierPending = true;
+        /** Returns whether a read may pause the client, and if so records that it does. */
+        boolean tryWait(Command read) {
+            long distance = read.sequence() - lastWaitSequence;
+            boolean allowed =
+                    distance == 0 || distance > COMMANDS_PER_WAIT || !client.isInCurrentBatch(lastWaitSequence);
+            lastWaitSequence = allowed ? read.sequence() : lastWaitSequence;
+            return allowed;
         }
     }
 
@@ -119,10 +126,19 @@ public final class NearCacheReader {
                 return true;
             }
             command.ignoreReadPolicy(); // a replica could return an older value than the cache has
+            if (key != null) {
+                state.keyBarriers
+                        .computeIfAbsent(key, unused -> new ReadBarrier(0))
+                        .onBypass(command.sequence());
+                return false;
+            }
         } else if (spec.kind() != CommandKind.READ) {
             recordWrite(command, planner, keys);
+        } else if (command.routingMode() == RoutingMode.SPLIT
+                && planner.knownKeysOf(spec, request).stream().allMatch(name -> keys.find(name) == null)) {
+            return false;
         }
-        state.onBypass(command.sequence());
+        state.barrier.onBypass(command.sequence());
         return false;
     }
 
@@ -134,6 +150,15 @@ public final class NearCacheReader {
         if (state.awaitingFill == command) {
             return afterFill(key != null && cache.tracks(key, table), state);
         }
+        if (state.seenAdditions != keys.additions()) {
+            state.seenAdditions = keys.additions();
+            long last = client.lastCommandSequence(); // later commands have been sent if this one is a retry
+            state.barrier.onBypass(last == command.sequence() ? last - 1 : last);
+            state.keyBarriers.values().forEach(replaced -> state.barrier.onBypass(replaced.sequence()));
+            state.keyBarriers.clear();
+        }
+        ReadBarrier keyBarrier = state.keyBarriers.getOrDefault(key, state.barrier);
+        long lastBypass = Math.max(state.barrier.sequence(), keyBarrier.sequence());
         long lastAnswered = command.sequence() - command.session().inFlight();
         if (key == null
                 || !cache.tracks(key, table)
@@ -141,30 +166,37 @@ public final class NearCacheReader {
                 || planner.requiresReplication(command.spec())
                 || client.isWatching()
                 || command.sequence() != client.lastCommandSequence()
-                || state.lastBypassSequence >= command.sequence()
+                || lastBypass >= command.sequence()
                 || client.lastWriteSequence() > lastAnswered) {
             return null;
         }
-        if (state.seenAdditions != keys.additions()) {
-            state.seenAdditions = keys.additions();
-            state.onBypass(command.sequence() - 1);
+        if (lastBypass > lastAnswered) {
+            // A client whose pipeline never drains must wait to return to the cache.
+            boolean streaming = !client.isInCurrentBatch(lastBypass)
+                    || client.isInCurrentBatch(command.sequence() - COMMANDS_PER_WAIT);
+            if (streaming && state.tryWait(command)) {
+                throw new HeldException();
+            }
+            return null;
         }
-        if (state.lastBypassSequence > lastAnswered) {
-            throw new HeldException();
-        }
-        state.onAnsweredUpTo(lastAnswered);
         long nowNanos = loop.nanoTime();
+        long barrierNanos = HotKey.later(state.barrier.settle(nowNanos), keyBarrier.settle(nowNanos));
         CacheableRead query = CacheableRead.of(command.spec(), command.request());
-        CachedReply cached = cache.find(key, query, state.barrierNanos, nowNanos);
+        CachedReply cached = cache.find(key, query, barrierNanos, nowNanos);
         if (cached != null) {
+            state.keyBarriers.remove(key);
             return cached;
+        }
+        if (!state.tryWait(command)) {
+            cache.requestFill(key, query, barrierNanos, reply -> {});
+            return null;
         }
         state.awaitingFill = command;
         state.filled = false;
         cache.requestFill(
                 key,
                 query,
-                state.barrierNanos,
+                barrierNanos,
                 reply -> loop.eventLoop().execute(() -> {
                     if (state.awaitingFill == command) {
                         state.filled = true;

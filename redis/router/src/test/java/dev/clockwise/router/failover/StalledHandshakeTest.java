@@ -64,7 +64,7 @@ class StalledHandshakeTest {
                 client.send("WATCH", key);
             } else {
                 client.call("MULTI");
-                client.call("INCR " + key);
+                client.call("EVAL return(1) 1 " + key); // a script needs a dedicated connection
                 client.send("EXEC");
             }
             await().until(() -> toA.acceptedCount() == sharedConnections + 1);

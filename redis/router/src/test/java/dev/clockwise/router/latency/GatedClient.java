@@ -1,0 +1,119 @@
+package dev.clockwise.router.latency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.ReplySink;
+import dev.clockwise.router.command.RedisCommands;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.Limits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A client of a router on a {@link GatedNetwork}. It can stop reading, as a client with a full socket does. */
+final class GatedClient implements ReplySink, AutoCloseable {
+    private static final int MAX_ROUND_TRIPS = 500;
+    private static final int HIGH_WATER_MARK_BYTES = 256 << 10;
+    private static final int KEPT_REPLY_BYTES = 400;
+
+    private final GatedNetwork network;
+    private final ClientSession session;
+    private final List<String> replies = new ArrayList<>();
+
+    private int expectedReplies;
+    private boolean reading = true;
+    private long unreadBytes;
+
+    GatedClient(GatedNetwork network, RedisCommands commands) {
+        this.network = network;
+        this.session = commands.open(Limits.DEFAULT, this);
+    }
+
+    /** Sends a pipeline of commands, each of which ends with a semicolon. */
+    void send(String pipeline) {
+        replies.clear();
+        expectedReplies = 0;
+        ByteBuf bytes = Unpooled.buffer();
+        for (String line : pipeline.substring(0, pipeline.length() - 1).split(";", -1)) {
+            bytes.writeBytes(TestClient.request(TestClient.splitArguments(line)));
+            expectedReplies++;
+        }
+        session.onData(bytes);
+        network.runTasks();
+    }
+
+    /** Runs a pipeline that must succeed, and returns its number of round trips. */
+    int roundTrips(String pipeline) throws IOException {
+        send(pipeline);
+        int count = awaitReplies();
+        assertThat(replies).noneMatch(reply -> reply.startsWith("-"));
+        return count;
+    }
+
+    /** Returns the replies to the last pipeline, truncated, and with spaces for line breaks. */
+    List<String> replies() throws IOException {
+        awaitReplies();
+        return List.copyOf(replies);
+    }
+
+    private int awaitReplies() throws IOException {
+        int count = 0;
+        for (; replies.size() < expectedReplies; count++) {
+            assertThat(count).as("round trips of %s", session).isLessThan(MAX_ROUND_TRIPS);
+            network.roundTrip();
+        }
+        return count;
+    }
+
+    void stopReading() {
+        reading = false;
+    }
+
+    void resumeReading() {
+        reading = true;
+        unreadBytes = 0;
+        session.resume();
+    }
+
+    @Override
+    public void writeReply(ByteBuf reply) {
+        unreadBytes += reading ? 0 : reply.readableBytes();
+        String text = reply.toString(
+                reply.readerIndex(), Math.min(KEPT_REPLY_BYTES, reply.readableBytes()), StandardCharsets.UTF_8);
+        replies.add(text.replace("\r\n", " ").strip());
+        reply.release();
+    }
+
+    @Override
+    public long pendingBytes() {
+        return unreadBytes;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return unreadBytes < HIGH_WATER_MARK_BYTES;
+    }
+
+    @Override
+    public void setReading(boolean enabled) {}
+
+    @Override
+    public void close() {
+        unreadBytes = 0;
+        session.close();
+    }
+
+    @Override
+    public String remoteAddress() {
+        return "test";
+    }
+
+    @Override
+    public String localAddress() {
+        return "test";
+    }
+}

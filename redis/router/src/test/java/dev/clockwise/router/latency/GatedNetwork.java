@@ -1,0 +1,220 @@
+package dev.clockwise.router.latency;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.resp.ReadBuffers;
+import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RequestReader;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.ManualIoEventLoop;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalIoHandler;
+import io.netty.channel.local.LocalServerChannel;
+import io.netty.util.concurrent.Ticker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+
+/**
+ * A router environment with a virtual clock, whose connections lead to real servers through a gate. Requests wait at
+ * the gate until {@link #roundTrip}, so tests can count round trips exactly. Everything runs in the test's thread.
+ */
+final class GatedNetwork implements Environment, AutoCloseable {
+    private final AtomicLong nanos = new AtomicLong();
+    private final ManualIoEventLoop loop =
+            new ManualIoEventLoop(null, Thread.currentThread(), LocalIoHandler.newFactory(), new VirtualTicker());
+    private final RandomGenerator random = new SplittableRandom(1);
+    private final MemoryBudget memory = new MemoryBudget(256 << 20);
+    private final List<Relay> relays = new ArrayList<>();
+
+    @Override
+    public List<EventLoop> loops() {
+        return List.of(loop);
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
+    }
+
+    @Override
+    public ChannelFuture connect(EventLoop unused, NodeAddress address, Duration timeout, ChannelHandler handler) {
+        LocalAddress gate = new LocalAddress(UUID.randomUUID().toString());
+        ChannelFuture unusedListener = new ServerBootstrap()
+                .group(loop)
+                .channel(LocalServerChannel.class)
+                .childHandler(new Relay(address.port()))
+                .bind(gate);
+        return new Bootstrap()
+                .group(loop)
+                .channel(LocalChannel.class)
+                .handler(handler)
+                .connect(gate);
+    }
+
+    /** Returns the number of connections that the router has ever opened. */
+    int openedConnections() {
+        return relays.size();
+    }
+
+    long openConnections() {
+        return relays.stream().filter(relay -> relay.channel.isOpen()).count();
+    }
+
+    /** Returns the number of requests with this command name that are waiting at the gate. */
+    long waiting(String command) {
+        runTasks();
+        return relays.stream()
+                .flatMap(relay -> relay.requests.stream())
+                .filter(request -> request.argumentEquals(0, command))
+                .count();
+    }
+
+    void runTasks() {
+        while (loop.runNow() > 0) {
+            // A task may schedule another one.
+        }
+    }
+
+    /** Delivers the waiting requests and their replies. Requests that the replies cause wait for the next call. */
+    void roundTrip() throws IOException {
+        runTasks();
+        List<Relay> current = List.copyOf(relays);
+        List<Integer> counts = new ArrayList<>();
+        for (Relay relay : current) {
+            counts.add(relay.forwardRequests());
+        }
+        for (int i = 0; i < current.size(); i++) {
+            current.get(i).forwardReplies(counts.get(i));
+        }
+    }
+
+    /** Advances the clock in steps of 50 ms, with a round trip after each. */
+    void idle(Duration duration) throws IOException {
+        for (int i = 0; i < duration.toMillis() / 50; i++) {
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(50));
+            roundTrip();
+        }
+    }
+
+    /** Breaks all connections. If {@code delivered} is set, the servers first execute the waiting requests. */
+    void breakConnections(boolean delivered) throws IOException {
+        runTasks();
+        for (Relay relay : List.copyOf(relays)) {
+            for (int i = delivered ? relay.forwardRequests() : 0; i > 0; i--) {
+                relay.server.read();
+            }
+            ChannelFuture unused = relay.channel.close();
+        }
+        runTasks();
+    }
+
+    @Override
+    public void close() throws IOException {
+        breakConnections(false);
+    }
+
+    /** Advances by a nanosecond at each reading, so that events have distinct times. */
+    private final class VirtualTicker implements Ticker {
+        @Override
+        public long initialNanoTime() {
+            return 0;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nanos.incrementAndGet();
+        }
+
+        @Override
+        public void sleep(long delay, TimeUnit unit) {
+            nanos.addAndGet(unit.toNanos(delay));
+        }
+    }
+
+    @SuppressWarnings("NullAway.Init") // channelActive sets the fields
+    private final class Relay extends ChannelInboundHandlerAdapter {
+        private final int port;
+        private final List<Request> requests = new ArrayList<>();
+        private Channel channel;
+        private TestClient server;
+
+        Relay(int port) {
+            this.port = port;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) throws IOException {
+            channel = context.channel();
+            ChannelFuture unused = channel.parent().close();
+            server = new TestClient(port);
+            relays.add(this);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            RequestReader reader = new RequestReader(Limits.DEFAULT);
+            while (bytes.isReadable()) {
+                requests.add(requireNonNull(reader.read(bytes), "the router writes whole requests"));
+            }
+            bytes.release();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) throws IOException {
+            requests.forEach(Request::release);
+            requests.clear();
+            server.close();
+        }
+
+        int forwardRequests() throws IOException {
+            int count = requests.size();
+            for (Request request : requests) {
+                server.send(ByteBufUtil.getBytes(request.frame()));
+                request.release();
+            }
+            requests.clear();
+            return count;
+        }
+
+        void forwardReplies(int count) throws IOException {
+            for (int remaining = count; remaining > 0 && channel.isOpen(); ) {
+                byte[] frame = server.read();
+                remaining -= frame[0] == '>' ? 0 : 1;
+                for (int start = 0; start < frame.length; start += ReadBuffers.MAX_READ_BYTES) {
+                    int length = Math.min(ReadBuffers.MAX_READ_BYTES, frame.length - start);
+                    ChannelFuture unused = channel.writeAndFlush(Unpooled.copiedBuffer(frame, start, length));
+                    runTasks();
+                }
+            }
+        }
+    }
+}

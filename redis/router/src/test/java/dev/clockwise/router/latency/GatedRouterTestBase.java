@@ -1,0 +1,99 @@
+package dev.clockwise.router.latency;
+
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.command.ClientPolicy;
+import dev.clockwise.router.command.Compatibility;
+import dev.clockwise.router.command.RedisCommands;
+import dev.clockwise.router.command.session.Authenticator;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.hot.KeySampleSink;
+import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.TopologySource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+
+/** Base class for tests of a single-threaded router on a {@link GatedNetwork}. */
+@SuppressWarnings("NullAway.Init") // each test starts a router
+abstract class GatedRouterTestBase {
+    /** A reply timeout that the virtual clock never reaches, and no health checks. */
+    static final FleetOptions OPTIONS = FleetOptions.of(NodeOptions.of("gated").withReplyTimeout(Duration.ofHours(1)))
+            .withChecks(new Checks(null, 3, 3));
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    GatedNetwork network;
+    RedisRouter router;
+
+    /** A direct connection to the first server. */
+    TestClient direct;
+
+    private RedisCommands commands;
+
+    final <T extends AutoCloseable> T closeAfterTest(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    @AfterEach
+    final void closeResources() throws Exception {
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+    }
+
+    final TopologySource startServers(int count, String... options) throws Exception {
+        List<Integer> ports = new ArrayList<>();
+        while (ports.size() < count) {
+            ports.add(closeAfterTest(RedisServer.start(options)).port());
+        }
+        direct = closeAfterTest(new TestClient(ports.get(0)));
+        return new FixedTopologySource(Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(ports)));
+    }
+
+    final void startRouter(TopologySource source) throws IOException {
+        startRouter(source, OPTIONS, null);
+    }
+
+    /** Starts a router that splits transactions, and lets it connect. */
+    final void startRouter(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache)
+            throws IOException {
+        closeAfterTest(source);
+        network = closeAfterTest(new GatedNetwork());
+        router = closeAfterTest(
+                new RedisRouter(source, network, options, FailurePolicy.STAND_IN_LIFE, KeySampleSink.NONE, nearCache));
+        Compatibility splitting = new Compatibility(MultiKeyRule.SAME_TAG, true, false);
+        commands = router.newCommandHandler(
+                router.fleet().controlLoop(), new ClientPolicy(Authenticator.NONE, 0, splitting, List.of()));
+        network.idle(Duration.ofSeconds(1));
+    }
+
+    final GatedClient newClient() {
+        return closeAfterTest(new GatedClient(network, commands));
+    }
+
+    /** Repeats commands, with the number of the repetition in place of {@code #}. */
+    static String repeat(int count, String commands) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> commands.replace("#", Integer.toString(i)))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,83 @@
+package dev.clockwise.router.latency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Long pipelines must neither exhaust the memory of a router with a 256 MiB heap nor crowd out other clients. */
+class ReadAheadTest extends GatedRouterTestBase {
+    @BeforeEach
+    void start() throws Exception {
+        startRouter(startServers(1));
+    }
+
+    private void setLargeValue(int bytes) throws IOException {
+        direct.call("SETRANGE large " + (bytes - 1) + " x");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PING;, GET large;, 100, 1",
+        "PING;, GET large;INCR n;, 6, 20",
+        "GET a;INCR n;GET a;INCR n;, GET large;INCR n;, 100, 1",
+        "PING;, MULTI;GET large;EXEC;, 6, 20",
+        "GET a;GET a;MULTI;INCR n;EXEC;, MULTI;GET large;INCR n;EXEC;, 6, 20",
+        "PING;, GETEX large;INCR n;INCR n;INCR n;, 6, 20"
+    })
+    void clientThatReadsLateReceivesAllReplies(String prefix, String commands, int count, int megabytes)
+            throws IOException {
+        setLargeValue(megabytes * 1_000_000);
+        GatedClient client = newClient();
+        client.stopReading();
+        client.send(prefix + repeat(count, commands) + "DEL large;");
+        network.idle(Duration.ofSeconds(1));
+        client.resumeReading();
+        assertThat(client.replies())
+                .filteredOn(reply -> reply.contains("$" + megabytes + "000000 "))
+                .hasSize(count);
+    }
+
+    @Test
+    void readAheadIsLimitedForAllClientsTogether() throws IOException {
+        setLargeValue(16_000);
+        List<GatedClient> greedy = Stream.generate(this::newClient).limit(50).toList();
+        for (GatedClient client : greedy) {
+            client.stopReading();
+            client.send(repeat(1000, "GET large;"));
+        }
+        assertThat(network.waiting("get")).isEqualTo(50 * 8 + 256);
+        for (int i = 0; i < 30; i++) {
+            assertThat(newClient().roundTrips("INCR n;")).isOne();
+        }
+        assertThat(router.clients().all()).as("no client was evicted").hasSize(80);
+        assertThat(greedy.stream().mapToLong(GatedClient::pendingBytes).sum()).isLessThan(64 << 20);
+    }
+
+    @Test
+    void disconnectedClientsReturnTheirReservations() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            try (GatedClient client = newClient()) {
+                client.send(repeat(1000, "GET a;"));
+            }
+        }
+        network.roundTrip();
+        assertThat(newClient().roundTrips(repeat(100, "GET a;"))).isOne();
+    }
+
+    @Test
+    void newClientsReadLessAheadForAMinuteAfterALargeReply() throws IOException {
+        setLargeValue(2_000_000);
+        newClient().roundTrips("GET large;");
+        newClient().send(repeat(100, "GET a;"));
+        assertThat(network.waiting("get")).isEqualTo(8 + 2);
+        network.idle(Duration.ofSeconds(61));
+        assertThat(newClient().roundTrips(repeat(100, "GET a;"))).isOne();
+    }
+}

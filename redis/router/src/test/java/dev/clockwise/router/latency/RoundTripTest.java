@@ -1,0 +1,187 @@
+package dev.clockwise.router.latency;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.fleet.ReadPolicy;
+import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.topology.TopologySource;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Counts the round trips and connections that common patterns need. */
+class RoundTripTest extends GatedRouterTestBase {
+    private static final String TRANSACTION = "MULTI;INCR n#;EXPIRE n# 100;EXEC;";
+    private static final String WATCHED = "WATCH w;MULTI;INCR w;EXEC;";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @Test
+    void standaloneServers() throws Exception {
+        startRouter(startServers(3));
+        assertCommonPatterns(1);
+        assertSplitTransactions(1);
+    }
+
+    @Test
+    void replicatedServers() throws Exception {
+        ReplicatedFleet fleet = closeAfterTest(ReplicatedFleet.of(folder, 3, 2));
+        startRouter(TopologySource.open(fleet.router.file().toString()));
+        assertCommonPatterns(2);
+        assertSplitTransactions(2);
+        for (String holder : fleet.holders("a7")) {
+            assertThat(fleet.at(holder, "GET a7")).isEqualTo("$1\r\n1\r\n");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void redisCluster() throws Exception {
+        startRouter(ClusterSource.open(closeAfterTest(LocalCluster.start(3, 0)).name()));
+        assertCommonPatterns(1);
+        assertThat(newClient().roundTrips(repeat(2, "SET k# v;SCRIPT LOAD return(#);") + "GET k0;"))
+                .isOne();
+    }
+
+    private void assertCommonPatterns(int perWrite) throws IOException {
+        newClient().roundTrips(repeat(200, "SET large# " + "v".repeat(20_000) + ";") + repeat(50, "SET small# value;"));
+        int connections = network.openedConnections();
+        assertThat(newClient().roundTrips(repeat(20, TRANSACTION)))
+                .as("with the probe")
+                .isEqualTo(perWrite + 1);
+
+        GatedClient client = newClient();
+        assertThat(client.roundTrips(repeat(20, TRANSACTION))).isEqualTo(perWrite);
+        assertThat(client.replies()).filteredOn("*2 :2 :1"::equals).hasSize(20);
+        assertThat(client.roundTrips(repeat(20, "SET k# 1;MULTI;INCR k#;DISCARD;UNWATCH;" + TRANSACTION)))
+                .isEqualTo(perWrite);
+
+        assertThat(newClient().roundTrips(repeat(100, "GET small#;"))).isOne();
+        assertThat(newClient().roundTrips(repeat(100, "SET k# v;"))).isEqualTo(perWrite);
+        assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
+                .isEqualTo(perWrite + 2);
+        assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
+                .isEqualTo(perWrite);
+        assertThat(client.roundTrips(repeat(20, "MGET a# b# c#;MSET x# 1 y# 2;")))
+                .isEqualTo(perWrite);
+        assertThat(client.roundTrips(repeat(20, "EVAL return(redis.call('incr',KEYS[1])) 1 n#;")))
+                .isEqualTo(perWrite);
+
+        String returningData = repeat(20, "MULTI;GET n#;INCR n#;EXEC;");
+        assertThat(client.roundTrips(returningData))
+                .as("the first one runs alone")
+                .isEqualTo(2 * perWrite);
+        assertThat(client.roundTrips(returningData)).isEqualTo(perWrite);
+
+        GatedClient reader = newClient();
+        assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isEqualTo(2);
+        assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isOne();
+        assertThat(network.openedConnections()).isEqualTo(connections);
+    }
+
+    private void assertSplitTransactions(int perWrite) throws IOException {
+        GatedClient client = newClient();
+        assertThat(client.roundTrips(repeat(20, "MULTI;INCR a#;MSET b# 5 c# 6;INCR c#;EXEC;")))
+                .isEqualTo(perWrite);
+        assertThat(client.replies()).filteredOn("*3 :1 +OK :7"::equals).hasSize(20);
+    }
+
+    @Test
+    void transactionsOfManyClientsShareOneConnection() throws Exception {
+        startRouter(startServers(1));
+        int connections = network.openedConnections();
+        List<GatedClient> clients = Stream.generate(this::newClient).limit(500).toList();
+        clients.forEach(client -> client.send("MULTI;INCR n;INCR n;EXEC;"));
+        for (int i = 0; i < clients.size(); i++) {
+            assertThat(clients.get(i).replies()).endsWith("*2 :" + (2 * i + 1) + " :" + (2 * i + 2));
+        }
+        assertThat(network.openedConnections()).isEqualTo(connections);
+    }
+
+    @Test
+    void windowGrowsForLongPipelinesOfFastCommands() throws Exception {
+        startRouter(startServers(1));
+        GatedClient client = newClient();
+        assertThat(client.roundTrips(repeat(5000, "INCR n;"))).isEqualTo(2);
+        network.idle(Duration.ofSeconds(1));
+        client.send(repeat(5000, "INCR n;"));
+        assertThat(network.waiting("incr")).as("after a pause").isEqualTo(1024);
+    }
+
+    @Test
+    void aFewDedicatedConnectionsStayOpen() throws Exception {
+        startRouter(startServers(1));
+        long shared = network.openConnections();
+        List<GatedClient> clients = Stream.generate(this::newClient).limit(10).toList();
+        for (String command : List.of("WATCH w;", "UNWATCH;")) {
+            for (GatedClient client : clients) {
+                client.roundTrips(command);
+            }
+        }
+        int opened = network.openedConnections();
+        network.idle(Duration.ofMinutes(5));
+        assertThat(network.openConnections()).isEqualTo(shared + 4);
+
+        assertThat(newClient().roundTrips(WATCHED)).isEqualTo(2);
+        direct.call("RPUSH queue job");
+        assertThat(newClient().roundTrips("BLPOP queue 0;")).isOne();
+        assertThat(network.openedConnections()).isEqualTo(opened);
+
+        network.idle(Duration.ofMinutes(31));
+        assertThat(network.openConnections()).isEqualTo(shared);
+    }
+
+    @Test
+    void onlyWritesWaitForReplicaReads() throws Exception {
+        ReplicatedFleet fleet = closeAfterTest(ReplicatedFleet.of(folder, 2, 2));
+        startRouter(
+                TopologySource.open(fleet.router.file().toString()),
+                OPTIONS.withReadPolicy(ReadPolicy.of(ReadPolicy.From.ANY)),
+                null);
+        GatedClient client = newClient();
+        client.roundTrips(repeat(50, "SET k# v;GET k#;"));
+        assertThat(client.roundTrips(repeat(20, "GET k#;") + "PING;GET k0;")).isOne();
+        assertThat(client.roundTrips(repeat(20, "GET k#;") + repeat(20, "SET k# w;GET k#;")))
+                .isEqualTo(3);
+        assertThat(client.replies()).filteredOn("$1 v"::equals).hasSize(20);
+    }
+
+    @Test
+    void aPipelineWaitsForAtMostOneNearCacheFill() throws Exception {
+        startRouter(startServers(3), OPTIONS, NearCacheOptions.DEFAULT);
+        GatedClient client = newClient();
+        client.roundTrips(repeat(20, "SET hot# #;"));
+        requireNonNull(router.nearCache())
+                .setKeys(IntStream.range(0, 20)
+                        .mapToObj(i -> ("hot" + i).getBytes(StandardCharsets.UTF_8))
+                        .toList());
+        network.idle(Duration.ofSeconds(1));
+
+        String reads = repeat(20, "GET hot#;");
+        for (int i = 0; i < 4; i++) {
+            assertThat(client.roundTrips(reads)).isLessThanOrEqualTo(2);
+            assertThat(client.replies()).startsWith("$1 0").endsWith("$2 19");
+        }
+        assertThat(client.roundTrips(reads))
+                .as("once each node has validated its keys")
+                .isZero();
+
+        client.send(repeat(20, "MGET a b;GET hot#;"));
+        assertThat(network.waiting("get")).isZero();
+        assertThat(network.waiting("mget")).isGreaterThanOrEqualTo(20);
+        assertThat(client.replies()).endsWith("$2 19");
+        assertThat(client.roundTrips(repeat(20, "TTL hot#;GET hot#;"))).isOne();
+    }
+}
