@@ -27,6 +27,7 @@ final class Sabotage implements Tampering {
     private final Map<Session, String> lateNames = new HashMap<>();
     private final Map<Session, String> earlyLists = new HashMap<>();
     private final Map<Wire, List<Command>> copies = new HashMap<>();
+    private final Set<Session> pastHandshake = new HashSet<>();
     private final Set<Session> reconnecting = new HashSet<>();
     private final List<String> beingRead = new ArrayList<>();
 
@@ -121,7 +122,9 @@ final class Sabotage implements Tampering {
         if (command.is("CLIENT SETNAME") && lateNames.putIfAbsent(session, command.word(2)) == null) {
             return Resp.OK;
         }
-        if (session.name.isEmpty() && !command.name().endsWith("INFO") && !command.readsFence()) {
+        if (command.readsFence()) {
+            pastHandshake.add(session);
+        } else if (session.name.isEmpty() && pastHandshake.contains(session)) {
             session.name = lateNames.getOrDefault(session, "");
         }
         return null;
