@@ -2,6 +2,7 @@ package dev.clockwise.bench.latency;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -59,7 +60,8 @@ public final class DelayRelay {
     }
 
     private int listen(int serverPort) throws IOException {
-        ServerSocketChannel listener = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0), 1024);
+        ServerSocketChannel listener =
+                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1024);
         Runnable onAccept = () -> accept(listener, serverPort);
         listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT, onAccept);
         return listener.socket().getLocalPort();
@@ -71,7 +73,7 @@ public final class DelayRelay {
             SocketChannel server = SocketChannel.open();
             Runnable onConnect = () -> finishConnect(client, server);
             server.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT, onConnect);
-            if (server.connect(new InetSocketAddress("127.0.0.1", serverPort))) {
+            if (server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort))) {
                 onConnect.run();
             }
         } catch (IOException e) {

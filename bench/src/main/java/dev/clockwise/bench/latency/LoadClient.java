@@ -3,6 +3,7 @@ package dev.clockwise.bench.latency;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.SocketException;
@@ -36,7 +37,8 @@ final class LoadClient implements AutoCloseable {
         this.workload = workload;
         this.maxInFlight = maxInFlight;
         while (connections.size() < connectionCount) {
-            Connection connection = new Connection(SocketChannel.open(new InetSocketAddress("127.0.0.1", port)));
+            Connection connection =
+                    new Connection(SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
             connections.add(connection);
             connection.channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             connection.channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, connection);

@@ -100,7 +100,7 @@ public final class TransactionConnections {
         }
     }
 
-    /** Closes the connections that have not been taken. */
+    /** Closes the connections that have not been taken. This object can then be used for the next command. */
     public void close() {
         opening.values().forEach(DedicatedConnection::close);
         opening.clear();

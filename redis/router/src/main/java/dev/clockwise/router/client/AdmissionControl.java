@@ -17,6 +17,9 @@ final class AdmissionControl {
     private static final int MAX_IN_FLIGHT = 4 * InFlightWindow.MAX_SIZE;
     private static final int MIN_RESERVATION_BYTES = 1 << 10;
 
+    /** The number of replies after which a client's read-ahead depends only on its own reply sizes. */
+    private static final int MIN_DATA_REPLIES = 8;
+
     /**
      * A client may exceed {@link InFlightWindow#MAX_SIZE} only after it has received this many replies within
      * {@link #RATE_SAMPLE_NANOS}. A longer queue of slow commands could exceed the reply timeout.
@@ -29,7 +32,13 @@ final class AdmissionControl {
     private final ReadAheadBudget readAhead;
     private final ReplyQueue replies;
     private final ClientMemory memory;
+    private final TransactionWindow transactions;
+
+    /** Counts all requests, and learns from all replies. */
     private final InFlightWindow window = new InFlightWindow();
+
+    /** Like {@link #window}, but ignores requests with small replies. A request needs room in one of the two. */
+    private final InFlightWindow dataWindow = new InFlightWindow();
 
     /** The number of unanswered requests whose replies may have any size. */
     private int dataRequests;
@@ -39,7 +48,7 @@ final class AdmissionControl {
     /** Whether a pipelined read has been answered. Until then, replies are assumed to have the maximum size. */
     private boolean readSizesKnown;
 
-    private boolean transactionSizesKnown;
+    private long dataReplyCount;
 
     /** The class of the request that is waiting for admission, if any. */
     private @Nullable RequestClass waiting;
@@ -56,6 +65,7 @@ final class AdmissionControl {
         this.readAhead = readAhead;
         this.replies = replies;
         this.memory = memory;
+        this.transactions = new TransactionWindow(loop, unrepeatableBytesLimit());
     }
 
     /** Admits a request, or returns false, in which case {@link #isWaiting} is true until it may be tried again. */
@@ -66,8 +76,11 @@ final class AdmissionControl {
             waiting = requestClass;
             return false;
         }
-        pending.requestClass = requestClass;
-        dataRequests += requestClass == RequestClass.SMALL_REPLY ? 0 : 1;
+        pending.awaitsData = requestClass.returnsData();
+        dataRequests += pending.awaitsData ? 1 : 0;
+        if (requestClass == RequestClass.DATA_TRANSACTION) {
+            transactions.onSent(pending, dataRequests);
+        }
         if (!fitsWindow) {
             pending.readAheadBytes = expectedReplyBytes(requestClass);
             addReservedBytes(pending.readAheadBytes);
@@ -79,34 +92,37 @@ final class AdmissionControl {
         return waiting != null;
     }
 
-    /** Returns whether a request would make the router keep too many replies whose size is large or unknown. */
+    /** Returns whether a request would keep the router from dropping replies that may not fit in memory. */
     private boolean mayExceedMemory(RequestClass requestClass) {
         if (dataRequests == 0 || requestClass == RequestClass.REPEATABLE_READ) {
             return false;
         }
-        return (replies.endsWithRead() && exceedsMemory(replies.size(), readSizesKnown))
+        long peakBytes = window.peakReplyBytes();
+        long bytesPerRead = readSizesKnown ? peakBytes : loop.memory().maxValueBytes();
+        return (replies.endsWithRead() && bytesPerRead * replies.size() > unrepeatableBytesLimit())
                 || (requestClass == RequestClass.DATA_TRANSACTION
-                        && exceedsMemory(dataRequests + 1, transactionSizesKnown))
-                || (requestClass == RequestClass.DATA_COMMAND
-                        && window.peakReplyBytes() == 0
-                        && replies.size() >= window.size());
+                        && peakBytes * (dataRequests + 1) > unrepeatableBytesLimit());
     }
 
-    private boolean exceedsMemory(int count, boolean sizesKnown) {
-        long bytesPerReply =
-                sizesKnown ? window.peakReplyBytes() : loop.memory().maxValueBytes();
-        return 3 * bytesPerReply * count > loop.memory().totalLimit();
+    /** Returns the limit for the expected replies that the router cannot drop: half of what it would store. */
+    private long unrepeatableBytesLimit() {
+        return loop.memory().totalLimit() / 3;
     }
 
     private boolean fitsWindow(RequestClass requestClass) {
+        if (!transactions.admits(requestClass, dataRequests)) {
+            return false;
+        }
+        if (replies.size() < window.size()) {
+            return true;
+        }
         return replies.size() < InFlightWindow.MAX_SIZE
-                && dataRequests + (requestClass == RequestClass.SMALL_REPLY ? 0 : 1) <= window.size()
-                && (replies.size() == 0 || memory.bufferedReplyBytes() < InFlightWindow.BUDGET_BYTES);
+                && memory.bufferedReplyBytes() < InFlightWindow.BUDGET_BYTES
+                && dataRequests + (requestClass.returnsData() ? 1 : 0) <= (dataReplyCount == 0 ? 1 : dataWindow.size());
     }
 
     private boolean mayReadAhead(RequestClass requestClass) {
-        return (requestClass == RequestClass.REPEATABLE_READ
-                        || (requestClass == RequestClass.SMALL_REPLY && dataRequests == 0))
+        return (requestClass == RequestClass.REPEATABLE_READ || (!requestClass.returnsData() && dataRequests == 0))
                 && (replies.size() < InFlightWindow.MAX_SIZE || (replies.size() < MAX_IN_FLIGHT && hasHighReplyRate()))
                 && readAhead.hasRoom(reservedBytes + memory.bufferedReplyBytes(), expectedReplyBytes(requestClass));
     }
@@ -116,22 +132,24 @@ final class AdmissionControl {
     }
 
     private int expectedReplyBytes(RequestClass requestClass) {
-        if (requestClass == RequestClass.SMALL_REPLY) {
+        if (!requestClass.returnsData()) {
             return MIN_RESERVATION_BYTES;
         }
         // The average starts high, and so limits a client whose few replies say little about the next ones.
-        int observed = Math.max(window.peakReplyBytes(), (int) (window.averageReplyBytes() / 2));
+        int observed = Math.max(dataWindow.peakReplyBytes(), (int) (dataWindow.averageReplyBytes() / 2));
         return Math.max(
-                observed, Math.max(MIN_RESERVATION_BYTES, readSizesKnown ? 0 : readAhead.recentLargeReplyBytes()));
+                observed, dataReplyCount < MIN_DATA_REPLIES ? readAhead.initialReplyBytes() : MIN_RESERVATION_BYTES);
     }
 
     /** Records the size of a reply, before the reply leaves the queue. */
     void onReply(PendingReply pending, int bytes) {
-        if (pending.requestClass != RequestClass.SMALL_REPLY) {
-            window.onReply(bytes);
-            readAhead.onReply(bytes);
+        window.onReply(bytes);
+        readAhead.onFrame(bytes);
+        if (pending.awaitsData) {
+            dataReplyCount++;
+            dataWindow.onReply(bytes);
+            transactions.onReply(pending);
             readSizesKnown |= pending.mayBePostponed();
-            transactionSizesKnown |= pending.requestClass == RequestClass.DATA_TRANSACTION;
         }
         if (replyCount++ % RATE_SAMPLE_REPLIES == 0) {
             previousSampleStartNanos = sampleStartNanos;
@@ -142,9 +160,9 @@ final class AdmissionControl {
 
     /** Stops counting a request that was answered or dropped. This method is idempotent. */
     void release(PendingReply pending) {
-        dataRequests -= pending.requestClass == RequestClass.SMALL_REPLY ? 0 : 1;
+        dataRequests -= pending.awaitsData ? 1 : 0;
         addReservedBytes(-pending.readAheadBytes);
-        pending.requestClass = RequestClass.SMALL_REPLY;
+        pending.awaitsData = false;
         pending.readAheadBytes = 0;
     }
 

@@ -65,6 +65,7 @@ public final class ClientSession {
     private final RequestBuffer requests;
     private final ClientMemory memory;
     private final ReplyQueue replies;
+    private final ReadAheadBudget readAhead;
     private final AdmissionControl admission;
     private final FlowControl flow;
     private final Handler handler;
@@ -91,6 +92,7 @@ public final class ClientSession {
             int maxRequestsPerSecond,
             Function<ClientSession, Handler> handlerFactory) {
         this.loop = loop;
+        this.readAhead = readAhead;
         this.id = id;
         this.sink = sink;
         this.requests = new RequestBuffer(loginRequired, limits, this::reserveOrEvict);
@@ -162,6 +164,7 @@ public final class ClientSession {
             return false;
         }
         if (request.frame().readableBytes() > ReadBuffers.MAX_READ_BYTES) {
+            readAhead.onFrame(request.frame().readableBytes());
             memory.update(); // from now on, the request is charged to the node connection
         }
         if (handler.serve(request)) {

@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
 /**
- * Limits a client's in-flight requests for data to the number of average-sized replies that fit in {@value #BUDGET_BYTES} bytes.
+ * Limits a client's in-flight requests to the number of average-sized replies that fit in {@value #BUDGET_BYTES} bytes.
  * This bounds the memory of a client that pipelines without reading. Confined to one event loop.
  */
 final class InFlightWindow {

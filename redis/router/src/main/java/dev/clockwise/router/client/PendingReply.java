@@ -33,8 +33,8 @@ public final class PendingReply {
     @Nullable
     PendingReply next;
 
-    /** How {@link AdmissionControl} counts the request while it is unanswered. */
-    RequestClass requestClass = RequestClass.SMALL_REPLY;
+    /** Whether {@link AdmissionControl} counts this as an unanswered request for data. */
+    boolean awaitsData;
 
     /** The request's reservation in the {@link ReadAheadBudget}. */
     int readAheadBytes;

@@ -1,7 +1,6 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.fleet.FleetLoop;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the replies that one event loop's clients request beyond their {@link InFlightWindow}s. These replies delay
@@ -10,18 +9,20 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ReadAheadBudget {
     private static final int MAX_BYTES_PER_CLIENT = 4 << 20;
-    private static final int LARGE_REPLY_BYTES = 256 << 10;
-    private static final long LARGE_REPLY_RETENTION_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The number of replies that a loop must have seen before it assumes that values are small. */
+    private static final int MIN_FRAME_COUNT = 64;
 
     private final FleetLoop loop;
+    private final ValueSizeEstimate valueSize;
     private final long clientLimit;
 
     private long reservedBytes;
-    private int largeReplyBytes;
-    private long largeReplyAtNanos;
+    private long frameCount;
 
-    public ReadAheadBudget(FleetLoop loop) {
+    public ReadAheadBudget(FleetLoop loop, ValueSizeEstimate valueSize) {
         this.loop = loop;
+        this.valueSize = valueSize;
         this.clientLimit = Math.min(MAX_BYTES_PER_CLIENT, loop.memory().backlogLimit());
     }
 
@@ -36,15 +37,16 @@ public final class ReadAheadBudget {
         reservedBytes += delta;
     }
 
-    void onReply(int bytes) {
-        if (bytes >= LARGE_REPLY_BYTES && bytes >= recentLargeReplyBytes()) {
-            largeReplyBytes = bytes;
-            largeReplyAtNanos = loop.nanoTime();
+    /** Records the size of a reply or of a large request. */
+    void onFrame(int bytes) {
+        frameCount++;
+        if (bytes >= ValueSizeEstimate.MIN_BYTES) {
+            valueSize.record(bytes, loop.nanoTime());
         }
     }
 
-    /** Returns the size of the largest recent reply to any client, or 0 if no reply was large. */
-    int recentLargeReplyBytes() {
-        return loop.nanoTime() - largeReplyAtNanos < LARGE_REPLY_RETENTION_NANOS ? largeReplyBytes : 0;
+    /** Returns the reply size that a new client must expect, or 0 if all recent values were small. */
+    int initialReplyBytes() {
+        return frameCount < MIN_FRAME_COUNT ? Integer.MAX_VALUE : valueSize.largestBytes(loop.nanoTime());
     }
 }

@@ -5,6 +5,9 @@ public enum RequestClass {
     /** The reply is small, or the router produces it immediately. */
     SMALL_REPLY,
 
+    /** MULTI, after which earlier reads can no longer be repeated. */
+    TRANSACTION_START,
+
     /** A small read. If its reply does not fit in memory, the router can drop it and execute the read again later. */
     REPEATABLE_READ,
 
@@ -12,5 +15,9 @@ public enum RequestClass {
     DATA_COMMAND,
 
     /** The EXEC of a transaction that may return any amount of data. */
-    DATA_TRANSACTION
+    DATA_TRANSACTION;
+
+    boolean returnsData() {
+        return this != SMALL_REPLY && this != TRANSACTION_START;
+    }
 }

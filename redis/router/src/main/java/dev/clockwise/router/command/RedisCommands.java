@@ -60,7 +60,7 @@ public final class RedisCommands {
         this.clients = shared.clients();
         this.clientPolicy = clientPolicy;
         this.sampler = new Sampler(loop, shared.samples());
-        this.readAhead = new ReadAheadBudget(loop);
+        this.readAhead = new ReadAheadBudget(loop, shared.valueSize());
         this.blocking = new BlockingCommands(loop);
         LocalCommands local = new LocalCommands(clients, new AuthCommands(clientPolicy.users(), discovery::version));
         CommandDispatcher dispatcher = new CommandDispatcher(local, blocking, new SubscriptionHub(loop, backends));
@@ -138,9 +138,12 @@ public final class RedisCommands {
     private static RequestClass classify(
             RedisClient client, CommandSpec spec, RoutingMode routingMode, Request request) {
         if (routingMode == RoutingMode.TRANSACTION) {
-            return client.transaction().returnsData() && spec.name().equals("exec")
-                    ? RequestClass.DATA_TRANSACTION
-                    : RequestClass.SMALL_REPLY;
+            return switch (spec.name()) {
+                case "multi" -> RequestClass.TRANSACTION_START;
+                case "exec" ->
+                    client.transaction().returnsData() ? RequestClass.DATA_TRANSACTION : RequestClass.SMALL_REPLY;
+                default -> RequestClass.SMALL_REPLY;
+            };
         }
         if (isSmallRead(spec, routingMode, request)) {
             return RequestClass.REPEATABLE_READ;

@@ -76,9 +76,10 @@ public final class NearCacheReader {
 
         /** Returns whether a read may pause the client, and if so records that it does. */
         boolean tryWait(Command read) {
-            long distance = read.sequence() - lastWaitSequence;
-            boolean allowed =
-                    distance == 0 || distance > COMMANDS_PER_WAIT || !client.isInCurrentBatch(lastWaitSequence);
+            boolean isAlreadyWaiting = read.sequence() == lastWaitSequence;
+            boolean hasWaitedRecently = client.isInCurrentBatch(lastWaitSequence)
+                    && read.sequence() - lastWaitSequence <= COMMANDS_PER_WAIT;
+            boolean allowed = isAlreadyWaiting || !hasWaitedRecently;
             lastWaitSequence = allowed ? read.sequence() : lastWaitSequence;
             return allowed;
         }
@@ -172,9 +173,9 @@ public final class NearCacheReader {
         }
         if (lastBypass > lastAnswered) {
             // A client whose pipeline never drains must wait to return to the cache.
-            boolean streaming = !client.isInCurrentBatch(lastBypass)
-                    || client.isInCurrentBatch(command.sequence() - COMMANDS_PER_WAIT);
-            if (streaming && state.tryWait(command)) {
+            boolean isLongBatch = client.isInCurrentBatch(command.sequence() - COMMANDS_PER_WAIT);
+            boolean overlapsEarlierBatch = !client.isInCurrentBatch(lastBypass);
+            if ((isLongBatch || overlapsEarlierBatch) && state.tryWait(command)) {
                 throw new HeldException();
             }
             return null;

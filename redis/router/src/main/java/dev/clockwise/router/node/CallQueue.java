@@ -20,6 +20,9 @@ final class CallQueue implements PendingCalls.Listener {
     /** Queued bytes above which callers apply backpressure. */
     private static final long HIGH_WATER_MARK_BYTES = 1 << 20;
 
+    /** Queued calls above which callers apply backpressure: half of the default limit. */
+    private static final int HIGH_WATER_MARK_CALLS = 8192;
+
     private final PendingCalls calls;
     private final List<Runnable> onWritable = new ArrayList<>();
     private boolean closed;
@@ -139,7 +142,7 @@ final class CallQueue implements PendingCalls.Listener {
 
     boolean isWritable() {
         if (!serving || isPaused() || guard.isWaiting() || transactions().isProbing()) {
-            return calls.waitingBytes() < HIGH_WATER_MARK_BYTES;
+            return calls.waitingBytes() < HIGH_WATER_MARK_BYTES && calls.waitingCount() < HIGH_WATER_MARK_CALLS;
         }
         return link == null || link.isWritable();
     }

@@ -367,7 +367,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
         queue.sendWaiting(opened, this::sendWaiting);
         queue.renameIfDue();
-        queue.resumeSenders();
+        if (queue.isWritable()) {
+            queue.resumeSenders();
+        }
         CallQueue.runAll(onSettled);
         closeIfDrained();
     }

@@ -51,6 +51,15 @@ public enum RedisProtocol {
         return type == '-' || type == '!';
     }
 
+    /** Returns the error for a transaction that was not executed. */
+    public static String discardedError(String cause) {
+        return DISCARDED_ERROR + " " + cause;
+    }
+
+    public static boolean isExecAbort(ByteBuf reply) {
+        return isError(reply) && reply.toString(StandardCharsets.UTF_8).startsWith("-EXECABORT");
+    }
+
     /** Returns whether a reply is a replica's READONLY error. */
     static boolean isReadOnlyError(ByteBuf reply) {
         int start = reply.readerIndex();

@@ -351,7 +351,7 @@ class ClusterRoutingTest {
         slot.open().migrate(tag + "a");
         long before = errorCount("TRYAGAIN");
 
-        send(client, "MULTI", "INCR #a", "INCR #b", "EXEC", "MULTI", "INCR #b", "INCR #a", "EXEC");
+        send(client, "MULTI", "INCR #a", "INCR #b", "EXEC", "MULTI", "INCR #b", "INCR #a", "EXEC", "INCR #a");
         until(() -> errorCount("TRYAGAIN") > before + 1);
         slot.close();
 
@@ -359,6 +359,7 @@ class ClusterRoutingTest {
             assertThat(read(client) + read(client) + read(client) + read(client))
                     .isEqualTo(OK + QUEUED + QUEUED + "*2\r\n" + result + result);
         }
+        assertThat(read(client)).isEqualTo(":3\r\n");
         assertThat(sharedConnections()).isEqualTo(connections);
     }
 

@@ -116,10 +116,14 @@ final class GatedNetwork implements Environment, AutoCloseable {
         }
     }
 
+    void advance(Duration duration) {
+        nanos.addAndGet(duration.toNanos());
+    }
+
     /** Advances the clock in steps of 50 ms, with a round trip after each. */
     void idle(Duration duration) throws IOException {
         for (int i = 0; i < duration.toMillis() / 50; i++) {
-            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(50));
+            advance(Duration.ofMillis(50));
             roundTrip();
         }
     }

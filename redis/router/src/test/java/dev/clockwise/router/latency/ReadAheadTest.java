@@ -10,12 +10,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long pipelines must neither exhaust the memory of a router with a 256 MiB heap nor crowd out other clients. */
 class ReadAheadTest extends GatedRouterTestBase {
     @BeforeEach
     void start() throws Exception {
         startRouter(startServers(1));
+        newClient().roundTrips(repeat(100, "GET a;"));
     }
 
     private void setLargeValue(int bytes) throws IOException {
@@ -45,6 +47,47 @@ class ReadAheadTest extends GatedRouterTestBase {
     }
 
     @Test
+    void transactionsSurviveASuddenIncreaseInReplySize() throws IOException {
+        setLargeValue(1_500_000);
+        for (String pipeline :
+                List.of(repeat(100, "MULTI;GET large;EXEC;"), repeat(100, "GET large;") + "MULTI;INCR n;EXEC;")) {
+            GatedClient client = newClient();
+            client.roundTrips(repeat(100, "GET a;MULTI;GET a;EXEC;"));
+            client.stopReading();
+            client.send(pipeline);
+            network.idle(Duration.ofSeconds(1));
+            client.resumeReading();
+            assertThat(client.replies())
+                    .filteredOn(reply -> reply.contains("$1500000 "))
+                    .hasSize(100);
+        }
+    }
+
+    @Test
+    void slowTransactionsAreNotQueuedBeyondTheReplyTimeout() throws IOException {
+        GatedClient client = newClient();
+        client.roundTrips("MULTI;SADD s x;EXEC;");
+        client.send(repeat(100, "MULTI;SUNIONSTORE {s}copy s;EXEC;"));
+        for (long queued = network.waiting("exec"); queued > 0; queued = network.waiting("exec")) {
+            assertThat(queued).isLessThan(20);
+            network.advance(OPTIONS.nodes().replyTimeout().dividedBy(20).multipliedBy(queued));
+            network.roundTrip();
+        }
+        assertThat(client.replies()).filteredOn("*1 :1"::equals).hasSize(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HELLO 3;, 1000, 1", "MULTI;INCR n;EXEC;, 1000, 1", "MULTI;INCR n;EXEC;, 20, 50000"})
+    void clientsWaitWhileAConnectionIsOpenedOrProbed(String prefix, int count, int valueBytes) throws IOException {
+        List<GatedClient> clients = Stream.generate(this::newClient).limit(24).toList();
+        clients.forEach(client -> client.send(prefix + repeat(count, "SET k " + "v".repeat(valueBytes) + ";")));
+        assertThat(router.fleet().controlLoop().connectionStatuses()).allMatch(status -> status.waiting() < 12 * count);
+        for (GatedClient client : clients) {
+            assertThat(client.replies()).noneMatch(reply -> reply.startsWith("-"));
+        }
+    }
+
+    @Test
     void readAheadIsLimitedForAllClientsTogether() throws IOException {
         setLargeValue(16_000);
         List<GatedClient> greedy = Stream.generate(this::newClient).limit(50).toList();
@@ -56,7 +99,7 @@ class ReadAheadTest extends GatedRouterTestBase {
         for (int i = 0; i < 30; i++) {
             assertThat(newClient().roundTrips("INCR n;")).isOne();
         }
-        assertThat(router.clients().all()).as("no client was evicted").hasSize(80);
+        assertThat(router.clients().all()).as("no client was evicted").hasSize(1 + 50 + 30);
         assertThat(greedy.stream().mapToLong(GatedClient::pendingBytes).sum()).isLessThan(64 << 20);
     }
 
@@ -72,12 +115,22 @@ class ReadAheadTest extends GatedRouterTestBase {
     }
 
     @Test
-    void newClientsReadLessAheadForAMinuteAfterALargeReply() throws IOException {
+    void newRouterDoesNotReadAhead() throws Exception {
+        startRouter(startServers(1));
+        newClient().send(repeat(100, "GET a;"));
+        assertThat(network.waiting("get")).isEqualTo(8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newClientsReadLessAheadForADayAfterALargeValue(boolean written) throws IOException {
         setLargeValue(2_000_000);
-        newClient().roundTrips("GET large;");
+        newClient().roundTrips(written ? "SET large " + "v".repeat(2_000_000) + ";" : "GET large;");
+        network.advance(Duration.ofHours(23));
         newClient().send(repeat(100, "GET a;"));
         assertThat(network.waiting("get")).isEqualTo(8 + 2);
-        network.idle(Duration.ofSeconds(61));
+        network.idle(Duration.ofSeconds(1));
+        network.advance(Duration.ofHours(2));
         assertThat(newClient().roundTrips(repeat(100, "GET a;"))).isOne();
     }
 }

@@ -70,6 +70,7 @@ class RoundTripTest extends GatedRouterTestBase {
 
         assertThat(newClient().roundTrips(repeat(100, "GET small#;"))).isOne();
         assertThat(newClient().roundTrips(repeat(100, "SET k# v;"))).isEqualTo(perWrite);
+        client = newClient();
         assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
                 .isEqualTo(perWrite + 2);
         assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
@@ -84,6 +85,12 @@ class RoundTripTest extends GatedRouterTestBase {
                 .as("the first one runs alone")
                 .isEqualTo(2 * perWrite);
         assertThat(client.roundTrips(returningData)).isEqualTo(perWrite);
+
+        assertThat(newClient().roundTrips(returningData)).isEqualTo(2 * perWrite);
+
+        GatedClient writer = newClient();
+        writer.roundTrips(repeat(200, "SET k# v;"));
+        assertThat(writer.roundTrips(repeat(100, "LPOP empty#;"))).isEqualTo(perWrite);
 
         GatedClient reader = newClient();
         assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isEqualTo(2);
@@ -141,6 +148,15 @@ class RoundTripTest extends GatedRouterTestBase {
 
         network.idle(Duration.ofMinutes(31));
         assertThat(network.openConnections()).isEqualTo(shared);
+    }
+
+    @Test
+    void pipelinedTransactionsWaitForTheReplicationBacklog() throws Exception {
+        ReplicatedFleet fleet = closeAfterTest(ReplicatedFleet.of(folder, 2, 2));
+        startRouter(TopologySource.open(fleet.router.file().toString()));
+        GatedClient client = newClient();
+        client.send(repeat(25, "MULTI;DEL" + repeat(4000, " {t}#") + ";EXEC;"));
+        assertThat(client.replies()).filteredOn("*1 :0"::equals).hasSize(25);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.clockwise.wire.command;
 
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +18,14 @@ public final class CommandSpec {
     private static final Pattern SCRIPT_COMMANDS =
             Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
 
-    /** Common commands that reply with a status, a number or an ID. */
-    private static final Pattern SMALL_REPLY_COMMANDS =
-            Pattern.compile("m?set(nx)?|p?setex|append|setrange|[sg]etbit|strlen"
-                    + "|h?(incr|decr)(by(float)?)?|del|unlink|h?exists|touch|type|p?expire(at)?|persist|p?ttl|rename(nx)?|copy|restore"
-                    + "|hm?set|hsetnx|hdel|[hlx]len|[lr]pushx?|lset|linsert|[lsz]rem|[lx]trim|([sxz]|pf|geo)add|smove|[sz]card|sismember"
-                    + "|zincrby|zremrangeby(lex|rank|score)|(z|pf|bit)count|zscore|z(rev)?rank|[sz](union|inter|diff)store|pfmerge"
-                    + "|xack|xdel|s?publish");
+    /** Common commands that reply with a status, a number or an ID, and are usually fast. */
+    private static final Set<String> SMALL_REPLY_COMMANDS = Set.of("""
+            set setnx setex psetex mset msetnx append setrange strlen setbit getbit incr incrby incrbyfloat decr decrby
+            del unlink exists touch type expire expireat pexpire pexpireat persist ttl pttl rename renamenx
+            hset hsetnx hmset hdel hincrby hincrbyfloat hlen hexists lpush lpushx rpush rpushx lset ltrim llen
+            sadd srem smove scard sismember pfadd geoadd xadd xack xdel xtrim xlen publish spublish
+            zadd zincrby zrem zremrangebylex zremrangebyrank zremrangebyscore zcard zcount zscore zrank zrevrank
+            """.strip().split("\\s", -1));
 
     private static final String CONFLICT_MARKER = "' disagree about";
 
@@ -48,7 +50,7 @@ public final class CommandSpec {
         this.metadata = metadata;
         this.policy = policy;
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
-        this.smallReply = SMALL_REPLY_COMMANDS.matcher(metadata.name()).matches();
+        this.smallReply = SMALL_REPLY_COMMANDS.contains(metadata.name());
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
         this.keyFinder = KeyFinder.of(metadata.name());
         this.numKeysRule = NumKeysRule.of(metadata.name());

@@ -13,8 +13,7 @@ public enum RoutingMode {
     /** Answered by the router itself. */
     LOCAL("answered by the router"),
     /**
-     * Starts or ends a transaction, or watches keys for one. A transaction runs on a dedicated connection to the owner
-     * of its first key.
+     * Starts or ends a transaction, or watches keys for one. A transaction runs on the owner of its first key.
      */
     TRANSACTION("in a transaction, on one node"),
     /** Sent to the owner of its keys on a dedicated connection, because the reply may take a long time. */

@@ -11,6 +11,7 @@ import dev.clockwise.router.node.Call;
 import dev.clockwise.router.node.CallAttempt;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandSpec;
@@ -207,10 +208,14 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                 return false;
             }
             readKeys();
-            parked.add(this);
-            parkedBytes += ReadBuffers.retainedBytes(requestFrame());
+            park();
             client.session().pauseUntilReplied();
             return true;
+        }
+
+        void park() {
+            parked.add(this);
+            parkedBytes += ReadBuffers.retainedBytes(requestFrame());
         }
 
         /** Prevents retries of earlier calls on the same keys, because this call may already have been executed. */
@@ -232,16 +237,19 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         private void readKeys() {
-            Request request = Objects.requireNonNull(
-                    new RequestReader(Limits.DEFAULT).read(requestFrame().duplicate()));
             keys = new HashSet<>();
-            boolean isTransaction = command.routingMode() == RoutingMode.TRANSACTION;
-            for (byte[] key :
-                    isTransaction ? command.transactionKeys() : planner.knownKeysOf(command.spec(), request)) {
+            for (byte[] key : isTransaction() ? command.transactionKeys() : parseKeys()) {
                 keys.add(ByteBuffer.wrap(key));
                 slot = slot == NO_SLOT ? ClusterPlanner.slot(key) : slot;
             }
+        }
+
+        private List<byte[]> parseKeys() {
+            Request request = Objects.requireNonNull(
+                    new RequestReader(Limits.DEFAULT).read(requestFrame().duplicate()));
+            List<byte[]> parsed = planner.knownKeysOf(command.spec(), request);
             request.release();
+            return parsed;
         }
 
         RedirectState state() {
@@ -264,7 +272,12 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         void giveUp(Redirect redirect) {
-            finish(client.session().encodeError(redirect.clientError()));
+            String error = redirect.clientError();
+            finish(client.session().encodeError(isTransaction() ? RedisProtocol.discardedError(error) : error));
+        }
+
+        private boolean isTransaction() {
+            return command.routingMode() == RoutingMode.TRANSACTION;
         }
     }
 
@@ -286,10 +299,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
         ClientSession session = client.session();
         RoutingTable table = session.loop().table();
-        List<SlotCall> calls = parked;
-        parked = new ArrayList<>(0);
-        parkedBytes = 0;
-        calls.sort(Comparator.comparingLong(parkedCall -> parkedCall.sequence));
+        List<SlotCall> calls = takeResendable();
         Map<Integer, RedirectTarget> targets = new HashMap<>();
         for (SlotCall call : calls) {
             targets.merge(call.slot, RedirectTarget.of(call.state(), table), RedirectTarget::merge);
@@ -310,7 +320,34 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                         call.planner, call.command, call.call(), call.sequence, node, call.state, target.asking()));
             }
         }
+        resendWhenDue();
         session.memory().update();
+    }
+
+    /**
+     * Removes and returns the parked calls in order, except those that share a key with an earlier multi-key call on a
+     * migrating slot. That call may get TRYAGAIN, and they would then overtake it.
+     */
+    private List<SlotCall> takeResendable() {
+        List<SlotCall> candidates = parked;
+        candidates.sort(Comparator.comparingLong(call -> call.sequence));
+        parked = new ArrayList<>(0);
+        parkedBytes = 0;
+        List<SlotCall> resendable = new ArrayList<>();
+        Set<ByteBuffer> blockedKeys = new HashSet<>();
+        for (SlotCall call : candidates) {
+            Redirect.Kind kind = call.state().last().kind();
+            boolean blocked = !Collections.disjoint(blockedKeys, call.keys);
+            if (blocked) {
+                call.park();
+            } else {
+                resendable.add(call);
+            }
+            if (blocked || (call.keys.size() > 1 && (kind == Redirect.Kind.ASK || kind == Redirect.Kind.TRY_AGAIN))) {
+                blockedKeys.addAll(call.keys);
+            }
+        }
+        return resendable;
     }
 
     /** The destination for a slot's calls. A null node means the slot's owner. */

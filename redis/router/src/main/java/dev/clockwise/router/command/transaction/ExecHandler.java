@@ -121,17 +121,15 @@ final class ExecHandler {
         if (redirect != null) {
             reply.release();
             if (!scheduleRetry(redirect)) {
-                completeWithError(abortError(redirect.clientError()));
+                completeWithError(RedisProtocol.discardedError(redirect.clientError()));
             }
             return;
         }
         redirects.onTransactionAccepted(command.client());
-        String error = RedisProtocol.isError(reply)
-                ? reply.toString(StandardCharsets.UTF_8).substring(1).strip()
-                : null;
-        if (error != null && !error.startsWith("TOOLARGE ") && !error.startsWith(Failure.Kind.UNKNOWN.code())) {
+        if (RedisProtocol.isExecAbort(reply)) {
+            String error = reply.toString(StandardCharsets.UTF_8).substring(1).strip();
             reply.release();
-            completeWithError(abortError(error));
+            completeWithError(error); // does not wait for replication
         } else if (partConsumer != null) {
             partConsumer.accept(withClientCursors(reply));
         } else {
@@ -144,13 +142,11 @@ final class ExecHandler {
             connection.abort();
         }
         if (!scheduleRetry(redirects.fromFailure(failure, false))) {
-            completeWithError(failure.kind() == Failure.Kind.UNKNOWN ? failure.error() : abortError(failure.error()));
+            completeWithError(
+                    failure.kind() == Failure.Kind.UNKNOWN
+                            ? failure.error()
+                            : RedisProtocol.discardedError(failure.error()));
         }
-    }
-
-    /** Returns the error for a transaction that was not executed. */
-    static String abortError(String cause) {
-        return cause.startsWith("EXECABORT ") ? cause : RedisProtocol.DISCARDED_ERROR + " " + cause;
     }
 
     private void completeWithError(String error) {

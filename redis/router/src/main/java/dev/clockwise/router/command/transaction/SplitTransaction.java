@@ -104,7 +104,7 @@ final class SplitTransaction {
      * parts.
      */
     private ByteBuf join(ByteBuf[] partReplies) {
-        if (Arrays.stream(partReplies).allMatch(SplitTransaction::isAborted)) {
+        if (Arrays.stream(partReplies).allMatch(RedisProtocol::isExecAbort)) {
             return partReplies[0].retainedDuplicate();
         }
         ByteBuf[] replies = Arrays.stream(partReplies).map(this::rewriteAbort).toArray(ByteBuf[]::new);
@@ -132,16 +132,11 @@ final class SplitTransaction {
         }
     }
 
-    private static boolean isAborted(ByteBuf reply) {
-        return RedisProtocol.isError(reply)
-                && reply.toString(StandardCharsets.UTF_8).startsWith("-EXECABORT");
-    }
-
     /**
      * Replaces EXECABORT, which would tell the client that nothing was executed and that resending everything is safe.
      */
     private ByteBuf rewriteAbort(ByteBuf reply) {
-        if (!isAborted(reply)) {
+        if (!RedisProtocol.isExecAbort(reply)) {
             return reply.retainedDuplicate();
         }
         String cause = reply.toString(StandardCharsets.UTF_8)

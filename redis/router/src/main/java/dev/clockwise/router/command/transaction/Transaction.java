@@ -348,7 +348,7 @@ public final class Transaction {
                 send(keylessNode(planner), command, backend);
             }
         } catch (RefusedException refused) {
-            command.pending().completeWithError(ExecHandler.abortError(refused.error()));
+            command.pending().completeWithError(RedisProtocol.discardedError(refused.error()));
         }
         reset();
     }

@@ -163,6 +163,9 @@ public final class ReplicatedBackend extends StandaloneBackend {
                 replicator.copyPipelined(
                         command.session().connection(nodeOfKey.apply(i)), membership, keys.get(i), copies);
             }
+            if (!replicator.hasSpareCapacity()) {
+                command.session().pauseUntilReplied(); // the rest of the pipeline could overflow the backlog
+            }
         }
     }
 
