@@ -11,6 +11,9 @@ final class TransactionWindow {
     /** Replies of this size fit in memory, however small the earlier ones were. */
     private static final int ASSUMED_REPLY_BYTES = 1 << 20;
 
+    /** Applies to large heaps, because the server must also buffer the replies. */
+    private static final int MAX_SIZE = 128;
+
     /** A full window should take at most this fraction of the reply timeout. */
     private static final double MAX_TIMEOUT_FRACTION = 0.25;
 
@@ -26,7 +29,7 @@ final class TransactionWindow {
 
     TransactionWindow(FleetLoop loop, long memoryLimitBytes) {
         this.loop = loop;
-        this.maxSize = Math.max(1, memoryLimitBytes / ASSUMED_REPLY_BYTES);
+        this.maxSize = Math.max(1, Math.min(MAX_SIZE, memoryLimitBytes / ASSUMED_REPLY_BYTES));
     }
 
     /** Returns whether a request may join this number of requests for data. */

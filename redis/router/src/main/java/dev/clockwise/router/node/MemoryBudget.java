@@ -101,7 +101,8 @@ public final class MemoryBudget {
     /** Returns the error that replaces a dropped reply. */
     public String replyTooLargeError() {
         return "TOOLARGE the router does not have enough memory for this reply (the limits are " + maxReplyBytes()
-                + " bytes per reply and " + totalLimit
+                + " bytes per reply, " + (totalLimit - maxReplyBytes()) + " for a client's unread replies, and "
+                + totalLimit
                 + " in total): the command was executed; request less at a time (GETRANGE reads part of a string),"
                 + " or raise -Xmx";
     }
