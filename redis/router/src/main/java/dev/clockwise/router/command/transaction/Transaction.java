@@ -21,6 +21,7 @@ import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +48,9 @@ public final class Transaction {
 
     /** A larger transaction would delay the other users of a shared connection, and could fill the replication backlog. */
     private static final int MAX_SHARED_BYTES = 4 << 20;
+
+    private static final byte[] OK = RespConversions.toArgument("+OK\r\n");
+    private static final byte[] QUEUED = RespConversions.toArgument("+QUEUED\r\n");
 
     private final ClientContext client;
 
@@ -174,7 +178,7 @@ public final class Transaction {
             switch (spec.name()) {
                 case "multi" -> {
                     open = true;
-                    command.reply("OK");
+                    command.pending().complete(Unpooled.wrappedBuffer(OK));
                 }
                 case "watch" -> watch(command, backend);
                 case "unwatch" -> cancel(command);
@@ -249,7 +253,7 @@ public final class Transaction {
         if (client.session().reserveOrEvict(0)) {
             queued.add(QueuedCommand.of(
                     command.request().frame().retain(), command.spec(), keys.subList(firstKeyIndex, keys.size())));
-            command.reply("QUEUED");
+            command.pending().complete(Unpooled.wrappedBuffer(QUEUED));
         }
     }
 
