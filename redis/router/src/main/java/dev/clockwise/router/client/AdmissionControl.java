@@ -17,7 +17,7 @@ final class AdmissionControl {
     private static final int MAX_IN_FLIGHT = 4 * InFlightWindow.MAX_SIZE;
     private static final int MIN_RESERVATION_BYTES = 1 << 10;
 
-    /** The number of replies after which a client's read-ahead depends only on its own reply sizes. */
+    /** The number of replies with data after which a client no longer counts as new. */
     private static final int MIN_DATA_REPLIES = 8;
 
     /**
@@ -97,11 +97,9 @@ final class AdmissionControl {
         if (dataRequests == 0 || requestClass == RequestClass.REPEATABLE_READ) {
             return false;
         }
-        long peakBytes = window.peakReplyBytes();
-        long bytesPerRead = readSizesKnown ? peakBytes : loop.memory().maxValueBytes();
-        return (replies.endsWithRead() && bytesPerRead * replies.size() > unrepeatableBytesLimit())
-                || (requestClass == RequestClass.DATA_TRANSACTION
-                        && peakBytes * (dataRequests + 1) > unrepeatableBytesLimit());
+        long bytesPerRead =
+                readSizesKnown ? window.peakReplyBytes() : loop.memory().maxValueBytes();
+        return replies.endsWithRead() && bytesPerRead * replies.size() > unrepeatableBytesLimit();
     }
 
     /** Returns the limit for the expected replies that the router cannot drop: half of what it would store. */
@@ -110,15 +108,26 @@ final class AdmissionControl {
     }
 
     private boolean fitsWindow(RequestClass requestClass) {
-        if (!transactions.admits(requestClass, dataRequests)) {
+        int dataCount = dataRequests + (requestClass.returnsData() ? 1 : 0);
+        if (requestClass.isTransaction()
+                && !(transactions.admits(requestClass, dataRequests) && fitsAtPeakSize(dataCount))) {
             return false;
         }
-        if (replies.size() < window.size()) {
-            return true;
-        }
+        return replies.size() < window.size() || fitsDataWindow(dataCount);
+    }
+
+    private boolean fitsDataWindow(int dataCount) {
         return replies.size() < InFlightWindow.MAX_SIZE
                 && memory.bufferedReplyBytes() < InFlightWindow.BUDGET_BYTES
-                && dataRequests + (requestClass.returnsData() ? 1 : 0) <= (dataReplyCount == 0 ? 1 : dataWindow.size());
+                && dataCount <= (dataReplyCount == 0 ? 1 : dataWindow.size())
+                && fitsAtPeakSize(dataCount);
+    }
+
+    /** Returns whether this many replies would fit in memory if each had the largest recent size. */
+    private boolean fitsAtPeakSize(long dataCount) {
+        return dataCount <= 1
+                || dataCount * Math.max(window.peakReplyBytes(), readAhead.recentPeakBytes())
+                        <= unrepeatableBytesLimit();
     }
 
     private boolean mayReadAhead(RequestClass requestClass) {
@@ -137,8 +146,8 @@ final class AdmissionControl {
         }
         // The average starts high, and so limits a client whose few replies say little about the next ones.
         int observed = Math.max(dataWindow.peakReplyBytes(), (int) (dataWindow.averageReplyBytes() / 2));
-        return Math.max(
-                observed, dataReplyCount < MIN_DATA_REPLIES ? readAhead.initialReplyBytes() : MIN_RESERVATION_BYTES);
+        int floor = readAhead.minReservationBytes(dataReplyCount < MIN_DATA_REPLIES);
+        return Math.max(Math.max(observed, floor), MIN_RESERVATION_BYTES);
     }
 
     /** Records the size of a reply, before the reply leaves the queue. */

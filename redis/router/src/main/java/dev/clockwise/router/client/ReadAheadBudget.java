@@ -13,6 +13,9 @@ public final class ReadAheadBudget {
     /** The number of replies that a loop must have seen before it assumes that values are small. */
     private static final int MIN_FRAME_COUNT = 64;
 
+    /** The factor by which replies exceed their reservations if a client suddenly reads only the largest values. */
+    private static final int MAX_OVERRUN_FACTOR = 64;
+
     private final FleetLoop loop;
     private final ValueSizeEstimate valueSize;
     private final long clientLimit;
@@ -45,8 +48,19 @@ public final class ReadAheadBudget {
         }
     }
 
-    /** Returns the reply size that a new client must expect, or 0 if all recent values were small. */
-    int initialReplyBytes() {
-        return frameCount < MIN_FRAME_COUNT ? Integer.MAX_VALUE : valueSize.largestBytes(loop.nanoTime());
+    /** Returns the size of the largest recent value of any client, or 0 if all were small. */
+    int recentPeakBytes() {
+        return valueSize.recentPeakBytes(loop.nanoTime());
+    }
+
+    /**
+     * Returns the smallest reservation for a read, whatever the client's own replies suggest. A server buffers all replies
+     * to a pipeline, and may evict keys to do so.
+     */
+    int minReservationBytes(boolean newClient) {
+        if (newClient) {
+            return frameCount < MIN_FRAME_COUNT ? Integer.MAX_VALUE : valueSize.dailyPeakBytes(loop.nanoTime());
+        }
+        return recentPeakBytes() / MAX_OVERRUN_FACTOR;
     }
 }

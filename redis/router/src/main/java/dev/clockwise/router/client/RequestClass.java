@@ -17,6 +17,10 @@ public enum RequestClass {
     /** The EXEC of a transaction that may return any amount of data. */
     DATA_TRANSACTION;
 
+    boolean isTransaction() {
+        return this == TRANSACTION_START || this == DATA_TRANSACTION;
+    }
+
     boolean returnsData() {
         return this != SMALL_REPLY && this != TRANSACTION_START;
     }

@@ -32,13 +32,9 @@ final class TransactionWindow {
         this.maxSize = Math.max(1, Math.min(MAX_SIZE, memoryLimitBytes / ASSUMED_REPLY_BYTES));
     }
 
-    /** Returns whether a request may join this number of requests for data. */
+    /** Returns whether MULTI or EXEC may join this number of requests for data. */
     boolean admits(RequestClass requestClass, int dataRequests) {
-        return switch (requestClass) {
-            case TRANSACTION_START -> dataRequests < maxSize;
-            case DATA_TRANSACTION -> dataRequests < size;
-            default -> true;
-        };
+        return dataRequests < (requestClass.returnsData() ? size : maxSize);
     }
 
     /** Records a transaction that returns data, with its position among the requests for data, starting at 1. */

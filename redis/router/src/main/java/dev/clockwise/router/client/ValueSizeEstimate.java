@@ -1,30 +1,52 @@
 package dev.clockwise.router.client;
 
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
- * Tracks the largest value that a router's clients have recently written or read. A server buffers all replies to a
- * pipeline, and may evict keys to do so. A new client therefore reads ahead only as far as this size allows.
+ * Tracks the largest requests and replies of all of a router's clients, because any client may read such a value next.
  * Thread-safe.
  */
 public final class ValueSizeEstimate {
     /** Smaller values are not recorded. */
     static final int MIN_BYTES = 256 << 10;
 
-    private static final long RETENTION_NANOS = TimeUnit.DAYS.toNanos(1);
+    /** Limits busy clients, so a single large value must not have a lasting effect. */
+    private final Peak recent = new Peak(Duration.ofMinutes(5));
 
-    private volatile int largestBytes;
-    private volatile long recordedAtNanos;
+    /** Limits only a new client's first round trip, and so can cover periodic jobs. */
+    private final Peak daily = new Peak(Duration.ofDays(1));
 
     synchronized void record(int bytes, long nowNanos) {
-        if (bytes >= largestBytes(nowNanos) / 2) {
-            largestBytes = Math.max(bytes, largestBytes(nowNanos));
-            recordedAtNanos = nowNanos;
-        }
+        recent.record(bytes, nowNanos);
+        daily.record(bytes, nowNanos);
     }
 
-    /** Returns the size of the largest recent value, or 0 if all were small. */
-    int largestBytes(long nowNanos) {
-        return nowNanos - recordedAtNanos < RETENTION_NANOS ? largestBytes : 0;
+    int recentPeakBytes(long nowNanos) {
+        return recent.bytesAt(nowNanos);
+    }
+
+    int dailyPeakBytes(long nowNanos) {
+        return daily.bytesAt(nowNanos);
+    }
+
+    private static final class Peak {
+        private final long retentionNanos;
+        private volatile int bytes;
+        private volatile long recordedAtNanos;
+
+        Peak(Duration retention) {
+            retentionNanos = retention.toNanos();
+        }
+
+        void record(int sampleBytes, long nowNanos) {
+            if (sampleBytes >= bytesAt(nowNanos) / 2) {
+                bytes = Math.max(sampleBytes, bytesAt(nowNanos));
+                recordedAtNanos = nowNanos;
+            }
+        }
+
+        int bytesAt(long nowNanos) {
+            return nowNanos - recordedAtNanos < retentionNanos ? bytes : 0;
+        }
     }
 }

@@ -63,6 +63,32 @@ class ReadAheadTest extends GatedRouterTestBase {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"MULTI;GET a;EXEC;, MULTI;GET large;EXEC;", "GET a;INCR n;GET a;INCR n;, GET large;INCR n;"})
+    void valuesOfOtherClientsLimitRepliesThatCannotBeDropped(String prefix, String commands) throws IOException {
+        newClient().roundTrips("SET large " + "v".repeat(8_000_000) + ";");
+        GatedClient client = newClient();
+        client.stopReading();
+        client.send(prefix + repeat(12, commands));
+        network.idle(Duration.ofSeconds(1));
+        client.resumeReading();
+        assertThat(client.replies())
+                .filteredOn(reply -> reply.contains("$8000000 "))
+                .hasSize(12);
+
+        network.idle(Duration.ofMinutes(6));
+        assertThat(newClient().roundTrips(repeat(20, "MULTI;GET a;EXEC;"))).isLessThanOrEqualTo(3);
+    }
+
+    @Test
+    void valuesOfOtherClientsLimitTheReadAheadOfABusyClient() throws IOException {
+        newClient().roundTrips("SET large " + "v".repeat(4_000_000) + ";");
+        GatedClient client = newClient();
+        client.roundTrips(repeat(2000, "GET a;"));
+        client.send(repeat(4000, "GET a;"));
+        assertThat(network.waiting("get")).isBetween(1025L, 1100L);
+    }
+
     @Test
     void slowTransactionsAreNotQueuedBeyondTheReplyTimeout() throws IOException {
         GatedClient client = newClient();
