@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transactions and blocking commands borrow a connection to a node, and give it back clean. */
+/** WATCH and blocking commands borrow a connection to a node, and return it without state. */
 class BorrowedConnectionsTest extends OnTwoServers {
 
     @BeforeEach
@@ -38,20 +38,32 @@ class BorrowedConnectionsTest extends OnTwoServers {
     }
 
     @Test
-    void idleConnectionsAreClosedAndThoseInUseAreNot() throws Exception {
+    void surplusIdleConnectionsAreClosedAndThoseInUseAreNot() throws Exception {
         TestClient watching = client();
         assertThat(watching.call("WATCH k")).isEqualTo(OK);
         TestClient waiting = client();
         send(waiting, "BRPOP other 0");
-        for (int i = 0; i < 5; i++) {
+        for (int i = 0; i < 20; i++) {
             send(client(), "BLPOP list 0");
         }
-        awaitBlocked(first, 6);
-        assertThat(first.call("RPUSH list 1 2 3 4 5")).isEqualTo(":5\r\n");
+        awaitBlocked(first, 21);
+        long connections = count(first, "connected_clients");
+        assertThat(first.call("RPUSH list" + " x".repeat(20))).isEqualTo(":20\r\n");
         assertThat(inTransaction(client(), "INCR n")).isEqualTo("*1\r\n:1\r\n");
-        eventually(() -> assertThat(first.call("CLIENT LIST")).doesNotContain("cmd=blpop", "cmd=exec"));
+        eventually(() -> assertThat(count(first, "connected_clients"))
+                .as("each of the two event loops keeps four")
+                .isEqualTo(connections - 12));
         assertThat(inTransaction(watching, "RPUSH other element")).isEqualTo("*1\r\n:1\r\n");
         assertThat(reply(waiting)).contains("element");
+    }
+
+    @Test
+    void idleConnectionsToARemovedNodeAreClosed() throws Exception {
+        assertThat(client().call("BLPOP list 0.01")).isEqualTo("*-1\r\n");
+        apply(Change.NODE_LEAVES);
+        eventually(() -> assertThat(count(first, "connected_clients"))
+                .as("only this test's own")
+                .isOne());
     }
 
     @Test
@@ -79,6 +91,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
             }
             assertThat(first.call("INCR k")).startsWith(":");
             for (TestClient next : oneOfEachLoop) {
+                assertThat(next.call("WATCH other")).isEqualTo(OK); // borrows a pooled connection
                 assertThat(inTransaction(next, "GET none")).as(commands).isEqualTo("*1\r\n" + NULL);
             }
         }

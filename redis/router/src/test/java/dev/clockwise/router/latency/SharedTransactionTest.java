@@ -131,6 +131,23 @@ class SharedTransactionTest extends GatedRouterTestBase {
         assertThat(replies.get(9)).isEqualTo(delivered ? "*1 :2" : "*1 :1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void brokenConnectionsDoNotRepeatSplitTransactions(boolean delivered) throws Exception {
+        startRouter(startServers(2));
+        GatedClient client = newClient();
+        String split = "MULTI;" + repeat(20, "INCR k#;") + "EXEC;";
+        client.roundTrips(split);
+        client.send(split + split);
+        assertThat(network.waiting("exec")).isEqualTo(4);
+        network.breakConnections(delivered);
+        assertThat(client.replies())
+                .filteredOn(reply -> reply.startsWith("*20 -OUTCOMEUNKNOWN"))
+                .hasSize(2);
+        client.send(split);
+        assertThat(client.replies()).endsWith("*20" + (delivered ? " :4" : " :2").repeat(20));
+    }
+
     @Test
     void transactionsBehindAnInterruptedProbeAreSentOnTheNextConnection() throws Exception {
         startRouter(startServers(1));
