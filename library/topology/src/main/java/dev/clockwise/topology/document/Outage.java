@@ -23,7 +23,12 @@ public record Outage(long since, List<Member> members) {
 
     /** Returns the entry of a node, if the node was not in sync when the outage began. */
     public Optional<Member> member(String id) {
-        return members.stream().filter(member -> member.id().equals(id)).findFirst();
+        for (Member member : members) {
+            if (member.id().equals(id)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the entries of the nodes whose affected keys have not been restored. */

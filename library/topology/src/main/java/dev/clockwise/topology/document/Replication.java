@@ -3,6 +3,7 @@ package dev.clockwise.topology.document;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -108,8 +109,10 @@ public record Replication(
     public Optional<Outage> outageOf(List<String> nodeIds) {
         long restoredAt = 0;
         for (Outage outage : outages) {
-            List<Member> entries =
-                    nodeIds.stream().flatMap(id -> outage.member(id).stream()).toList();
+            List<Member> entries = new ArrayList<>(); // no streams: during an outage, this runs for every key
+            for (String id : nodeIds) {
+                outage.member(id).ifPresent(entries::add);
+            }
             // Skip outages that started while these keys were already unavailable.
             if (outage.since() > restoredAt && entries.size() == nodeIds.size()) {
                 OptionalLong restored = entries.stream()

@@ -18,6 +18,7 @@ import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,15 @@ final class ImpactCalculator {
     private final Map<ProblemKey, HealthProblem> problems = new LinkedHashMap<>();
 
     private record ProblemKey(HealthCause cause, String nodeId) {}
+
+    private static final class KeyGroup {
+        final byte[] firstKey;
+        int size;
+
+        KeyGroup(byte[] firstKey) {
+            this.firstKey = firstKey;
+        }
+    }
 
     /**
      * Creates a calculator. {@code faults} is keyed by node id, and {@code knownProblems} are reported even if they
@@ -64,9 +74,7 @@ final class ImpactCalculator {
                 || table.isOverdue()
                 || (membership != null && !(membership.isHealthy() && faults.isEmpty()))) {
             method = Method.COUNTED;
-            for (int i = 0; i < KeyShares.SAMPLE; i++) {
-                addKeyImpact(RespConversions.toArgument("key:" + i), 1.0 / KeyShares.SAMPLE);
-            }
+            addSampleImpact();
         } else if (!faults.isEmpty()) {
             Balance balance = shares.get();
             method = balance.method();
@@ -80,6 +88,29 @@ final class ImpactCalculator {
                                 .thenComparingDouble(HealthProblem::unwritable)
                                 .reversed())
                         .toList());
+    }
+
+    /** Routes the sample keys. Replicated keys with the same holders have the same route, unless a move holds some. */
+    private void addSampleImpact() {
+        Membership membership = table.holds() ? null : table.membership();
+        Map<List<String>, KeyGroup> groups = new LinkedHashMap<>();
+        for (int i = 0; i < KeyShares.SAMPLE; i++) {
+            byte[] key = RespConversions.toArgument("key:" + i);
+            if (membership == null) {
+                addKeyImpact(key, 1.0 / KeyShares.SAMPLE);
+            } else {
+                groups.computeIfAbsent(holdersOf(membership, key), unused -> new KeyGroup(key)).size++;
+            }
+        }
+        groups.values().forEach(group -> addKeyImpact(group.firstKey, (double) group.size / KeyShares.SAMPLE));
+    }
+
+    private List<String> holdersOf(Membership membership, byte[] key) {
+        List<String> servers = new ArrayList<>(replicas.load(membership, key).size());
+        for (int i = 0; i < replicas.size(); i++) {
+            servers.add(replicas.holder(i).server());
+        }
+        return servers;
     }
 
     private void addSlotImpact() {
