@@ -102,7 +102,7 @@ final class AdmissionControl {
         return replies.endsWithRead() && bytesPerRead * replies.size() > unrepeatableBytesLimit();
     }
 
-    /** Returns the limit for the expected replies that the router cannot drop: half of what it would store. */
+    /** Returns the limit for the expected replies that the router cannot drop: half of the TOOLARGE threshold. */
     private long unrepeatableBytesLimit() {
         return loop.memory().totalLimit() / 3;
     }

@@ -11,7 +11,7 @@ final class TransactionWindow {
     /** Replies of this size fit in memory, however small the earlier ones were. */
     private static final int ASSUMED_REPLY_BYTES = 1 << 20;
 
-    /** Applies to large heaps, because the server must also buffer the replies. */
+    /** The limit at any heap size, because the server must also buffer the replies. */
     private static final int MAX_SIZE = 128;
 
     /** A full window should take at most this fraction of the reply timeout. */

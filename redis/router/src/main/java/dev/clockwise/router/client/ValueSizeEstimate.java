@@ -10,10 +10,10 @@ public final class ValueSizeEstimate {
     /** Smaller values are not recorded. */
     static final int MIN_BYTES = 256 << 10;
 
-    /** Limits busy clients, so a single large value must not have a lasting effect. */
+    /** Limits the pipelines of all clients. The retention is short, so that one large value does not slow them for long. */
     private final Peak recent = new Peak(Duration.ofMinutes(5));
 
-    /** Limits only a new client's first round trip, and so can cover periodic jobs. */
+    /** Limits only a new client's first reads. The retention is long enough to remember the values of a daily job. */
     private final Peak daily = new Peak(Duration.ofDays(1));
 
     synchronized void record(int bytes, long nowNanos) {

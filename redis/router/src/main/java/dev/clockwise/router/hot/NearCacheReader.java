@@ -69,8 +69,8 @@ public final class NearCacheReader {
             // commands are answered.
             if (client.session().inFlight() == 0 && (barrier.isPending() || !keyBarriers.isEmpty())) {
                 long nowNanos = loop.nanoTime();
-                barrier.settle(nowNanos);
-                keyBarriers.values().forEach(keyBarrier -> keyBarrier.settle(nowNanos));
+                barrier.markAnswered(nowNanos);
+                keyBarriers.values().forEach(keyBarrier -> keyBarrier.markAnswered(nowNanos));
             }
         }
 
@@ -181,7 +181,7 @@ public final class NearCacheReader {
             return null;
         }
         long nowNanos = loop.nanoTime();
-        long barrierNanos = HotKey.later(state.barrier.settle(nowNanos), keyBarrier.settle(nowNanos));
+        long barrierNanos = HotKey.later(state.barrier.markAnswered(nowNanos), keyBarrier.markAnswered(nowNanos));
         CacheableRead query = CacheableRead.of(command.spec(), command.request());
         CachedReply cached = cache.find(key, query, barrierNanos, nowNanos);
         if (cached != null) {

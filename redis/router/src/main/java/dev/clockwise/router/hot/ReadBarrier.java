@@ -27,8 +27,8 @@ final class ReadBarrier {
         return pending;
     }
 
-    /** Records that this command has been answered by now, and returns the barrier's time. */
-    long settle(long nowNanos) {
+    /** Records that the last command that bypassed the cache has been answered, and returns the barrier's time. */
+    long markAnswered(long nowNanos) {
         nanos = pending ? nowNanos : nanos;
         pending = false;
         return nanos;

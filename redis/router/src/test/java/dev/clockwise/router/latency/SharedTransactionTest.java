@@ -162,7 +162,15 @@ class SharedTransactionTest extends GatedRouterTestBase {
         startRouter(startServers(1));
         GatedClient client = newClient();
         for (String command : List.of("EVAL return(1) 1 b;", "SET a " + "v".repeat(5 << 20) + ";")) {
-            client.roundTrips("DEL b;APPEND b 1;MULTI;APPEND b 2;" + command + "EXEC;APPEND b 3;");
+            client.roundTrips("WATCH b;UNWATCH;"); // leaves a ready connection in the pool
+            client.send("DEL b;APPEND b 1;MULTI;APPEND b 2;" + command + "EXEC;APPEND b 3;");
+            for (int i = 0; i < 3; i++) {
+                assertThat(network.waiting("append"))
+                        .as("writes in flight on both connections")
+                        .isOne();
+                network.roundTrip();
+            }
+            assertThat(client.replies()).noneMatch(reply -> reply.startsWith("-"));
             assertThat(direct.call("GET b")).isEqualTo("$3\r\n123\r\n");
         }
     }

@@ -54,6 +54,7 @@ class MetricsMarkdownTest {
             * `clockwise_move_waits_total` excludes commands pipelined behind a held command.
             * A command that goes to several nodes is counted once per node.
             * Latency buckets double from 16 µs to 8.4 s, and exclude blocking commands. Replies read together share a timestamp.
+              A transaction is one latency sample per node.
             """;
 
     @Test

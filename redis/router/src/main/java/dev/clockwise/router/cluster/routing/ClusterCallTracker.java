@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>After a redirect, the client is paused until all its earlier requests have been answered.
  *   <li>When nothing is in flight, parked calls are resent in order. All calls for one slot go to the same node.
+ *       On a migrating slot, a call waits for earlier multi-key calls on its keys.
  *   <li>A call is not resent if a later call on one of its keys may have been executed, unless both are reads.
  *   <li>A read is repeated after an earlier write to one of its keys that is waiting for a failover.
  * </ol>
