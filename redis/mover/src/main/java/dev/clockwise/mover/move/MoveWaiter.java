@@ -33,12 +33,16 @@ final class MoveWaiter {
     private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
     private Runnable periodicTask = () -> {};
     private long lastTickNanos;
+    private Runnable timeoutTask = () -> {};
+    private long timeoutStartNanos;
+    private long timeoutNanos = Long.MAX_VALUE;
 
     MoveWaiter(Environment environment, ThreadBlocker blocker) {
         this.environment = environment;
         this.loop = environment.loops().get(0);
         this.blocker = blocker;
         this.lastTickNanos = nanoTime();
+        clearTimeout();
     }
 
     long nanoTime() {
@@ -83,6 +87,17 @@ final class MoveWaiter {
         periodicTask = task;
     }
 
+    /** Sets a task that a wait runs once, when {@code time} has passed since {@code startNanos}. It may abort the wait. */
+    void setTimeout(long startNanos, Duration time, Runnable task) {
+        timeoutStartNanos = startNanos;
+        timeoutNanos = time.toNanos();
+        timeoutTask = task;
+    }
+
+    void clearTimeout() {
+        setTimeout(nanoTime(), Duration.ofNanos(Long.MAX_VALUE), () -> {});
+    }
+
     <T> T await(CompletableFuture<T> work) {
         awaitWithin(work, Duration.ofNanos(Long.MAX_VALUE));
         return result(work);
@@ -122,6 +137,12 @@ final class MoveWaiter {
             long remainingNanos = time.minus(elapsedSince(start)).toNanos();
             if (work.isDone() || remainingNanos <= 0) {
                 return work.isDone();
+            }
+            remainingNanos = Math.min(remainingNanos, timeoutNanos - (nanoTime() - timeoutStartNanos));
+            if (remainingNanos <= 0) {
+                Runnable task = timeoutTask;
+                clearTimeout();
+                task.run();
             }
             if (elapsedSince(lastTickNanos).compareTo(TICK) >= 0) {
                 lastTickNanos = nanoTime();
