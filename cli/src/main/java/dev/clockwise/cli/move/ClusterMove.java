@@ -3,24 +3,28 @@ package dev.clockwise.cli.move;
 import dev.clockwise.cli.options.ClusterOptions;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.MoveReporter;
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.cluster.ClusterClient;
 import dev.clockwise.mover.cluster.ClusterMover;
-import dev.clockwise.mover.cluster.ClusterSnapshot;
-import dev.clockwise.mover.cluster.SlotGoal;
+import dev.clockwise.mover.cluster.SlotMovePlanner;
 import dev.clockwise.mover.cluster.SlotPreflight;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.preflight.PreflightFinding;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.server.RouterSources;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,7 +47,6 @@ final class ClusterMove {
     /** Replaces the cluster URI in the topology document; null if the URI was given directly. */
     private final @Nullable Consumer<String> uriPublisher;
 
-    private String uri;
     private final MoveProgress progress;
     private final ClusterMoveOutput output;
 
@@ -52,10 +55,24 @@ final class ClusterMove {
         this.terminal = terminal;
         this.location = location;
         this.settings = settings;
-        this.uriPublisher = uriPublisher;
-        uri = location.withSecrets();
+        this.uriPublisher = uriPublisher == null
+                ? null
+                : uriPublisher.andThen(uri -> terminal.warn("the seeds in " + location + " are now "
+                        + String.join(",", ClusterAddress.parse(uri).seeds())));
         progress = new MoveProgress(terminal, List.of());
         output = new ClusterMoveOutput(terminal, location, settings.credentials(), settings.json(), progress);
+    }
+
+    /** Returns an action that replaces the cluster URI in a document, and fails if someone else has changed it. */
+    static Consumer<String> uriPublisher(TopologyPublisher publisher, TopologySource source, CommandSpec command) {
+        AtomicReference<Revision> expected = new AtomicReference<>(source.current());
+        return uri -> {
+            Revision before = Objects.requireNonNull(expected.get());
+            Revision next = before.then(
+                    before.topology().with(before.topology().nodes().get(0).withAddress(uri)));
+            publisher.publish(before, next, TopologyPublisher.commandLineForHistory(command), message -> {});
+            expected.set(next);
+        };
     }
 
     /** Runs the move and returns the exit code. */
@@ -69,120 +86,46 @@ final class ClusterMove {
             throw new CliException("--throttle in ms is not supported with cluster://, because the servers migrate"
                     + " whole keys: use a rate such as 5000keys/s or 20MB/s; nothing was changed");
         }
-        WeightChange change = options.clusterChange();
-        Optional<ClusterMoveRecord> lastMove = ClusterMoveRecord.read(ClusterMoveRecord.file(uri));
-        return ClusterClient.withCluster(location.withSecrets(), settings.credentials()::applyTo, cluster -> {
-            lastMove.map(ClusterMoveRecord::goal)
-                    .filter(goal -> options.isCancel()
-                            || options.isReverse()
-                            || goal.options().equals(change.toOptions()))
-                    .ifPresent(goal -> cluster.addFallbackSeeds(goal.replicas().keySet()));
+        WeightChange change = options.isReverse() ? null : options.clusterChange();
+        String uri = location.withSecrets();
+        return ClusterClient.withCluster(uri, settings.credentials()::applyTo, cluster -> {
+            SlotMovePlanner planner = new SlotMovePlanner(cluster, uri, RouterSources.stateDirectory(), uriPublisher);
             if (options.isCancel()) {
-                ClusterMover mover = ClusterMover.forCancel(
-                        lastMove.map(ClusterMoveRecord::goal).orElse(null), cluster, output);
-                mover.acquireLock(cluster.settledSnapshot(List.of()), settings.force());
-                return run(mover, null, lastMove.isPresent(), ClusterMover.Status.CANCELLED);
+                ClusterMover mover = planner.cancel(settings.force(), output);
+                return run(mover, () -> {}, planner.lastGoal().isPresent(), ClusterMover.Status.CANCELLED);
             }
-            return move(cluster, options.isReverse() ? null : change, lastMove);
+            return move(cluster, planner, change);
         });
     }
 
     /** Plans and runs the change, or reverses the last move if {@code change} is null. */
     @SuppressWarnings("try") // the reporter runs in the background while open
-    private int move(ClusterClient cluster, @Nullable WeightChange change, Optional<ClusterMoveRecord> lastMove) {
-        List<String> extraServers = change != null
-                ? change.servers()
-                : lastMove.map(previous -> previous.goal().servers()).orElse(List.of());
-        ClusterSnapshot snapshot = readSnapshot(cluster, extraServers);
-        Optional<ClusterMoveRecord> matchingLastMove =
-                lastMove.filter(previous -> previous.goal().matches(snapshot));
-        String arguments = change == null ? SlotGoal.REVERSE : change.toOptions();
-        Optional<SlotGoal> resumedGoal = matchingLastMove
-                .filter(previous -> !previous.done())
-                .map(ClusterMoveRecord::goal)
-                .filter(previous -> previous.options().equals(arguments));
-        if (change == null && matchingLastMove.isEmpty()) {
-            throw new CliException((lastMove.isEmpty()
-                            ? "no move of " + location + " is recorded in "
-                                    + ClusterMoveRecord.file(uri)
-                                            .toAbsolutePath()
-                                            .getParent() + ", so there is nothing to reverse"
-                            : "the slots have changed since the last move, and --reverse would also undo"
-                                    + " that change")
-                    + ": specify the change explicitly; nothing was changed");
-        }
-        SlotGoal goal = resumedGoal.orElseGet(() -> change == null
-                ? matchingLastMove.orElseThrow().goal().reversed(snapshot)
-                : SlotGoal.of(change, snapshot));
-        ClusterSnapshot fullSnapshot =
-                extraServers.containsAll(goal.servers()) ? snapshot : readSnapshot(cluster, goal.servers());
-        output.printPlan(goal, fullSnapshot);
-        boolean hasChanges = !(goal.transfers(fullSnapshot).isEmpty()
-                && goal.joining(fullSnapshot).isEmpty()
-                && goal.leaving(fullSnapshot).isEmpty());
-        List<String> missingSeeds = goal.leavers().isEmpty()
-                ? List.of()
-                : ClusterSeeds.missing(uri, goal, readSnapshot(cluster, ClusterSeeds.of(uri)));
-        if (uriPublisher == null && !missingSeeds.isEmpty()) {
+    private int move(ClusterClient cluster, SlotMovePlanner planner, @Nullable WeightChange change) {
+        SlotMovePlanner.Plan plan = BusyIndicator.run(terminal, "reading the cluster", () -> planner.plan(change));
+        output.printPlan(plan.goal(), plan.snapshot());
+        if (uriPublisher == null && !plan.missingSeeds().isEmpty()) {
             terminal.warn(
                     "warning: no seed of " + location + " remains a member, so a router that restarts with this URI"
-                            + " will not find the cluster: add " + String.join(",", missingSeeds)
+                            + " will not find the cluster: add " + String.join(",", plan.missingSeeds())
                             + " to the routers' seeds, or pass their topology document with -t, which updates them");
         }
         long bytesPerKey = 0;
-        if (hasChanges || !fullSnapshot.openSlots().isEmpty()) {
+        if (plan.needsPreflight()) {
             SlotPreflight preflight = BusyIndicator.run(
                     terminal,
                     "checking the servers",
-                    () -> SlotPreflight.of(cluster, fullSnapshot, goal, settings.allKeys()));
+                    () -> SlotPreflight.of(cluster, plan.snapshot(), plan.goal(), settings.allKeys()));
             output.printPreflight(preflight);
             if (!confirm(preflight)) {
                 return ExitCodes.PROBLEM_FOUND;
             }
             bytesPerKey = preflight.bytes() / Math.max(1, preflight.keys());
         }
-        ClusterMover mover = ClusterMover.forGoal(goal, cluster, settings.throttle(), bytesPerKey, output);
-        mover.acquireLock(fullSnapshot, settings.force());
-        if (!goal.matches(readSnapshot(cluster, goal.servers()))) {
-            throw new CliException(
-                    "the slots have changed since this plan was made: run the command again; nothing was changed");
+        ClusterMover mover = ClusterMover.forGoal(plan.goal(), cluster, settings.throttle(), bytesPerKey, output);
+        planner.begin(plan, mover, settings.force());
+        try (MoveReporter reporter = output.startReporter(plan.snapshot(), settings.credentials()::applyTo)) {
+            return run(mover, () -> planner.complete(plan), plan.isRecorded(), ClusterMover.Status.MOVED);
         }
-        boolean shouldRecord = hasChanges || resumedGoal.isPresent();
-        if (shouldRecord) {
-            try {
-                record(new ClusterMoveRecord(goal, false), ClusterSeeds.change(uri, missingSeeds, List.of()));
-            } catch (IOException e) {
-                throw new CliException(
-                        "cannot write " + ClusterMoveRecord.file(uri) + " (" + e
-                                + "): set CLOCKWISE_STATE to another directory; nothing was changed",
-                        e);
-            }
-        }
-        try (MoveReporter reporter = output.startReporter(fullSnapshot, settings.credentials()::applyTo)) {
-            return run(mover, shouldRecord ? goal : null, shouldRecord, ClusterMover.Status.MOVED);
-        }
-    }
-
-    /** Records the move and publishes the seeds. The seeds identify the record, so it is written for both URIs first. */
-    private void record(ClusterMoveRecord move, String nextUri) throws IOException {
-        move.write(ClusterMoveRecord.file(uri));
-        if (uriPublisher != null && !nextUri.equals(uri)) {
-            move.write(ClusterMoveRecord.file(nextUri));
-            uriPublisher.accept(nextUri);
-            Files.deleteIfExists(ClusterMoveRecord.file(uri));
-            uri = nextUri;
-            terminal.warn("the seeds in " + location + " are now " + String.join(",", ClusterSeeds.of(uri)));
-        }
-    }
-
-    private ClusterSnapshot readSnapshot(ClusterClient cluster, List<String> extraServers) {
-        ClusterSnapshot snapshot =
-                BusyIndicator.run(terminal, "reading the cluster", () -> cluster.settledSnapshot(extraServers));
-        if (!snapshot.problems().isEmpty()) {
-            throw new CliException(
-                    snapshot.problems().get(0) + ": wait for a failover, or run clockwise check; nothing was changed");
-        }
-        return snapshot;
     }
 
     private boolean confirm(SlotPreflight preflight) {
@@ -206,27 +149,20 @@ final class ClusterMove {
      * Ctrl-C the JVM exits as soon as the handler is closed.
      */
     @SuppressWarnings("try") // the signal handler only needs to stay open
-    private int run(
-            ClusterMover mover,
-            @Nullable SlotGoal recordedGoal,
-            boolean reversible,
-            ClusterMover.Status expectedStatus) {
+    private int run(ClusterMover mover, Runnable onMoved, boolean reversible, ClusterMover.Status expectedStatus) {
         try (ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             ClusterMover.Result result;
             try (progress) {
                 result = mover.run();
             }
-            if (recordedGoal != null && result.status() == ClusterMover.Status.MOVED) {
+            if (result.status() == ClusterMover.Status.MOVED) {
                 try {
-                    record(
-                            new ClusterMoveRecord(recordedGoal, true),
-                            ClusterSeeds.change(uri, List.of(), recordedGoal.leavers()));
+                    onMoved.run();
                 } catch (CliException e) {
                     terminal.warn(
                             "warning: the removed servers are still seeds in " + location + ": " + e.getMessage());
-                } catch (IOException e) {
-                    terminal.warn("warning: could not record the completed move in " + ClusterMoveRecord.file(uri)
-                            + " (" + e + ")");
+                } catch (MoveException e) {
+                    terminal.warn("warning: could not record the completed move: " + e.getMessage());
                 }
             }
             output.printResult(result, reversible);

@@ -1,7 +1,5 @@
 package dev.clockwise.cli.move;
 
-import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
@@ -24,18 +22,16 @@ import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.LastMove;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
+import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.preflight.ClusterChecks;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.json.RedactedAddress;
-import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,9 +80,6 @@ import picocli.CommandLine.Spec;
                     + " Redis Cluster."
         })
 public final class MoveCommand implements Callable<Integer> {
-
-    /** An upper bound on the number of topology versions that one move publishes. */
-    private static final int MAX_VERSIONS_PER_MOVE = 1 << 20;
 
     private final Terminal terminal;
     private final MoveText text;
@@ -164,14 +157,10 @@ public final class MoveCommand implements Callable<Integer> {
                 ProvisioningClient provisioner = new ProvisioningClient()) {
             TopologyLocation resolved = location.resolve(source.current());
             if (resolved.isCluster() && !targetOptions.hasDocuments()) {
-                if (targetOptions.isReverse() && !Files.exists(ClusterMoveRecord.file(resolved))) {
-                    throw new CliException(
-                            "a move into a Redis Cluster cannot be reversed, and no later slot move is recorded on this machine: see docs/guides/moving-to-a-cluster.md; nothing was changed");
-                }
                 return moveSlots(
                         resolved,
                         options,
-                        ClusterSeeds.publisher(new TopologyPublisher(location, source, credentials), source, spec));
+                        ClusterMove.uriPublisher(new TopologyPublisher(location, source, credentials), source, spec));
             }
             replicated = source.current().replication().isPresent();
             progressTopologies = List.of(source.current().topology());
@@ -179,10 +168,10 @@ public final class MoveCommand implements Callable<Integer> {
                 return run(location, source, options, force ? Mover::cancelByForce : Mover::cancel);
             }
             Revision current = source.current();
-            requireVersionsLeft(current);
+            MovePlan.requireVersionsLeft(current);
             ReplicationStatus.requireConsistent(current);
-            Optional<LastMove> unfinished =
-                    targetOptions.hasDocuments() ? Optional.empty() : RerunDetector.findUnfinished(source, options);
+            Optional<LastMove> unfinished = LastMove.findUnfinished(
+                    source, options, last -> targetOptions.requests(last, location, source, terminal));
             if (unfinished.isPresent()) {
                 return resumeCleanup(location, source, options, unfinished.get());
             }
@@ -192,40 +181,27 @@ public final class MoveCommand implements Callable<Integer> {
             AddressValidator.requireEmbeddedOnlyInFile(location, target.topology());
             Topology after = provisioner.provision(location, target.topology());
             progressTopologies = List.of(current.topology(), after);
-            boolean enablesReplication =
-                    targetOptions.setsReplicas() && current.storedReplicas() == 1 && after.replicas() > 1;
-            replicated = enablesReplication || current.storedReplicas() > 1;
-            if (MoveTargetOptions.equalIgnoringEpoch(current.topology(), after) && !enablesReplication) {
-                // The target topology is already active, so only cleanup can remain. The cleanup must not cancel
-                // another user's move.
+            MovePlan plan = new MovePlan(source, current, after, targetOptions.setsReplicas());
+            replicated = plan.isReplicated();
+            if (plan.isCleanupOnly()) {
+                // The cleanup must not cancel another user's move.
                 TopologyPublisher.requireNoActiveMove(current, force);
             } else {
-                ClusterChecks.checkDirection(current, after).ifPresent(refusal -> {
-                    throw new CliException(refusal.text() + "; nothing was changed");
-                });
+                plan.requireSupported(MoveText.moveCommandLine(location, credentials, "--replicas 1"));
                 showPlan(before, new NamedTopology(target.name(), current.then(after)));
-                Preflight preflight = BusyIndicator.run(
-                                terminal, "checking the servers", () -> runPreflight(source, current, after))
-                        .withFindings(targetOptions.checkStaleDocument(current, target, source))
-                        .withFindings(checkColocation(current.topology(), after));
-                preflight = noSave ? preflight.withoutPersistenceRisks() : preflight;
+                Preflight preflight = runPreflight(plan, options);
+                if (targetOptions.hasDocuments()) {
+                    preflight = preflight.withFindings(
+                            plan.checkDocument(target.name(), target.revision().version()));
+                }
                 if (!confirm(preflight, options.throttle())) {
                     return reportNotMoved(location, preflight);
                 }
                 if (!yes) {
-                    requireSameServers(
-                            preflight,
-                            BusyIndicator.run(
-                                    terminal, "checking the servers", () -> runPreflight(source, current, after)));
+                    MovePlan.requireSameServers(preflight, runPreflight(plan, options));
                 }
             }
-            return run(
-                    location,
-                    source,
-                    options,
-                    mover -> targetOptions.setsReplicas()
-                            ? mover.replicate(current.topology(), after)
-                            : mover.move(current.topology(), after));
+            return run(location, source, options, plan::run);
         }
     }
 
@@ -235,24 +211,11 @@ public final class MoveCommand implements Callable<Integer> {
         return new ClusterMove(terminal, cluster, settings, uriPublisher).run(targetOptions, spec);
     }
 
-    /** Fails if another server, whose keys the move could delete, has taken an address while the prompt was waiting. */
-    private static void requireSameServers(Preflight confirmed, Preflight latest) {
-        latest.unexpectedDataSince(confirmed).ifPresent(finding -> {
-            throw new CliException(
-                    "a server has changed during the prompt: " + finding.text() + "; nothing was changed");
-        });
+    private Preflight runPreflight(MovePlan plan, MoveOptions options) {
+        return BusyIndicator.run(terminal, "checking the servers", () -> plan.preflight(options, allKeys));
     }
 
-    private Preflight runPreflight(TopologySource source, Revision current, Topology after) {
-        return targetOptions.setsReplicas()
-                ? Preflight.ofReplication(source, current, after, allKeys, credentials::applyTo)
-                : Preflight.of(source, current, after, allKeys, credentials::applyTo);
-    }
-
-    /**
-     * Finishes an interrupted run of the same command that already reached cutover. Only the cleanup runs, because
-     * replanning could undo the move.
-     */
+    /** Finishes the cleanup of an interrupted run of the same move. */
     private int resumeCleanup(
             TopologyLocation location, TopologySource source, MoveOptions options, LastMove lastMove) {
         terminal.printErr("this move has already cut over; only its leftover keys remain to be deleted");
@@ -263,64 +226,6 @@ public final class MoveCommand implements Callable<Integer> {
             return ExitCodes.PROBLEM_FOUND;
         }
         return run(location, source, options, mover -> mover.move(lastMove.before(), lastMove.after()));
-    }
-
-    /** Guards against version overflow, because a move that ran out of version numbers could not even be canceled. */
-    private static void requireVersionsLeft(Revision current) {
-        long highest = Math.max(current.version(), current.topology().epoch());
-        if (highest > Long.MAX_VALUE - MAX_VERSIONS_PER_MOVE) {
-            throw new CliException("too few version numbers are left after " + highest + ": "
-                    + Formatting.resetInstructions("epoch and version") + "; nothing was changed");
-        }
-    }
-
-    /** Reports a risk if the new placement drops hash tag support, which would break multi-key commands. */
-    private static List<PreflightFinding> checkHashTagKept(Topology before, Topology after) {
-        return !before.rule().equals(after.rule()) && usesHashTags(before) && !usesHashTags(after)
-                ? List.of(new PreflightFinding(
-                        PreflightFinding.Level.RISK,
-                        "tags",
-                        "keys such as {u}:1 and {u}:2 would no longer be on the same node: keep"
-                                + " the hash tag, as in --placement '{ type: slots, tag: \"{}\" }'"))
-                : List.of();
-    }
-
-    /** Reports changes that could make working multi-key commands fail with CROSSNODE. */
-    private static List<PreflightFinding> checkColocation(Topology before, Topology after) {
-        if (ClusterReference.isCluster(after)) {
-            return List.of(); // the preflight has its own checks for a cluster
-        }
-        List<PreflightFinding> findings = new ArrayList<>(checkHashTagKept(before, after));
-        List<String> removedPrefixes = new ArrayList<>(tagPrefixes(before));
-        removedPrefixes.removeAll(tagPrefixes(after));
-        if (!removedPrefixes.isEmpty()) {
-            findings.add(new PreflightFinding(
-                    PreflightFinding.Level.RISK,
-                    "tags",
-                    "keys that start with " + Formatting.list(removedPrefixes, 3)
-                            + " may no longer be on the same node: keep these prefixes in tagPrefixes"));
-        }
-        if (activeNodes(before) == 1 && activeNodes(after) > 1) {
-            findings.add(new PreflightFinding(
-                    PreflightFinding.Level.WARNING,
-                    "one-node",
-                    "with more than one node, multi-key commands and transactions may fail with"
-                            + " CROSSNODE unless their keys share a hash tag: see docs/reference/frameworks.md first"));
-        }
-        return findings;
-    }
-
-    private static List<String> tagPrefixes(Topology topology) {
-        Placement placement = Placement.of(topology);
-        return placement.hasPositions() ? placement.keyHash().tagPrefixes() : List.of();
-    }
-
-    private static long activeNodes(Topology topology) {
-        return topology.nodes().stream().filter(Node::isActive).count();
-    }
-
-    private static boolean usesHashTags(Topology topology) {
-        return TopologyDocument.options(topology.rule()).stream().anyMatch(option -> option.contains("{}"));
     }
 
     private void showPlan(NamedTopology before, NamedTopology after) {

@@ -14,7 +14,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.move.LastMove;
-import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeAddress;
@@ -22,15 +22,20 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code move} arguments that select the topology store and the target topology. */
 final class MoveTargetOptions {
+    private static final Pattern SHELL_WORD = Pattern.compile("(?:\\$'(?:\\\\.|[^'])*+'|'[^']*'|\\\\.|\\S)++");
 
     @Parameters(
             paramLabel = "BEFORE AFTER",
@@ -132,13 +137,8 @@ final class MoveTargetOptions {
             int copies = NumericOptions.parseInt("--replicas", replicas, 1, Topology.MAX_REPLICAS, "2");
             return new NamedTopology(target.name(), target.revision().withTopology(topology.withReplicas(copies)));
         }
-        int currentReplicas = before.revision().storedReplicas();
-        // Omitting the replicas field from a document must not silently disable replication.
-        if (!documents.isEmpty() && currentReplicas > 1 && topology.replicas() != currentReplicas) {
-            throw error(target.name() + " has \"replicas: " + topology.replicas()
-                    + "\", but each key is currently stored on " + currentReplicas + " nodes: add --replicas "
-                    + currentReplicas + " to keep the replication factor, or --replicas " + topology.replicas()
-                    + " to change it");
+        if (!documents.isEmpty()) {
+            MovePlan.requireSameReplicas(before.revision(), target.name(), topology);
         }
         return target;
     }
@@ -146,7 +146,9 @@ final class MoveTargetOptions {
     private NamedTopology requestedTopology(
             TopologyLocation location, NamedTopology before, TopologySource source, Terminal terminal) {
         if (reverse) {
-            return beforeLastMove(before.revision(), source);
+            return new NamedTopology(
+                    "the topology before the last move",
+                    before.revision().then(LastMove.planReversal(source, before.revision())));
         }
         if (!documents.isEmpty() && documents.get(1).isCluster()) {
             // The routers read the files that the URI names, and their working directories differ.
@@ -175,47 +177,29 @@ final class MoveTargetOptions {
         return new NamedTopology(changed.name(), before.revision().then(after));
     }
 
-    private static NamedTopology beforeLastMove(Revision current, TopologySource source) {
-        Optional<LastMove> found = LastMove.find(source);
-        // A user who means to cancel the current move must not reverse the previous one by mistake.
-        if (current.next().isPresent()
-                && found.filter(last -> equalIgnoringEpoch(
-                                last.reverseTopology(), current.next().get()))
-                        .isEmpty()) {
-            throw error("a move is in progress (version " + current.version() + " is "
-                    + current.state().word() + ") and has not reached cutover: stop it with --cancel");
+    /** Returns whether these arguments request the given move, however they were spelled then. */
+    boolean requests(LastMove last, TopologyLocation location, TopologySource source, Terminal terminal) {
+        if (reverse) {
+            return parsesAsReverse(last.command());
         }
-        LastMove last = found.orElseThrow(() ->
-                error("the history of " + source.name() + " has no move to reverse: specify the change explicitly"));
-        if (!equalIgnoringEpoch(last.after(), current.topology())) {
-            throw error("the topology has changed since the last move, and --reverse would also undo that"
-                    + " change: see clockwise topology history, and specify the change explicitly");
+        try {
+            NamedTopology before = new NamedTopology(location.toString(), Revision.of(last.before()));
+            return documents.isEmpty()
+                    && last.ledTo(resolveTarget(location, before, source, terminal.quiet())
+                            .topology());
+        } catch (CliException | IllegalArgumentException e) {
+            return false; // the change does not apply to the earlier topology
         }
-        return new NamedTopology("the topology before the last move", current.then(last.reverseTopology()));
     }
 
-    /**
-     * Reports a risk if the target document predates a topology change and might undo it. Versions published by a
-     * canceled move do not count as changes.
-     */
-    List<PreflightFinding> checkStaleDocument(Revision current, NamedTopology after, TopologySource source) {
-        long version = after.revision().version();
-        boolean stale = !documents.isEmpty()
-                && version <= current.version()
-                && source.history(version - 1, current.version()).stream()
-                        .anyMatch(entry -> !equalIgnoringEpoch(entry.revision().topology(), current.topology()));
-        return stale
-                ? List.of(new PreflightFinding(
-                        PreflightFinding.Level.RISK,
-                        "old-document",
-                        after.name() + " has version " + version
-                                + " and may undo a newer change: review the plan, then set its version to "
-                                + (current.version() + 1)))
-                : List.of();
-    }
-
-    static boolean equalIgnoringEpoch(Topology topology, Topology other) {
-        return topology.withEpoch(other.epoch()).equals(other);
+    /** Parses a recorded command, because topologies cannot tell a reversal from the same change made explicitly. */
+    private static boolean parsesAsReverse(String command) {
+        CommandSpec spec =
+                CommandSpec.create().addOption(OptionSpec.builder("--reverse").build());
+        spec.parser().unmatchedArgumentsAllowed(true).expandAtFiles(false).collectErrors(true);
+        String[] arguments =
+                SHELL_WORD.matcher(command).results().map(MatchResult::group).toArray(String[]::new);
+        return new CommandLine(spec).parseArgs(arguments).matchedOptionValue("--reverse", false);
     }
 
     private static CliException error(String message) {

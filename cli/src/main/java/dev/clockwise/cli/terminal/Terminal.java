@@ -5,6 +5,7 @@ import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -138,5 +139,11 @@ public record Terminal(
                 && !text.isEmpty()
                 && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
         return useColor && part instanceof Styled styled ? styled.code() + text + "\u001b[0m" : text;
+    }
+
+    /** Returns a copy that discards what is written to standard error. */
+    public Terminal quiet() {
+        PrintStream discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        return new Terminal(in, out, discarded, stdinIsTty, stdoutIsTty, stderrIsTty, columns, clock, scheduler);
     }
 }

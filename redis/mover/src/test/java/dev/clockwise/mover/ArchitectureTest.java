@@ -30,9 +30,11 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.wire.reply",
                         "dev.clockwise.wire.resp",
                         "io.netty..",
+                        "java.io",
                         "java.lang..",
                         "java.math",
                         "java.nio.charset",
+                        "java.nio.file",
                         "java.time..",
                         "java.util..",
                         "org.jspecify.annotations",
@@ -51,5 +53,16 @@ class ArchitectureTest extends ModuleArchitecture {
     @Test
     void redisIsReachedThroughTheSharedClientAndParsers() throws IOException {
         assertUsesSharedRedisClient();
+    }
+
+    @Test
+    void onlySlotMoveRecordsUseFiles() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(ClusterMoveRecord|SlotMovePlanner)")
+                .should()
+                .accessClassesThat()
+                .resideInAnyPackage("java.io", "java.nio.file")
+                .check(classes);
     }
 }

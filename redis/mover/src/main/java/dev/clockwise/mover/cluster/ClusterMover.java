@@ -110,7 +110,7 @@ public final class ClusterMover {
      * slots. {@code lastGoal}, if not null, is used to recognize promoted replicas.
      */
     public static ClusterMover forCancel(@Nullable SlotGoal lastGoal, ClusterClient cluster, Listener listener) {
-        SlotGoal emptyGoal = new SlotGoal("", List.of(), List.of(), Map.of(), List.of(), List.of());
+        SlotGoal emptyGoal = new SlotGoal(null, List.of(), List.of(), Map.of(), List.of(), List.of());
         ClusterMover mover =
                 new ClusterMover(cluster, lastGoal == null ? emptyGoal : lastGoal, Throttle.DEFAULT, 0, listener, true);
         mover.stop();

@@ -15,12 +15,13 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The initial and target slot assignment of a cluster move. A shard is identified by the address of its primary at the
  * start of the move, even after a failover. Immutable.
  *
- * @param options the command-line options that requested the move
+ * @param change the requested change, or null if the goal reverses another
  * @param before the shard of each slot at the start
  * @param target the shard of each slot at the end
  * @param replicas the other servers of each shard
@@ -28,14 +29,14 @@ import java.util.stream.Stream;
  * @param leavers the servers that leave the cluster after all slots have moved
  */
 public record SlotGoal(
-        String options,
+        @Nullable WeightChange change,
         List<String> before,
         List<String> target,
         Map<String, List<String>> replicas,
         List<String> joiners,
         List<String> leavers) {
 
-    /** The {@link #options} of a goal that reverses another. */
+    /** The option that requests a reversal, which is also its serialized form. */
     public static final String REVERSE = "--reverse";
 
     /** Returns the goal for a change. The snapshot must have no problems and must include the change's servers. */
@@ -48,7 +49,7 @@ public record SlotGoal(
                 .filter(server -> !ClusterMembership.isPrimary(server, snapshot))
                 .toList();
         return of(
-                change.toOptions(),
+                change,
                 snapshot,
                 SlotTransfer.ownersBySlot(change.applyTo(before, ids)),
                 joiners,
@@ -56,11 +57,15 @@ public record SlotGoal(
     }
 
     private static SlotGoal of(
-            String options, ClusterSnapshot snapshot, List<String> target, List<String> joiners, List<String> leavers) {
+            @Nullable WeightChange change,
+            ClusterSnapshot snapshot,
+            List<String> target,
+            List<String> joiners,
+            List<String> leavers) {
         Map<String, List<String>> replicas = new TreeMap<>();
         Stream.concat(snapshot.primaries().stream().map(ClusterMember::server), joiners.stream())
                 .forEach(shard -> replicas.put(shard, List.of()));
-        return new SlotGoal(options, SlotTransfer.ownersBySlot(snapshot.topology()), target, replicas, joiners, leavers)
+        return new SlotGoal(change, SlotTransfer.ownersBySlot(snapshot.topology()), target, replicas, joiners, leavers)
                 .withReplicasIn(snapshot);
     }
 
@@ -75,7 +80,7 @@ public record SlotGoal(
                 .filter(server -> !ClusterMembership.isPrimary(server, snapshot))
                 .toList();
         return of(
-                REVERSE,
+                null,
                 snapshot,
                 original,
                 returning,
@@ -132,7 +137,7 @@ public record SlotGoal(
                         .filter(server -> !replicas.containsKey(server) && !joiners.contains(server))
                         .distinct()
                         .toList()));
-        return new SlotGoal(options, before, target, all, joiners, leavers);
+        return new SlotGoal(change, before, target, all, joiners, leavers);
     }
 
     /** Returns the current primary of a shard, or the shard's name if it has none. */
@@ -154,7 +159,7 @@ public record SlotGoal(
 
     /** Serializes the goal as lines of text, without credentials. */
     public List<String> toLines() {
-        List<String> lines = new ArrayList<>(List.of("goal " + options));
+        List<String> lines = new ArrayList<>(List.of("goal " + (change == null ? REVERSE : change.toOptions())));
         List<String> none = Collections.nCopies(ClusterView.SLOTS, "");
         SlotTransfer.between(none, before)
                 .forEach(owned -> lines.add(line("before " + owned.target(), owned.ranges())));
@@ -175,8 +180,9 @@ public record SlotGoal(
         try {
             Map<String, List<String>> replicas = new TreeMap<>();
             rows(lines, "shard").forEach(row -> replicas.put(row.get(0), row.subList(1, row.size())));
+            List<String> request = rows(lines, "goal").get(0);
             SlotGoal goal = new SlotGoal(
-                    String.join(" ", rows(lines, "goal").get(0)),
+                    request.equals(List.of(REVERSE)) ? null : WeightChange.parse(request),
                     table(rows(lines, "before")),
                     table(rows(lines, "wanted")),
                     replicas,

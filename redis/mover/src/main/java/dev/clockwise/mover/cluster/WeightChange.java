@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +24,28 @@ import java.util.stream.Stream;
  * @param weights the weights of other primaries; an unlisted primary with slots has weight 1
  */
 public record WeightChange(Map<String, BigDecimal> added, List<String> removed, Map<String, BigDecimal> weights) {
+
+    /** Sorts the removed servers, so that their order does not affect equality. */
+    public WeightChange {
+        removed = removed.stream().sorted().toList();
+    }
+
+    /** Parses the words of {@link #toOptions}. */
+    static WeightChange parse(List<String> words) {
+        Map<String, BigDecimal> added = new TreeMap<>();
+        List<String> removed = new ArrayList<>();
+        Map<String, BigDecimal> weights = new TreeMap<>();
+        for (int i = 1; i < words.size(); i += 2) {
+            String[] setting = words.get(i).split("=", 2);
+            switch (words.get(i - 1)) {
+                case "--add" -> added.put(setting[0], new BigDecimal(setting[1]));
+                case "--remove" -> removed.add(setting[0]);
+                case "--weight" -> weights.put(setting[0], new BigDecimal(setting[1]));
+                default -> throw new IllegalArgumentException("unknown option " + words.get(i - 1));
+            }
+        }
+        return new WeightChange(added, removed, weights);
+    }
 
     /** Returns all servers that the change mentions. */
     public List<String> servers() {

@@ -5,13 +5,16 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -56,6 +59,52 @@ public record LastMove(
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns the last move if it is the requested one and its cleanup is unfinished. Only the cleanup may then run, because planning again could undo the move.
+     */
+    public static Optional<LastMove> findUnfinished(
+            TopologySource source, MoveOptions options, Predicate<LastMove> isRequested) {
+        Revision current = source.current();
+        return find(source)
+                .filter(last -> current.next().isEmpty()
+                        && equalIgnoringEpoch(last.after, current.topology())
+                        && isRequested.test(last)
+                        && last.hasLeftovers(current, options.nodeOptions()));
+    }
+
+    /** Returns whether this move led to a topology, in which the address {@code embedded} matches any new server. */
+    public boolean ledTo(Topology requested) {
+        Topology resolved = requested;
+        for (Node node : requested.nodes()) {
+            String address = after.node(node.id()).map(Node::address).orElse(null);
+            if (NodeAddress.EMBEDDED.equals(node.address())
+                    && before.nodes().stream().noneMatch(old -> Objects.equals(old.address(), address))) {
+                resolved = resolved.with(node.withAddress(address));
+            }
+        }
+        return equalIgnoringEpoch(resolved, after);
+    }
+
+    /** Returns the topology that undoes the last move, or throws {@link IllegalArgumentException} if that is unsafe. */
+    public static Topology planReversal(TopologySource source, Revision current) {
+        Optional<LastMove> found = find(source);
+        // A user who means to cancel the current move must not reverse the previous one by mistake.
+        if (current.next().isPresent()
+                && found.filter(last -> equalIgnoringEpoch(
+                                last.reverseTopology(), current.next().get()))
+                        .isEmpty()) {
+            throw MovePlan.refusal("a move is in progress (version " + current.version() + " is "
+                    + current.state().word() + ") and has not reached cutover: stop it with --cancel");
+        }
+        LastMove last = found.orElseThrow(() -> MovePlan.refusal(
+                "the history of " + source.name() + " has no move to reverse: specify the change explicitly"));
+        if (!equalIgnoringEpoch(last.after(), current.topology())) {
+            throw MovePlan.refusal("the topology has changed since the last move, and --reverse would also undo that"
+                    + " change: see clockwise topology history, and specify the change explicitly");
+        }
+        return last.reverseTopology();
     }
 
     /**

@@ -135,7 +135,7 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
         List<String> wanted = new ArrayList<>(before);
         wanted.set(SLOT, address(target));
         Map<String, List<String>> replicas = Map.of(address(source), List.of(), address(target), List.of());
-        return new SlotGoal("test", before, wanted, replicas, List.of(address(target)), List.of());
+        return new SlotGoal(null, before, wanted, replicas, List.of(address(target)), List.of());
     }
 
     @Override

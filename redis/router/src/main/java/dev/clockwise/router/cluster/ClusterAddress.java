@@ -148,6 +148,11 @@ public final class ClusterAddress {
         return parts.tls();
     }
 
+    /** Returns whether the URI has {@code verify=seed}. */
+    public boolean verifiesSeedName() {
+        return seedName != null;
+    }
+
     /** Returns the options with the password file and TLS settings of this URI. */
     public NodeOptions withTls(NodeOptions options) {
         UnaryOperator<String> serverNames =

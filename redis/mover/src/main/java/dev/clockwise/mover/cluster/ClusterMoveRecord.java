@@ -1,12 +1,8 @@
-package dev.clockwise.cli.move;
+package dev.clockwise.mover.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.clockwise.cli.options.TopologyLocation;
-import dev.clockwise.cli.terminal.CliException;
-import dev.clockwise.mover.cluster.SlotGoal;
 import dev.clockwise.router.cluster.ClusterAddress;
-import dev.clockwise.server.RouterSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,12 +26,7 @@ record ClusterMoveRecord(SlotGoal goal, boolean done) {
     private static final String BEGUN = "begun";
 
     /** Returns the record file for a cluster, which is identified by its seed hosts. */
-    static Path file(TopologyLocation cluster) {
-        return file(cluster.withSecrets());
-    }
-
-    static Path file(String clusterUri) {
-        Path directory = RouterSources.stateDirectory();
+    static Path file(Path directory, String clusterUri) {
         List<String> hosts =
                 ClusterAddress.parse(clusterUri).seeds().stream().sorted().toList();
         return directory.resolve(
@@ -55,7 +46,7 @@ record ClusterMoveRecord(SlotGoal goal, boolean done) {
                     .map(goal -> new ClusterMoveRecord(goal, lastLine.equals(DONE)))
                     .orElseThrow(() -> new IOException("the file is corrupt or was written by a newer release")));
         } catch (IOException e) {
-            throw new CliException(
+            throw new IllegalArgumentException(
                     "cannot read " + file + " (" + e.getMessage()
                             + "): delete it (the last move can then no longer be reversed with --reverse); nothing"
                             + " was changed",

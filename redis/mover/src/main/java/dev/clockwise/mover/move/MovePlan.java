@@ -1,0 +1,103 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.Topology;
+import dev.clockwise.mover.preflight.ClusterChecks;
+import dev.clockwise.mover.preflight.ColocationCheck;
+import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import java.util.List;
+
+/**
+ * A requested move of a standalone fleet: what it has to do, and whether that is safe. Methods block, and reject a move with an {@link IllegalArgumentException} whose message is one line for the user.
+ *
+ * @param source the store that the routers follow
+ * @param current the revision on which the plan is based
+ * @param after the target topology
+ * @param setsReplicas whether the replication factor was requested explicitly, which allows enabling replication
+ */
+public record MovePlan(TopologySource source, Revision current, Topology after, boolean setsReplicas) {
+    /** An upper bound on the number of topology versions that one move publishes. */
+    private static final int MAX_VERSIONS_PER_MOVE = 1 << 20;
+
+    /** Guards against version overflow, because a move that ran out of version numbers could not even be canceled. */
+    public static void requireVersionsLeft(Revision current) {
+        long highest = Math.max(current.version(), current.topology().epoch());
+        if (highest > Long.MAX_VALUE - MAX_VERSIONS_PER_MOVE) {
+            throw refusal("too few version numbers are left after " + highest + ": "
+                    + Formatting.resetInstructions("epoch and version"));
+        }
+    }
+
+    /** Rejects a target document that would change the replication factor, for example by omitting the field. */
+    public static void requireSameReplicas(Revision current, String name, Topology target) {
+        int replicas = current.storedReplicas();
+        if (replicas > 1 && target.replicas() != replicas && !ClusterReference.isCluster(target)) {
+            throw refusal(name + " has \"replicas: " + target.replicas() + "\", but each key is currently stored on "
+                    + replicas + " nodes: add --replicas " + replicas
+                    + " to keep the replication factor, or --replicas " + target.replicas() + " to change it");
+        }
+    }
+
+    /** Returns whether replication is enabled before or after the move. */
+    public boolean isReplicated() {
+        return enablesReplication() || current.storedReplicas() > 1;
+    }
+
+    /** Returns whether the target topology is already active, so that only cleanup can remain. */
+    public boolean isCleanupOnly() {
+        return LastMove.equalIgnoringEpoch(current.topology(), after) && !enablesReplication();
+    }
+
+    private boolean enablesReplication() {
+        return setsReplicas && current.storedReplicas() == 1 && after.replicas() > 1;
+    }
+
+    /** Rejects an unsupported route. {@code disableReplication} is the command to suggest if replicas prevent it. */
+    public void requireSupported(String disableReplication) {
+        ClusterChecks.checkDirection(current, after).ifPresent(finding -> {
+            throw refusal(
+                    current.topology().replicas() > 1 && !ClusterReference.isCluster(current.topology())
+                            ? "a replicated fleet cannot move into a Redis Cluster: first run " + disableReplication
+                            : finding.text());
+        });
+    }
+
+    /** Checks the topologies and the servers. With {@code allKeys}, scans all keys instead of a sample. */
+    public Preflight preflight(MoveOptions options, boolean allKeys) {
+        Preflight preflight = setsReplicas
+                ? Preflight.ofReplication(source, current, after, allKeys, options.nodeOptions())
+                : Preflight.of(source, current, after, allKeys, options.nodeOptions());
+        return (options.waitsForPersistence() ? preflight : preflight.withoutPersistenceRisks())
+                .withFindings(ColocationCheck.check(current.topology(), after));
+    }
+
+    /** Reports a risk if the target document predates a topology change. A canceled move is not a change. */
+    public List<PreflightFinding> checkDocument(String name, long version) {
+        boolean stale = version <= current.version()
+                && source.history(version - 1, current.version()).stream()
+                        .anyMatch(entry ->
+                                !LastMove.equalIgnoringEpoch(entry.revision().topology(), current.topology()));
+        String text = name + " has version " + version
+                + " and may undo a newer change: review the plan, then set its version to " + (current.version() + 1);
+        return stale ? List.of(new PreflightFinding(PreflightFinding.Level.RISK, "old-document", text)) : List.of();
+    }
+
+    /** Fails if another server, whose keys the move could delete, has taken an address while the prompt was waiting. */
+    public static void requireSameServers(Preflight confirmed, Preflight latest) {
+        latest.unexpectedDataSince(confirmed).ifPresent(finding -> {
+            throw refusal("a server has changed during the prompt: " + finding.text());
+        });
+    }
+
+    public MoveOutcome run(Mover mover) {
+        return setsReplicas ? mover.replicate(current.topology(), after) : mover.move(current.topology(), after);
+    }
+
+    static IllegalArgumentException refusal(String message) {
+        return new IllegalArgumentException(message + "; nothing was changed");
+    }
+}

@@ -1,0 +1,62 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds changes that could make working multi-key commands fail with CROSSNODE. */
+public final class ColocationCheck {
+    private ColocationCheck() {}
+
+    public static List<PreflightFinding> check(Topology before, Topology after) {
+        if (ClusterReference.isCluster(after)) {
+            return List.of(); // see ClusterChecks
+        }
+        List<PreflightFinding> findings = new ArrayList<>();
+        PositionHash oldHash = keyHash(before);
+        PositionHash newHash = keyHash(after);
+        HashTag tag = oldHash.tag();
+        HashTag newTag = newHash.tag();
+        if (tag != null && (newTag == null || newTag.open() != tag.open() || newTag.close() != tag.close())) {
+            String key = tag.open() + "u" + tag.close();
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.RISK,
+                    "tags",
+                    "keys such as " + key + ":1 and " + key
+                            + ":2 would no longer be on the same node: keep the hash tag,"
+                            + " as in --placement '{ type: slots, tag: \"" + tag.open() + tag.close() + "\" }'"));
+        }
+        List<String> removedPrefixes = new ArrayList<>(oldHash.tagPrefixes());
+        removedPrefixes.removeAll(newHash.tagPrefixes());
+        if (!removedPrefixes.isEmpty()) {
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.RISK,
+                    "tags",
+                    "keys that start with " + Formatting.list(removedPrefixes, 3)
+                            + " may no longer be on the same node: keep these prefixes in tagPrefixes"));
+        }
+        if (activeNodes(before) == 1 && activeNodes(after) > 1) {
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.WARNING,
+                    "one-node",
+                    "with more than one node, multi-key commands and transactions may fail with"
+                            + " CROSSNODE unless their keys share a hash tag: see docs/reference/frameworks.md first"));
+        }
+        return findings;
+    }
+
+    private static PositionHash keyHash(Topology topology) {
+        Placement placement = Placement.of(topology);
+        return placement.hasPositions() ? placement.keyHash() : PositionHash.NATIVE;
+    }
+
+    private static long activeNodes(Topology topology) {
+        return topology.nodes().stream().filter(Node::isActive).count();
+    }
+}
