@@ -2,9 +2,11 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,6 +16,7 @@ final class Durability {
     private static final Duration AOF_SYNC_TIME = Duration.ofSeconds(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final String REFUSES_SAVE = " refuses BGSAVE, so the copy may not be on its disk";
 
     private enum Persistence {
         NONE,
@@ -38,16 +41,26 @@ final class Durability {
         }
         stats.beginStep(Step.PERSIST);
         long start = waiter.nanoTime();
+        List<String> unsaved = new ArrayList<>();
+        List<String> refusing = new ArrayList<>();
+        List<Persistence> modes = waiter.awaitAll(targets, Durability::persistenceOf);
         // One at a time: each snapshot forks, and several targets may share a machine.
         for (AsyncNodeClient target : targets) {
-            switch (waiter.await(persistenceOf(target))) {
+            switch (modes.get(targets.indexOf(target))) {
                 case AOF -> waiter.sleep(AOF_SYNC_TIME.minus(waiter.elapsedSince(start)));
-                case RDB -> saveSnapshot(target);
-                case NONE ->
-                    stats.reportNotice("node " + target.node().quotedId()
-                            + " shows no persistence, but its keys come from a node with persistence: set"
-                            + " appendonly or save on the new node");
+                case RDB -> saveSnapshot(target, refusing);
+                case NONE -> unsaved.add(target.node().quotedId());
             }
+        }
+        report(refusing, REFUSES_SAVE);
+        report(
+                unsaved,
+                " shows no persistence, but its keys come from a node with persistence: set appendonly or save on the new node");
+    }
+
+    private void report(List<String> nodes, String problem) {
+        if (!nodes.isEmpty()) {
+            stats.reportNotice("node " + Formatting.list(nodes, 3) + problem);
         }
     }
 
@@ -64,15 +77,14 @@ final class Durability {
     }
 
     /** Takes a new RDB snapshot, because a snapshot that is already running may lack some copied keys. */
-    private void saveSnapshot(AsyncNodeClient target) {
+    private void saveSnapshot(AsyncNodeClient target, List<String> refusing) {
         while (waiter.await(target.send(RespConversions.command("BGSAVE"))) instanceof Value.Error error) {
             if (error.text().matches("(NOPERM|ERR unknown command).*")) {
-                String message =
-                        "node " + target.node().quotedId() + " refuses BGSAVE, so the copy may not be on its disk";
+                String node = target.node().quotedId();
                 if (!options.forced()) {
-                    throw new MoveException(message + ": allow +bgsave, or add --no-save");
+                    throw new MoveException("node " + node + REFUSES_SAVE + ": allow +bgsave, or add --no-save");
                 }
-                stats.reportNotice(message);
+                refusing.add(node);
                 return;
             }
             if (!error.text().matches(".*(in progress|child process).*")) {

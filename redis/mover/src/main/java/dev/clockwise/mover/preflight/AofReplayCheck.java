@@ -31,6 +31,10 @@ public final class AofReplayCheck {
      * @param call runs a command line on the server, and throws {@link MoveException} if the reply is an error
      */
     public static Optional<PreflightFinding> check(String server, InfoReply info, Function<String, Value> call) {
+        return check(server, server, info, call);
+    }
+
+    static Optional<PreflightFinding> check(String node, String server, InfoReply info, Function<String, Value> call) {
         int version = ServerSurvey.versionNumber(info); // Valkey reports 7.2
         if (info.number("aof_enabled") != 1 || version < 700 || version >= 808) {
             return Optional.empty();
@@ -46,15 +50,19 @@ public final class AofReplayCheck {
                                     acl.apply("DRYRUN default " + write).equals("OK"))) {
                 return Optional.empty();
             }
-            return Optional.of(new PreflightFinding(
+            return Optional.of(PreflightFinding.ofNode(
                     PreflightFinding.Level.RISK,
                     "persistence",
-                    server + " restricts its default user, so " + loss + "configure \"user default off ~* &* +@all\""));
+                    node,
+                    server,
+                    " restricts its default user, so " + loss + "configure \"user default off ~* &* +@all\""));
         } catch (MoveException refused) {
-            return Optional.of(new PreflightFinding(
+            return Optional.of(PreflightFinding.ofNode(
                     PreflightFinding.Level.WARNING,
                     "unchecked",
-                    server + " does not show the permissions of its default user; if they are restricted, " + loss
+                    node,
+                    server,
+                    " does not show the permissions of its default user; if they are restricted, " + loss
                             + "allow +acl|whoami +acl|dryrun"));
         }
     }

@@ -41,11 +41,12 @@ final class FunctionCheck {
                         .anyMatch(library -> !served.getOrDefault(library.getKey(), library.getValue())
                                 .equals(library.getValue())))
                 .map(
-                        node -> new PreflightFinding(
+                        node -> PreflightFinding.ofNode(
                                 PreflightFinding.Level.RISK,
                                 "functions",
-                                ServerSurvey.name(node)
-                                        + " has another version of a function library that the fleet uses: run FUNCTION FLUSH on that server"))
+                                node.id(),
+                                ServerSurvey.name(node),
+                                " has another version of a function library that the fleet uses: run FUNCTION FLUSH on that server"))
                 .toList();
     }
 

@@ -47,8 +47,12 @@ record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers
                     && !identities.isFromAnotherFleet(verdict)) {
                 result.unknownServers.add(server);
             } else if (!verdict.isTrusted() && servers.contains(server)) {
-                result.findings.add(
-                        new PreflightFinding(PreflightFinding.Level.REFUSED, "identity", identities.describe(verdict)));
+                result.findings.add(PreflightFinding.ofNode(
+                        PreflightFinding.Level.REFUSED,
+                        "identity",
+                        verdict.node().id(),
+                        "",
+                        identities.describe(verdict)));
             }
         }
         return result;

@@ -4,6 +4,8 @@ import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.route.Notifications;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,41 +47,49 @@ record MovePermissions(
         } catch (MoveException noTransactions) {
             return new MovePermissions(false, List.of(), List.of(), true, true, true);
         }
-        Map<String, CompletableFuture<String>> replies = new LinkedHashMap<>();
+        Map<String, CompletableFuture<Value>> replies = new LinkedHashMap<>();
         for (String command :
                 (replicated ? REPLICATION_COMMANDS : isTarget ? TARGET_COMMANDS : COMMON_COMMANDS).split(",\\s", -1)) {
             replies.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(client, command));
         }
-        CompletableFuture<String> save = queue(client, "BGSAVE");
-        CompletableFuture<String> unblock = queue(client, "CLIENT UNBLOCK 0");
-        CompletableFuture<String> announce = queue(client, "PUBLISH " + Notifications.CUTOVER_CHANNEL + " 0");
-        CompletableFuture<String> listen = queue(client, "SUBSCRIBE " + Notifications.CUTOVER_CHANNEL);
-        CompletableFuture<String> state = replicated
+        CompletableFuture<Value> save = queue(client, "BGSAVE");
+        CompletableFuture<Value> unblock = queue(client, "CLIENT UNBLOCK 0");
+        CompletableFuture<Value> announce = queue(client, "PUBLISH " + Notifications.CUTOVER_CHANNEL + " 0");
+        CompletableFuture<Value> listen = queue(client, "SUBSCRIBE " + Notifications.CUTOVER_CHANNEL);
+        CompletableFuture<Value> state = replicated
                 ? queue(client, "UNLINK " + String.join(" ", ReservedKeys.ALL))
-                : CompletableFuture.completedFuture("");
+                : CompletableFuture.completedFuture(new Value.Nothing());
         client.call("DISCARD");
         List<String> unsupported = replies.entrySet().stream()
-                .filter(entry -> entry.getValue().join().matches(".*unknown (sub)?command.*"))
+                .filter(entry -> isUnknownCommand(entry.getValue().join()))
                 .map(Map.Entry::getKey)
                 .toList();
-        replies.values().removeIf(reply -> !reply.join().contains("no permissions to run"));
-        if (state.join().contains("no permissions to access")) {
+        replies.values().removeIf(reply -> !isError(reply.join(), "NOPERM .* to run.*"));
+        if (isError(state.join(), "NOPERM .* to access.*")) {
             replies.put("the keys " + ReservedKeys.REPLICATION + "*", state);
         }
         return new MovePermissions(
                 true,
                 List.copyOf(replies.keySet()),
                 unsupported,
-                isAllowed(save),
-                isAllowed(announce) && isAllowed(listen),
-                isAllowed(unblock));
+                !isDenied(save.join()),
+                !isDenied(announce.join()) && !isDenied(listen.join()),
+                !isDenied(unblock.join()));
     }
 
-    private static CompletableFuture<String> queue(BlockingNodeClient client, String command) {
-        return client.async().execute(List.of(command.split(" ", -1))).handle((queued, error) -> String.valueOf(error));
+    private static CompletableFuture<Value> queue(BlockingNodeClient client, String command) {
+        return client.async().send(RespConversions.command(List.of(command.split(" ", -1))));
     }
 
-    private static boolean isAllowed(CompletableFuture<String> reply) {
-        return !reply.join().matches(".*(NOPERM|unknown (sub)?command).*");
+    static boolean isDenied(Value reply) {
+        return isError(reply, "NOPERM .*") || isUnknownCommand(reply);
+    }
+
+    static boolean isUnknownCommand(Value reply) {
+        return isError(reply, "ERR unknown (sub)?command.*");
+    }
+
+    private static boolean isError(Value reply, String pattern) {
+        return reply instanceof Value.Error error && error.text().matches(pattern);
     }
 }

@@ -135,7 +135,15 @@ public record Preflight(
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
                     surveys.put(server, ServerSurvey.of(client, current, moving, participants, allKeys));
                 } catch (MoveException e) {
-                    findings.add(unreachableFinding(node, String.valueOf(e.getMessage())));
+                    boolean standalone =
+                            cluster == null || participants.sources().contains(node);
+                    try (NodeClientFactory unfenced = NodeClientFactory.unfenced(
+                            cluster == null || standalone
+                                    ? options
+                                    : defaults -> cluster.members().tls().apply(options.apply(defaults)))) {
+                        findings.add(
+                                SurveyFailure.diagnose(unfenced, node, standalone, String.valueOf(e.getMessage())));
+                    }
                 }
             });
             if (surveys.size() == participants.all().size()) {
@@ -202,25 +210,6 @@ public record Preflight(
                         .toList(),
                 gains,
                 List.of());
-    }
-
-    /**
-     * Converts a connection failure to a finding. This includes Redis Cluster nodes, which fail during the handshake.
-     */
-    private static PreflightFinding unreachableFinding(Node node, String error) {
-        if (error.contains("NOPERM")) {
-            return new PreflightFinding(
-                    PreflightFinding.Level.REFUSED, "rights", error + ": allow that for the user in its address");
-        }
-        if (error.contains("unknown command")) {
-            return new PreflightFinding(
-                    PreflightFinding.Level.REFUSED,
-                    "rights",
-                    error.strip() + ": its service has removed that command; use the service's own migration");
-        }
-        return error.matches(".*(CLUSTERDOWN |MOVED |node of a Redis Cluster).*")
-                ? ServerChecks.clusterNodeFinding(node)
-                : new PreflightFinding(PreflightFinding.Level.REFUSED, "no-answer", error);
     }
 
     private static List<PreflightFinding> checkTopologies(Revision current, MovingKeys moving) {
@@ -371,11 +360,8 @@ public record Preflight(
                 exact,
                 bigKeys,
                 gains,
-                Stream.concat(findings.stream(), more.stream())
-                        .sorted(Comparator.comparing(PreflightFinding::level)
-                                .thenComparing(PreflightFinding::name)
-                                .thenComparing(PreflightFinding::text))
-                        .toList());
+                PreflightFinding.merge(
+                        Stream.concat(findings.stream(), more.stream()).toList()));
     }
 
     /** Returns a copy without persistence risks, for a move that does not wait for persistence. */

@@ -116,12 +116,12 @@ final class ReplicaChecks {
         if (known
                 ? first.dumpFormat() != server.dumpFormat()
                 : !first.canRestoreFrom(server) || !server.canRestoreFrom(first)) {
-            add(
+            findings.add(server.finding(
                     WARNING,
                     "version",
-                    server + " is " + server.productAndVersion() + ", and " + first + " is " + first.productAndVersion()
+                    " is " + server.productAndVersion() + ", and " + first + " is " + first.productAndVersion()
                             + ", so collections may be copied element by element, which is slower: use only features that both"
-                            + " have, until all nodes run one version");
+                            + " have, until all nodes run one version"));
         }
     }
 
@@ -156,17 +156,17 @@ final class ReplicaChecks {
     }
 
     private void checkEviction(List<ServerSurvey> targets) {
-        List<String> evicting = targets.stream()
-                .filter(server -> !Set.of("", "noeviction").contains(server.text("maxmemory_policy")))
-                .map(server -> server.node().quotedId() + " (" + server.text("maxmemory_policy") + ")")
-                .toList();
-        if (!evicting.isEmpty()) {
-            add(
-                    WARNING,
-                    "eviction",
-                    "node " + Formatting.list(evicting, MAX_LISTED)
-                            + " may evict copies, which are then missing after a failover: set maxmemory-policy noeviction"
-                            + " or, for a cache, set \"replication.lostKeys: miss\" in the router configuration");
+        for (ServerSurvey target : targets) {
+            String policy = target.text("maxmemory_policy");
+            if (!Set.of("", "noeviction").contains(policy)) {
+                findings.add(PreflightFinding.ofNode(
+                        WARNING,
+                        "eviction",
+                        target.node().id(),
+                        "node " + target.node().quotedId() + " (" + policy + ")",
+                        " may evict copies, which are then missing after a failover: set maxmemory-policy noeviction"
+                                + " or, for a cache, set \"replication.lostKeys: miss\" in the router configuration"));
+            }
         }
     }
 

@@ -44,28 +44,28 @@ final class Safeguards {
 
     private void reportUnknowns(ServerSurvey server, boolean replicated) {
         if (!server.permissions().known()) {
-            addUnchecked(server + " refuses MULTI, so its permissions are unknown: allow +multi +discard");
+            addUnchecked(server, " refuses MULTI, so its permissions are unknown: allow +multi +discard");
         }
         if (server.persistenceEnabled() == null && !replicated) {
             addUnchecked(
-                    server
-                            + " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get; for a cache add --no-save, or a snapshot may bring old values back");
+                    server,
+                    " refuses CONFIG GET, so the move assumes that it saves to disk: allow +config|get; for a cache add --no-save, or a snapshot may bring old values back");
         }
         List<String> hidden =
                 INFO_FIELDS.stream().filter(field -> !server.info().has(field)).toList();
         if (!hidden.isEmpty()) {
             addUnchecked(
-                    server + " leaves " + String.join(", ", hidden) + " out of INFO: check these settings yourself");
+                    server, " leaves " + String.join(", ", hidden) + " out of INFO: check these settings yourself");
         }
     }
 
     private void checkNotifications(ServerSurvey server) {
         if (!server.permissions().mayAnnounce()
                 && server.number("pubsub_channels") + server.number("pubsub_patterns") > 0) {
-            findings.add(new PreflightFinding(
+            findings.add(server.finding(
                     WARNING,
                     "notifications",
-                    server + " has subscribers and forbids the cutover channel, so keyspace notifications during"
+                    " has subscribers and forbids the cutover channel, so keyspace notifications during"
                             + " the cutover may be lost or spurious: allow +publish +subscribe &"
                             + Notifications.CUTOVER_CHANNEL));
         }
@@ -73,11 +73,10 @@ final class Safeguards {
 
     private void checkUnblock(ServerSurvey server) {
         if (!server.permissions().mayUnblock()) {
-            findings.add(new PreflightFinding(
+            findings.add(server.finding(
                     RISK,
                     "rights",
-                    server
-                            + " forbids CLIENT UNBLOCK, so a blocking command on a moving key fails and may lose the element"
+                    " forbids CLIENT UNBLOCK, so a blocking command on a moving key fails and may lose the element"
                             + " that it pops: allow +client|unblock, or stop such clients during the move"));
         }
     }
@@ -88,15 +87,13 @@ final class Safeguards {
         }
         String loss = ", so a crash after the move may lose the keys: ";
         if (!target.permissions().maySave()) {
-            findings.add(new PreflightFinding(
-                    RISK,
-                    "persistence",
-                    target + " forbids BGSAVE" + loss + "allow +bgsave, set appendonly, or add --no-save"));
+            findings.add(target.finding(
+                    RISK, "persistence", " forbids BGSAVE" + loss + "allow +bgsave, set appendonly, or add --no-save"));
         } else if (target.text("rdb_last_bgsave_status").equals("err")) {
-            findings.add(new PreflightFinding(
+            findings.add(target.finding(
                     RISK,
                     "persistence",
-                    target + " failed at its last BGSAVE" + loss + "see its log and its disk, or add --no-save"));
+                    " failed at its last BGSAVE" + loss + "see its log and its disk, or add --no-save"));
         }
     }
 
@@ -117,8 +114,11 @@ final class Safeguards {
         String consequence =
                 "if the mover dies during the cutover, the moving keys are blocked until you run move --cancel";
         if (routers.stream().anyMatch(router -> router.canPublish() == null)) {
-            addUnchecked("cannot determine whether any router (" + names
-                    + ") has write access to the topology store: if none has, and " + consequence);
+            findings.add(new PreflightFinding(
+                    WARNING,
+                    "unchecked",
+                    "cannot determine whether any router (" + names
+                            + ") has write access to the topology store: if none has, and " + consequence));
         } else {
             findings.add(new PreflightFinding(
                     WARNING,
@@ -128,7 +128,7 @@ final class Safeguards {
         }
     }
 
-    private void addUnchecked(String text) {
-        findings.add(new PreflightFinding(WARNING, "unchecked", text));
+    private void addUnchecked(ServerSurvey server, String problem) {
+        findings.add(server.finding(WARNING, "unchecked", problem));
     }
 }

@@ -47,11 +47,12 @@ final class ServerAliasCheck {
                     findings.add(sameServerFinding(duplicate, node));
                 }
             } catch (MoveException e) {
-                findings.add(new PreflightFinding(
+                findings.add(PreflightFinding.ofNode(
                         PreflightFinding.Level.WARNING,
                         "unchecked",
-                        AsyncNodeClient.describe(node)
-                                + " is not part of the move and does not answer: check that no other address"
+                        node.id(),
+                        AsyncNodeClient.describe(node),
+                        " is not part of the move and does not answer: check that no other address"
                                 + " points to its server"));
             }
         });

@@ -62,6 +62,7 @@ final class ServerChecks {
             checkRouters(
                     all.stream().filter(server -> !server.inTargetCluster()).toList());
             all.forEach(this::checkDirectClients);
+            sources.forEach(source -> source.timeSeries().ifPresent(findings::add));
             findings.addAll(Safeguards.check(sources, targets, moving.copiesAfter() > 1));
             findings.addAll(checkWholeKeys(sources.stream()
                     .flatMap(source -> source.keys().bigKeysToCopy().stream())
@@ -90,13 +91,14 @@ final class ServerChecks {
             add(
                     REFUSED,
                     "version",
-                    server + " must be Redis 6.2 or newer (was " + server.productAndVersion() + "): upgrade it");
+                    server,
+                    " must be Redis 6.2 or newer (was " + server.productAndVersion() + "): upgrade it");
         }
         if (server.number("cluster_enabled") == 1 && !server.inTargetCluster()) {
             findings.add(clusterNodeFinding(server.node()));
         }
         if (!server.text("role").equals("master")) {
-            add(REFUSED, "replica", server + " is a replica: set its address to a primary");
+            add(REFUSED, "replica", server, " is a replica: set its address to a primary");
         }
         List<String> databases = server.info().fields().keySet().stream()
                 .filter(field -> field.matches("db[1-9][0-9]*"))
@@ -107,14 +109,16 @@ final class ServerChecks {
             add(
                     REFUSED,
                     "databases",
-                    server + " uses " + Formatting.list(databases, 16)
+                    server,
+                    " uses " + Formatting.list(databases, 16)
                             + ", and only db0 can move: bring those keys to another server first");
         }
         if (!server.permissions().unsupported().isEmpty()) {
             add(
                     REFUSED,
                     "rights",
-                    server + " does not support "
+                    server,
+                    " does not support "
                             + String.join(", ", server.permissions().unsupported())
                             + ": the provider or rename-command has disabled it, and no ACL can enable it; see"
                             + " \"Managed services\" in docs/reference/router.md");
@@ -123,18 +127,20 @@ final class ServerChecks {
             add(
                     REFUSED,
                     "rights",
-                    server + " forbids "
+                    server,
+                    " forbids "
                             + String.join(", ", server.permissions().forbidden())
                             + ": allow that for the user in its address");
         }
     }
 
     static PreflightFinding clusterNodeFinding(Node node) {
-        return new PreflightFinding(
+        return PreflightFinding.ofNode(
                 REFUSED,
                 "cluster",
-                "node " + node.quotedId()
-                        + " is part of a Redis Cluster: name a standalone server, or move the cluster with -t"
+                node.id(),
+                "node " + node.quotedId(),
+                " is part of a Redis Cluster: name a standalone server, or move the cluster with -t"
                         + " cluster://HOST:PORT");
     }
 
@@ -191,8 +197,9 @@ final class ServerChecks {
             add(
                     RISK,
                     "clients",
-                    server + " has clients that bypass the routers, " + formatList(server.directClients())
-                            + ": stop them, or they lose the keys that move");
+                    server,
+                    " has clients that bypass the routers, " + formatList(server.directClients()),
+                    ": stop them, or they lose the keys that move");
         }
     }
 
@@ -219,7 +226,8 @@ final class ServerChecks {
                 .ifPresent(source -> add(
                         WARNING,
                         "version",
-                        target + " is " + target.productAndVersion() + " and may reject the DUMP format of "
+                        target,
+                        " is " + target.productAndVersion() + " and may reject the DUMP format of "
                                 + source.productAndVersion()
                                 + " (" + source
                                 + "): collections would then be copied by elements, which is slower, and a"
@@ -241,7 +249,9 @@ final class ServerChecks {
             add(
                     needed > limitBytes && !caches ? RISK : WARNING,
                     "memory",
-                    target + " needs about " + Formatting.bytes(needed) + ", and its " + limit + " is "
+                    target,
+                    " needs about " + Formatting.bytes(needed),
+                    ", and its " + limit + " is "
                             + Formatting.bytes(limitBytes)
                             + (target.hasEvictionPolicy()
                                     ? ", above which it evicts keys"
@@ -251,61 +261,52 @@ final class ServerChecks {
             add(
                     WARNING,
                     "memory",
-                    target + " has no maxmemory, so only its machine or container limits the "
-                            + Formatting.bytes(needed) + " that it needs: set maxmemory");
+                    target,
+                    " needs about " + Formatting.bytes(needed),
+                    " and has no maxmemory, so only its machine or container limits it: set maxmemory");
         }
     }
 
-    /** Checks that a target has the same eviction, persistence, replicas and functions as the sources. */
+    /** Checks that a target has the same settings, persistence, replicas and functions as the sources. */
     private void checkSettings(ServerSurvey target) {
-        anySource(source -> source.hasEvictionPolicy() != target.hasEvictionPolicy()
-                        || source.isCache() != target.isCache())
-                .ifPresent(source -> add(
-                        WARNING,
-                        "eviction",
-                        target + " " + describeEviction(target) + ", but " + source + " " + describeEviction(source)
-                                + ": use the same maxmemory settings on both"));
+        findings.addAll(target.settings()
+                .compareWith(sources.stream().map(ServerSurvey::settings).toList()));
         anySource(source -> Objects.equals(source.persistenceEnabled(), true)
                         && Objects.equals(target.persistenceEnabled(), false))
                 .ifPresent(source -> add(
                         WARNING,
                         "persistence",
-                        target + " saves nothing to disk, but " + source
+                        target,
+                        " saves nothing to disk, but " + source
                                 + " does: set appendonly or save, or a restart loses the keys"));
         anySource(source -> source.number("connected_slaves") > 0 && target.number("connected_slaves") == 0)
                 .ifPresent(source ->
-                        add(WARNING, "replica", target + " has no replica, but " + source + " does: add a replica"));
+                        add(WARNING, "replica", target, " has no replica, but " + source + " does: add a replica"));
         anySource(source -> source.number("number_of_libraries") > target.number("number_of_libraries"))
                 .ifPresent(source -> add(
                         WARNING,
                         "functions",
-                        target + " has fewer function libraries than " + source
+                        target,
+                        " has fewer function libraries than " + source
                                 + ": copy them by FUNCTION DUMP and FUNCTION RESTORE"));
-    }
-
-    private static String describeEviction(ServerSurvey server) {
-        return server.hasEvictionPolicy() ? "evicts by " + server.text("maxmemory_policy") : "never evicts";
     }
 
     private void checkConflictingKeys(ServerSurvey target) {
         long conflicting = target.keys().conflictingKeys();
         String deletes = "the move deletes " + (target.keys().isComplete() ? "" : "about ")
                 + Formatting.plural(conflicting, "key") + " at " + target;
+        String id = target.node().id();
+        // The risks are never merged, so that the operator sees how many keys each server would lose.
         if ((conflicting > 0 || !target.keys().isComplete()) && !wasInFleet.test(target.node())) {
-            add(
-                    RISK,
-                    "not-empty",
-                    deletes + ", which is new to this fleet and not empty: check its address, or empty it");
+            String problem = ", which is new to this fleet and not empty: check its address, or empty it";
+            findings.add(PreflightFinding.ofNode(RISK, "not-empty", id, "", deletes + problem));
         } else if (conflicting > 0) {
-            Optional<String> reason = dataLossRisk.get();
-            if (reason.isPresent()) {
-                add(RISK, "not-empty", deletes + ", which may be the only copies, because " + reason.get());
-            } else {
-                add(
-                        WARNING,
-                        "not-empty",
-                        deletes + ": they are left over from an earlier change, and no router serves them");
-            }
+            String leftOver = ": they are left over from an earlier change, and no router serves them";
+            findings.add(dataLossRisk
+                    .get()
+                    .map(reason -> deletes + ", which may be the only copies, because " + reason)
+                    .map(text -> PreflightFinding.ofNode(RISK, "not-empty", id, "", text))
+                    .orElse(PreflightFinding.ofNode(WARNING, "not-empty", id, deletes, leftOver)));
         }
     }
 
@@ -315,6 +316,15 @@ final class ServerChecks {
 
     private static String formatList(Collection<String> names) {
         return Formatting.list(List.copyOf(names), MAX_LISTED);
+    }
+
+    private void add(PreflightFinding.Level level, String name, ServerSurvey server, String problem) {
+        findings.add(server.finding(level, name, problem));
+    }
+
+    /** Adds a finding with a detail that may differ between servers that have the same problem. */
+    private void add(PreflightFinding.Level level, String name, ServerSurvey server, String detail, String problem) {
+        findings.add(PreflightFinding.ofNode(level, name, server.node().id(), server + detail, problem));
     }
 
     private void add(PreflightFinding.Level level, String name, String text) {

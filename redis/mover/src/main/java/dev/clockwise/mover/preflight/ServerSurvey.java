@@ -13,7 +13,9 @@ import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * The state of one server before a move.
  *
  * @param info the reply to {@code INFO}
- * @param persistenceEnabled whether persistence is enabled; null if unknown
  * @param dumpFormat the {@code DUMP} format version; 0 if unknown or if keys are not replicated
  * @param permissions the result of checking which required commands the server allows
  * @param directClients the addresses of clients that access keys without a router
@@ -32,13 +33,14 @@ record ServerSurvey(
         Node node,
         boolean inTargetCluster,
         InfoReply info,
-        @Nullable Boolean persistenceEnabled,
+        ClientSettings settings,
         int dumpFormat,
         MovePermissions permissions,
         List<ConnectedRouters.RouterEntry> routers,
         List<ClusterReadiness> readiness,
         List<String> directClients,
         KeySample keys,
+        Optional<PreflightFinding> timeSeries,
         Optional<PreflightFinding> aofReplay) {
 
     private static final Pattern CLOCKWISE_CLIENT_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
@@ -57,20 +59,25 @@ record ServerSurvey(
         boolean isTarget = participants.targets().stream()
                 .map(MovingKeys::server)
                 .anyMatch(MovingKeys.server(connection.node())::equals);
+        Node node = connection.node();
+        // These replies arrive in the same round trip as INFO.
+        CompletableFuture<List<Value>> config = connection.async().pipeline(ClientSettings.COMMANDS);
+        CompletableFuture<List<ClientEntry>> clientList = connection.async().clients();
         InfoReply info = connection.await("INFO", connection.async().info("default"));
+        ClientSettings settings = ClientSettings.parse(node.id(), name(node), connection.await("CONFIG", config));
         MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated());
         KeySample keys = new KeySample(connection, moving, participants, info.number("db0"));
         List<ClientEntry> clients = List.of();
         if (permissions.forbidden().isEmpty()
                 && (info.number("cluster_enabled") == 0 || connection.async().isClusterMember())) {
-            clients = connection.clients();
+            clients = connection.await("CLIENT", clientList);
             keys.scan(info.number("used_memory_dataset"), allKeys);
         }
         return new ServerSurvey(
                 connection.node(),
                 connection.async().isClusterMember(),
                 info,
-                readPersistenceEnabled(connection, info),
+                settings,
                 moving.isReplicated() ? dumpFormat(connection) : 0,
                 permissions,
                 List.copyOf(ConnectedRouters.parse(clients, connection.node(), current)
@@ -78,19 +85,28 @@ record ServerSurvey(
                 ClusterReadiness.parseAll(clients),
                 directClients(clients),
                 keys,
+                TimeSeriesCheck.check(
+                        settings,
+                        commands -> connection.await("SCAN", connection.async().pipeline(commands))),
                 isTarget
                         ? AofReplayCheck.check(
-                                name(connection.node()), info, line -> connection.call((Object[]) line.split(" ", -1)))
+                                node.id(), name(node), info, line -> connection.call((Object[]) line.split(" ", -1)))
                         : Optional.empty());
     }
 
-    private static @Nullable Boolean readPersistenceEnabled(BlockingNodeClient connection, InfoReply info) {
-        try {
-            return info.number("aof_enabled") == 1
-                    || connection.call("CONFIG", "GET", "save").toString().matches(".*[0-9].*");
-        } catch (MoveException managedServer) {
-            return null;
+    /** Returns whether persistence is enabled, or null if that is unknown. */
+    @Nullable
+    Boolean persistenceEnabled() {
+        String save = settings.values().get("save");
+        if (number("aof_enabled") == 1) {
+            return true;
         }
+        return save == null ? null : !save.isBlank();
+    }
+
+    /** Returns a finding whose text is this server's name, followed by the problem. */
+    PreflightFinding finding(PreflightFinding.Level level, String name, String problem) {
+        return PreflightFinding.ofNode(level, name, node.id(), toString(), problem);
     }
 
     /**
@@ -130,7 +146,7 @@ record ServerSurvey(
 
     /** Returns true unless persistence is known to be disabled. */
     boolean mayUsePersistence() {
-        return persistenceEnabled == null || persistenceEnabled;
+        return !Objects.equals(persistenceEnabled(), false);
     }
 
     boolean hasEvictionPolicy() {

@@ -3,6 +3,7 @@ package dev.clockwise.mover.preflight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
@@ -103,6 +104,59 @@ class PreflightTest {
         try (TestClient talk = to.connect()) {
             assertThat(talk.call("INFO persistence")).contains("rdb_changes_since_last_save:0");
         }
+    }
+
+    @Test
+    void findingsThatDifferOnlyInTheNodeAreMerged() throws Exception {
+        Topology before = Topology.of();
+        for (int i = 0; i < 6; i++) {
+            before = before.plus(Node.of("n" + i)
+                    .withAddress("127.0.0.1:" + server("--maxmemory", "0").port()));
+        }
+        Placement placement = Placement.of(before);
+        for (int i = 0; i < 100; i++) {
+            run(
+                    servers.get(before.nodes().indexOf(placement.owner("k" + i))),
+                    "redis.call('SETRANGE', 'k" + i + "', 50000, 'v')");
+        }
+        TopologySource source = new FixedTopologySource(before);
+        Preflight preflight =
+                Preflight.ofReplication(source, source.current(), before.withReplicas(2), false, options -> options);
+        assertThat(told(preflight)).hasLineCount(1).contains("node \"n0\"", "no maxmemory", "\"n1\"", "2 more");
+        assertThat(preflight.withFindings(List.of()).findings())
+                .isEqualTo(preflight.findings())
+                .flatMap(PreflightFinding::nodes)
+                .containsExactly("n0", "n1", "n2", "n3", "n4", "n5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "notify-keyspace-events, Egx, '', RISK notifications",
+        "notify-keyspace-events, KEA, EA, RISK notifications",
+        "notify-keyspace-events, Egx, EA, WARNING notifications",
+        "notify-keyspace-events, gx, K, ''",
+        "proto-max-bulk-len, 512mb, 1mb, WARNING settings",
+        "timeout, 0, 60, WARNING settings",
+        "maxmemory-policy, allkeys-lru, allkeys-random, WARNING eviction"
+    })
+    void clientVisibleSettingsAreCompared(String setting, String before, String after, String finding)
+            throws Exception {
+        String findings = told(check(server("--" + setting, before), server("--" + setting, after)));
+        assertThat(findings.replaceAll(":.*", "")).isEqualTo(finding);
+    }
+
+    @Test
+    void unreachableNodeIsNotClassifiedByItsId() throws Exception {
+        Node node = Node.of("NOPERM").withAddress("127.0.0.1:" + server().port());
+        TopologySource source = new FixedTopologySource(Topology.of(node));
+        Topology after = Topology.of(node.withAddress("127.0.0.1:" + FreePorts.take()));
+        assertThat(told(Preflight.of(source, source.current(), after, false, options -> options)))
+                .startsWith("REFUSED no-answer");
+    }
+
+    @Test
+    void forbiddenFenceIsAMissingPermission() throws Exception {
+        assertThat(told(check(server(), allowing("+@all -getrange")))).startsWith("REFUSED rights");
     }
 
     @Test
@@ -358,13 +412,14 @@ class PreflightTest {
                 node,
                 false,
                 new InfoReply(fields),
-                null,
+                new ClientSettings("a", "a", Map.of(), List.of()),
                 format,
                 new MovePermissions(true, List.of(), List.of(), true, true, true),
                 List.of(),
                 List.of(),
                 List.of(),
                 keys,
+                Optional.empty(),
                 Optional.empty());
     }
 }
