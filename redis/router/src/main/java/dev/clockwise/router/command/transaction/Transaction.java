@@ -23,10 +23,12 @@ import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,9 @@ public final class Transaction {
 
     /** All watched keys and the keys of all queued commands. */
     private List<byte[]> keys = new ArrayList<>();
+
+    /** The positions in {@link #keys} of PUBLISH channels, which select a standalone node but no cluster slot. */
+    private final BitSet channels = new BitSet(0);
 
     private long bytes;
 
@@ -308,6 +313,9 @@ public final class Transaction {
             return;
         }
         for (byte[] key : planner.keysOf(command.spec(), command.request())) {
+            if (command.spec().name().equals("publish")) {
+                channels.set(keys.size());
+            }
             keys.add(key);
             bytes += key.length + ENTRY_OVERHEAD_BYTES;
         }
@@ -399,8 +407,15 @@ public final class Transaction {
         submit(exec, backend, List.of(handler.toPart(queued)));
     }
 
+    private List<byte[]> keysWithoutChannels() {
+        return IntStream.range(0, keys.size())
+                .filter(i -> !channels.get(i))
+                .mapToObj(keys::get)
+                .toList();
+    }
+
     private void submit(Command exec, Backend backend, List<TransactionPart> parts) {
-        backend.planner().onTransaction(keys);
+        backend.planner().onTransaction(channels.isEmpty() ? keys : keysWithoutChannels());
         reset();
         client.session().memory().update(); // from now on, the commands are charged to the node connections
         if (parts.get(0).connection() != null) {
@@ -448,6 +463,7 @@ public final class Transaction {
         keysMoved = false;
         node = null;
         queued = new ArrayList<>();
+        channels.clear();
         keys = new ArrayList<>();
         bytes = 0;
     }
