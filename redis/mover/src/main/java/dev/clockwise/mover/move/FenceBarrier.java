@@ -1,5 +1,7 @@
 package dev.clockwise.mover.move;
 
+import dev.clockwise.inspect.ConnectedRouters;
+import dev.clockwise.inspect.ConnectedRouters.State;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
@@ -25,6 +27,12 @@ final class FenceBarrier {
     private static final String LAG_CAUSES =
             "it is suspended, cannot reach the store, or follows another copy of the file";
 
+    /** How many start timeouts a live router of this topology may take to see a version, outside a hold. */
+    private static final int SLOW_ROUTER_ROUNDS = 10;
+
+    /** With more servers, only one is polled until the routers have reached it, because polling all slows them down. */
+    private static final int MAX_POLLED_SERVERS = 8;
+
     private final MoveConnections servers;
     private final MovePublisher publisher;
     private final MoveWaiter waiter;
@@ -47,12 +55,46 @@ final class FenceBarrier {
      * keys.
      */
     void requireRouters(long startVersion) {
-        checkRouters(
-                awaitRouters(
-                        startTimeout(),
-                        routers -> findRouterProblem(routers, startVersion).isEmpty()
-                                && mayFenceOut(routersBehind(routers, startVersion))),
-                startVersion);
+        awaitFollowers(startVersion, this::mayFenceOut);
+    }
+
+    /** Waits for the routers while no requests are held, and returns those that a forced move leaves behind. */
+    private Set<String> awaitFollowers(long version, Predicate<Set<String>> mayLag) {
+        Predicate<List<Client>> caughtUp = routers -> mayLag.test(routersBehind(routers, version));
+        for (int round = 1; ; round++) {
+            List<Client> routers = awaitRouters(
+                    pollFirstServer(startTimeout(), caughtUp),
+                    caughtUp.and(all -> findRouterProblem(all, version).isEmpty()));
+            Set<String> late = routersBehind(routers, version);
+            boolean blocked = !late.isEmpty() && (!options.forced() || late.equals(names(routers)));
+            if (!blocked || !late.stream().allMatch(name -> isAliveOnKnownVersion(name, routers))) {
+                checkRouters(routers, version);
+                return late;
+            }
+            String subject = "router " + Formatting.list(List.copyOf(late), MAX_LISTED);
+            if (round == SLOW_ROUTER_ROUNDS) {
+                throw new MoveException(subject + " has not reached version " + version + " (" + LAG_CAUSES
+                        + "): repair or stop it, raise --patience if it is only slow"
+                        + (late.equals(names(routers)) ? "" : ", or add --force"));
+            }
+            stats.reportNotice("waiting for " + subject + ", which is alive but has not seen the latest version");
+        }
+    }
+
+    /** Returns whether a router is active, and serves or is leaving a version from this store's history. */
+    private boolean isAliveOnKnownVersion(String name, List<Client> routers) {
+        Client connection = routers.stream()
+                .filter(client -> client.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        List<ClientEntry> clients = waiter.await(connection.server().clients());
+        return publisher
+                .historyEntry(connection.version())
+                .map(entry -> ConnectedRouters.parse(
+                                clients, connection.server().node(), entry.revision())
+                        .get(name))
+                .filter(router -> router.state() != State.SILENT && router.state() != State.DIFFERENT)
+                .isPresent();
     }
 
     private Duration startTimeout() {
@@ -124,7 +166,8 @@ final class FenceBarrier {
     private boolean fenceAndKill(long fence, long version, long startVersion) {
         long start = waiter.nanoTime();
         Predicate<List<Client>> confirmed = routers -> allConfirm(routers, version, startVersion);
-        if (!mayFenceOut(routersBehind(awaitRouters(options.routerTimeout(), confirmed), version))) {
+        Duration remaining = pollFirstServer(options.routerTimeout(), confirmed);
+        if (!mayFenceOut(routersBehind(awaitRouters(remaining, confirmed), version))) {
             return false;
         }
         raiseFences(servers.all(), fence);
@@ -162,12 +205,7 @@ final class FenceBarrier {
      * anything, so that class loading and each server's first fence do not lengthen the real hold.
      */
     void prepareHold(long startVersion) {
-        List<Client> last = awaitRouters(
-                startTimeout(),
-                routers -> routersBehind(routers, startVersion).isEmpty()
-                        && findRouterProblem(routers, startVersion).isEmpty());
-        checkRouters(last, startVersion);
-        for (String router : routersBehind(last, startVersion)) {
+        for (String router : awaitFollowers(startVersion, Set::isEmpty)) {
             stats.reportNotice("router " + router + " has not reached version " + startVersion
                     + ", and is fenced out until it does: " + LAG_CAUSES);
         }
@@ -183,12 +221,26 @@ final class FenceBarrier {
         return names;
     }
 
-    /** Polls the routers' connections, with increasing intervals, until the condition holds or the timeout expires. */
+    /** In a large fleet, waits until the condition holds on one server. Returns the rest of the timeout. */
+    private Duration pollFirstServer(Duration timeout, Predicate<List<Client>> condition) {
+        long start = waiter.nanoTime();
+        if (servers.all().size() > MAX_POLLED_SERVERS) {
+            awaitRouters(servers.all().subList(0, 1), timeout, condition);
+        }
+        return timeout.minus(waiter.elapsedSince(start));
+    }
+
     private List<Client> awaitRouters(Duration timeout, Predicate<List<Client>> condition) {
+        return awaitRouters(servers.all(), timeout, condition);
+    }
+
+    /** Polls the routers' connections, with increasing intervals, until the condition holds or the timeout expires. */
+    private List<Client> awaitRouters(
+            List<AsyncNodeClient> polled, Duration timeout, Predicate<List<Client>> condition) {
         long start = waiter.nanoTime();
         while (true) {
             List<Client> routers =
-                    listClients(servers.all()).stream().filter(Client::isRouter).toList();
+                    listClients(polled).stream().filter(Client::isRouter).toList();
             routers.forEach(this::requireSameDocument);
             if (condition.test(routers) || waiter.elapsedSince(start).compareTo(timeout) >= 0) {
                 return routers;
