@@ -9,6 +9,7 @@ import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.TrialKeys;
 import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.router.fleet.RecentPlacements;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
@@ -61,7 +62,8 @@ public final class ChangePlan {
             BiFunction<Movement, Long, StaleValues> staleValueCheck,
             Terminal terminal) {
         return BusyIndicator.run(terminal, "computing the movement", () -> {
-            Movement movement = computeMovement(Placement.of(before.topology()), Placement.of(after.topology()));
+            Movement movement =
+                    computeMovement(RecentPlacements.of(before.topology()), RecentPlacements.of(after.topology()));
             PlanAnalysis analysis = new PlanAnalysis(movement, null, new TopologyChanges(before, after).report(false));
             return new ChangePlan(analysis.report(
                     before,

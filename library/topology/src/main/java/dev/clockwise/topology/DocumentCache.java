@@ -31,7 +31,7 @@ final class DocumentCache {
     private record Entry(Revision revision, DocumentFormat format, byte[] bytes) {}
 
     /** The expected text of the next hold document, split around its deadline. */
-    private record HoldTemplate(Revision copyingRevision, String prefix, String suffix) {
+    private record HoldTemplate(Revision copyingRevision, DocumentFormat format, String prefix, String suffix) {
         @Nullable
         Revision match(String text) {
             String rest = text.startsWith(prefix) ? text.substring(prefix.length()) : "";
@@ -65,6 +65,14 @@ final class DocumentCache {
                 return entry.bytes();
             }
         }
+        if (holdTemplate != null
+                && holdTemplate.format() == format
+                && revision.deadline().isPresent()) {
+            String text = holdTemplate.prefix() + revision.deadline().get() + holdTemplate.suffix();
+            if (revision.equals(holdTemplate.match(text))) {
+                return text.getBytes(StandardCharsets.ISO_8859_1);
+            }
+        }
         byte[] bytes = TruncationDetector.encode(TopologyDocument.write(revision, format));
         Revision parsed = TopologyDocument.parseRevision(bytes, "the proposed topology");
         if (!parsed.equals(revision)) {
@@ -86,7 +94,8 @@ final class DocumentCache {
             Revision holding = copying.thenHolding(Instant.parse(PLACEHOLDER_DEADLINE));
             String[] parts = new String(serialize(holding, content), StandardCharsets.ISO_8859_1)
                     .split(PLACEHOLDER_DEADLINE, -1);
-            holdTemplate = parts.length == 2 ? new HoldTemplate(copying, parts[0], parts[1]) : null;
+            holdTemplate =
+                    parts.length == 2 ? new HoldTemplate(copying, formatOf(content.bytes()), parts[0], parts[1]) : null;
             serialize(holding.thenSwitched(), content);
         } catch (RuntimeException ignored) {
             // For example, the version would overflow. The error is reported when the cutover is actually proposed.

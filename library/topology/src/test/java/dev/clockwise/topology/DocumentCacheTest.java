@@ -23,6 +23,7 @@ class DocumentCacheTest {
         Revision switched = holding.then(holding.next().orElseThrow());
 
         router.precomputeCutover(copying, content);
+        assertThat(router.serialize(holding, content)).isEqualTo(mover.serialize(holding, content));
 
         assertThat(router.lookUp(mover.serialize(switched, content))).isEqualTo(switched);
         assertThat(router.lookUp(mover.serialize(holding, content))).isEqualTo(holding);

@@ -98,10 +98,15 @@ final class MoveConnections implements AutoCloseable {
     void requireDistinctPrimaries(Set<AsyncNodeClient> except) {
         List<AsyncNodeClient> all =
                 all().stream().filter(client -> !except.contains(client)).toList();
-        List<String> runIds = job.waiter().awaitAll(all, client -> client.infoField("server", "run_id"));
-        List<String> roles = job.waiter().awaitAll(all, client -> client.infoField("replication", "role"));
+        List<Map.Entry<String, String>> rolesByRunId = job.waiter()
+                .awaitAll(
+                        all,
+                        client -> client.infoField("server", "run_id")
+                                .thenCombine(client.infoField("replication", "role"), Map::entry));
+        List<String> runIds = rolesByRunId.stream().map(Map.Entry::getKey).toList();
         for (int i = 0; i < all.size(); i++) {
-            StrayKeyRemoval.requirePrimary(all.get(i).node(), roles.get(i));
+            StrayKeyRemoval.requirePrimary(
+                    all.get(i).node(), rolesByRunId.get(i).getValue());
             int first = runIds.indexOf(runIds.get(i));
             if (first != i) {
                 throw new MoveException(

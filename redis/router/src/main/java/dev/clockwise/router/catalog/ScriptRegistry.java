@@ -169,10 +169,11 @@ public final class ScriptRegistry implements TableWatcher {
     @Override
     public CompletableFuture<Void> prepare(RoutingTable next) {
         ScriptPolicy policy = policies.apply(next);
+        Map<Node, CompletableFuture<Map<String, Value.Text>>> fetched = new HashMap<>();
 
         return Futures.allOf(next.activeOrJoining().stream()
                 .filter(node -> !currentTable.isActive(node) || policy.needsFullLoad(currentTable))
-                .map(node -> copyScripts(currentTable, node, policy))
+                .map(node -> copyScripts(currentTable, node, policy, fetched))
                 .toList());
     }
 
@@ -189,7 +190,8 @@ public final class ScriptRegistry implements TableWatcher {
         runIds.keySet()
                 .retainAll(newTable.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
         nodesToLoad.forEach(this::onConnected);
-        nodesToLoad.forEach(node -> copyWithRetries(before, node));
+        Map<Node, CompletableFuture<Map<String, Value.Text>>> fetched = new HashMap<>();
+        nodesToLoad.forEach(node -> copyWithRetries(before, node, fetched));
     }
 
     private boolean isInUse(Node node) {
@@ -197,8 +199,14 @@ public final class ScriptRegistry implements TableWatcher {
     }
 
     private void copyWithRetries(RoutingTable before, Node node) {
+        copyWithRetries(before, node, new HashMap<>());
+    }
+
+    /** Copies to one of several nodes, which share the function libraries that were {@code fetched} from each source. */
+    private void copyWithRetries(
+            RoutingTable before, Node node, Map<Node, CompletableFuture<Map<String, Value.Text>>> fetched) {
         if (isInUse(node) && !loop.isClosed()) {
-            CompletableFuture<?> unused = copyScripts(before, node, policies.apply(currentTable))
+            CompletableFuture<?> unused = copyScripts(before, node, policies.apply(currentTable), fetched)
                     .whenComplete((done, error) -> {
                         if (error != null) {
                             loop.schedule(RETRY_DELAY_NANOS, () -> copyWithRetries(before, node));
@@ -210,7 +218,11 @@ public final class ScriptRegistry implements TableWatcher {
     }
 
     /** Copies the scripts and functions to a node. The future fails if the copy should be retried. */
-    private CompletableFuture<Void> copyScripts(RoutingTable before, Node target, ScriptPolicy policy) {
+    private CompletableFuture<Void> copyScripts(
+            RoutingTable before,
+            Node target,
+            ScriptPolicy policy,
+            Map<Node, CompletableFuture<Map<String, Value.Text>>> fetched) {
         NodeConnection connection = loop.openExclusive(target, RedisProtocol.CONTROL);
         List<Value.Text> bodies = snapshot();
         CompletableFuture<Void> scripts = CompletableFuture.allOf(
@@ -223,7 +235,8 @@ public final class ScriptRegistry implements TableWatcher {
             return scripts;
         }
         Map<Node, CompletableFuture<Map<String, Value.Text>>> librariesByNode = new LinkedHashMap<>();
-        sourceNodes(before, target).forEach(source -> librariesByNode.put(source, fetchLibraries(source)));
+        sourceNodes(before, target)
+                .forEach(source -> librariesByNode.put(source, fetched.computeIfAbsent(source, this::fetchLibraries)));
         return CompletableFuture.allOf(
                 scripts,
                 Futures.allOf(List.copyOf(librariesByNode.values()))

@@ -107,8 +107,8 @@ public final class Membership {
      *     server
      */
     public static Membership of(Revision revision) {
-        Placement placement = Placement.of(revision.topology());
-        return of(revision, placement, revision.next().map(placement::changedTo).orElse(null));
+        Placement placement = RecentPlacements.of(revision.topology());
+        return of(revision, placement, revision.next().map(RecentPlacements::of).orElse(null));
     }
 
     static Membership of(Revision revision, Placement placement, @Nullable Placement nextPlacement) {

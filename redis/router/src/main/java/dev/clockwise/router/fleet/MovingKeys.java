@@ -48,8 +48,7 @@ public final class MovingKeys {
      * @throws IllegalArgumentException if a node has no address
      */
     public static MovingKeys of(Topology before, Topology after) {
-        Placement placement = Placement.of(before);
-        return of(placement, placement.changedTo(after));
+        return of(RecentPlacements.of(before), RecentPlacements.of(after));
     }
 
     /** Returns the keys that move between two placements. */

@@ -6,8 +6,11 @@ import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.WeakHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,9 @@ public record NodeAddress(
     private static final Pattern UNENCODED = Pattern.compile("%(?!\\p{XDigit}{2})|[\\s\\p{Cntrl}]");
 
     private static final int REDIS_PORT = 6379;
+
+    private static final Map<Node, NodeAddress> PARSED = Collections.synchronizedMap(new WeakHashMap<>());
+
     private static final String CREDENTIALS_IN_ID_ERROR =
             "a node id contains a user or password, and ids appear in logs and errors: give the node a separate"
                     + " id and address; nothing was changed";
@@ -67,6 +73,15 @@ public record NodeAddress(
      * @throws IllegalArgumentException if the address is invalid; the message contains no password
      */
     public static NodeAddress of(Node node) {
+        NodeAddress address = PARSED.get(node);
+        if (address == null) {
+            address = parse(node);
+            PARSED.put(node, address);
+        }
+        return address;
+    }
+
+    private static NodeAddress parse(Node node) {
         String text = node.address() == null ? node.id() : node.address();
         if (node.address() != null && text.startsWith("memcached://")) {
             throw new IllegalArgumentException("node " + node.quotedId() + " is a memcached server, and the router"
