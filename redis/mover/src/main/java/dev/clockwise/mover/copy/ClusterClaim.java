@@ -1,25 +1,37 @@
 package dev.clockwise.mover.copy;
 
+import static dev.clockwise.wire.reply.RespConversions.command;
+import static dev.clockwise.wire.reply.RespConversions.numberOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Marks the keys in a Redis Cluster as one fleet's unfinished copy, which a mover of that fleet may delete (rule I4 in docs/design/resharding.md). It is stored in the cluster as {@code copy-of FLEET VERSION}.
+ *
+ * <p>A full cache may evict that key, so the claim is also recorded as a comment in the script cache, which is not
+ * subject to eviction. A script cannot be deleted, so a second script revokes it.
  *
  * @param fleet a digest of the source addresses
  * @param version the topology version under which the cluster was found empty
@@ -28,6 +40,7 @@ public record ClusterClaim(String fleet, long version) {
     /** The reserved key that holds the claim. A cluster has no fence, so the fence's key is free. */
     public static final String KEY = Fence.KEY;
 
+    private static final int MAX_VERSIONS = 200;
     private static final Pattern FORMAT = Pattern.compile("copy-of (\\S+) (\\d{1,18})");
 
     public static ClusterClaim of(Topology sources, long version) {
@@ -38,6 +51,66 @@ public record ClusterClaim(String fleet, long version) {
                 .toList();
         return new ClusterClaim(
                 UUID.nameUUIDFromBytes(servers.toString().getBytes(UTF_8)).toString(), version);
+    }
+
+    /** Reads the claim key. If it may have been evicted, looks for an unrevoked claim of the move at {@code lastVersion} in the script cache. Reads the store's history in the calling thread. */
+    public static CompletableFuture<Optional<ClusterClaim>> read(
+            NodeClient holder, TopologySource store, long lastVersion) {
+        List<ClusterClaim> candidates = new ArrayList<>();
+        boolean afterHold = false;
+        for (HistoryEntry entry : store.history(Math.max(0, lastVersion - MAX_VERSIONS), lastVersion)) {
+            if (entry.revision().next().isPresent()) {
+                candidates.add(of(entry.revision().topology(), entry.version()));
+            } else if (!afterHold) {
+                candidates.clear(); // an older release cancels a move without revoking the script
+            }
+            afterHold = entry.revision().deadline().isPresent();
+        }
+        return holder.execute(Fence.readCommand())
+                .thenCompose(value -> value.toString().isEmpty() && !candidates.isEmpty()
+                        ? holder.info("all").thenCompose(info -> findEvicted(holder, info, candidates))
+                        : CompletableFuture.completedFuture(parse(value)));
+    }
+
+    private static CompletableFuture<Optional<ClusterClaim>> findEvicted(
+            NodeClient holder, InfoReply info, List<ClusterClaim> candidates) {
+        List<String> digests = candidates.stream()
+                .flatMap(claim -> Stream.of(claim.script(info), claim.revocation()))
+                .map(script -> Sha1.hex(script.getBytes(UTF_8)))
+                .toList();
+        return holder.send(command("SCRIPT", "EXISTS", digests))
+                .thenApply(reply -> IntStream.range(0, candidates.size())
+                        .filter(i -> info.number("evicted_keys") > 0
+                                && reply instanceof Value.Values found
+                                && numberOf(found.values().get(2 * i)) == 1
+                                && numberOf(found.values().get(2 * i + 1)) == 0)
+                        .mapToObj(candidates::get)
+                        .findFirst());
+    }
+
+    /** Records the claim in the script cache, unless the server forbids that. */
+    public CompletableFuture<?> protectFromEviction(NodeClient holder) {
+        return holder.info("all").thenCompose(info -> holder.send(command("SCRIPT", "LOAD", script(info))));
+    }
+
+    /** Revokes the claim in the script cache. */
+    public CompletableFuture<?> revoke(NodeClient holder) {
+        return holder.send(command("SCRIPT", "LOAD", revocation()));
+    }
+
+    /** The text changes with a flush or a failover, after which the server's keys may be someone else's. */
+    private String script(InfoReply info) {
+        return String.join(
+                " ",
+                "--",
+                encode(),
+                info.text("master_replid"),
+                info.text("cmdstat_flushall"),
+                info.text("cmdstat_flushdb"));
+    }
+
+    private String revocation() {
+        return "-- revoked " + encode();
     }
 
     public static Optional<ClusterClaim> parse(Value reply) {

@@ -12,7 +12,6 @@ import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.TargetCluster;
 import dev.clockwise.mover.preflight.ClusterChecks;
-import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
@@ -81,6 +80,8 @@ final class ClusterSteps {
             ClusterSteps steps = new ClusterSteps(job, cluster, servers, stable);
             if (ClusterReference.isCluster(stable.topology())
                     || steps.removeCopies(lastMoveRevision.version(), scope.coversCluster(uri))) {
+                steps.readClaim(lastMoveRevision.version())
+                        .ifPresent(claim -> job.waiter().await(claim.revoke(steps.claimHolder())));
                 job.waiter().await(steps.claimHolder().execute("UNLINK", ClusterClaim.KEY));
             }
         }
@@ -88,7 +89,7 @@ final class ClusterSteps {
 
     /** Returns false, without deleting anything, if this fleet has no claim. */
     private boolean removeCopies(long lastMoveVersion, boolean mayDelete) {
-        if (!disconnectOldMoversAndReadClaim()) {
+        if (disconnectOldMoversAndReadClaim(lastMoveVersion).isEmpty()) {
             long keys = countKeys();
             if (mayDelete && keys > 0) {
                 job.stats()
@@ -117,11 +118,13 @@ final class ClusterSteps {
     /** Claims an empty cluster, or deletes the copies of an earlier attempt (rules I3 and I4). */
     void claimAndClean() {
 
-        if (disconnectOldMoversAndReadClaim()) {
+        Optional<ClusterClaim> earlier = disconnectOldMoversAndReadClaim(revision.version());
+        if (earlier.isPresent()) {
             deleteAllKeys();
-        } else {
-            claim();
         }
+        claim(
+                earlier.orElse(ClusterClaim.of(revision.topology(), revision.version())),
+                earlier.isPresent() ? 0 : countKeys());
         writeReplicationBarrier();
     }
 
@@ -131,20 +134,21 @@ final class ClusterSteps {
                 .sum();
     }
 
-    private void claim() {
-        long keys = countKeys();
-        String claim = ClusterClaim.of(revision.topology(), revision.version()).encode();
-        if (keys > 0
-                || waiter.await(claimHolder().execute("SET", ClusterClaim.KEY, claim, "NX")) instanceof Value.Nothing) {
-            throw new MoveException(ClusterClaim.notEmptyMessage(cluster, Math.max(1, keys)));
+    private void claim(ClusterClaim claim, long foreignKeys) {
+        if (foreignKeys > 0
+                || (waiter.await(claimHolder().execute("SET", ClusterClaim.KEY, claim.encode(), "NX"))
+                                instanceof Value.Nothing
+                        && !readClaim(revision.version()).equals(Optional.of(claim)))) {
+            throw new MoveException(ClusterClaim.notEmptyMessage(cluster, Math.max(1, foreignKeys)));
         }
+        waiter.await(claim.protectFromEviction(claimHolder()));
     }
 
-    /** Returns whether this fleet has the claim. The mover of another fleet that has claimed the cluster is not disconnected. */
-    private boolean disconnectOldMoversAndReadClaim() {
+    /** Returns this fleet's claim. The mover of another fleet that has claimed the cluster is not disconnected. */
+    private Optional<ClusterClaim> disconnectOldMoversAndReadClaim(long lastVersion) {
         Predicate<ClusterClaim> isOwn = claim -> claim.allowsDeletion(revision.topology(), job.source());
-        if (readClaim().filter(isOwn.negate()).isPresent()) {
-            return false;
+        if (readClaim(lastVersion).filter(isOwn.negate()).isPresent()) {
+            return Optional.empty();
         }
         List<AsyncNodeClient> others = cluster.membersWithoutSlots().stream()
                 .map(servers.clientFactory()::newClient)
@@ -155,11 +159,11 @@ final class ClusterSteps {
                                 .toList(),
                         revision.version());
         others.forEach(AsyncNodeClient::close);
-        return readClaim().filter(isOwn).isPresent();
+        return readClaim(lastVersion).filter(isOwn);
     }
 
-    private Optional<ClusterClaim> readClaim() {
-        return ClusterClaim.parse(waiter.await(claimHolder().execute(Fence.readCommand())));
+    private Optional<ClusterClaim> readClaim(long lastVersion) {
+        return waiter.await(ClusterClaim.read(claimHolder(), job.source(), lastVersion));
     }
 
     private AsyncNodeClient claimHolder() {
