@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
  *
  * <p>A hash, set or sorted set that is seen to change is scanned once more while a {@link DirtyMemberTracker} tracks it.
  * Later passes copy only its dirty members. Its copy is valid after a pass during which the key did not change.
+ *
+ * <p>The expiry of a hash field is reported like a write, so such a pass may never happen. The last pass over a hash with
+ * expiring fields runs in the hold, where no client can write, and ignores these reports. The key remains dirty, in case the hold is released.
  */
 final class BigKeyCopier {
     /** Number of copy attempts after which a key that keeps changing is not retried until its writes are paused. */
@@ -34,16 +38,31 @@ final class BigKeyCopier {
     /** Number of final passes, including the warm-up, that a tracked key may spoil by changing. */
     private static final int MAX_FAILED_FINISHES = 3;
 
+    /** Number of copies in one pause after which a hash with expiring fields is left for the hold. */
+    private static final int MAX_PAUSED_COPIES = 2;
+
     private static final String REPLACED = "it was emptied or replaced";
 
     private static final class Entry {
         BigKey bigKey;
         int attempts;
         int failedFinishes;
+        int pausedCopies;
         long untrackedDigest;
+        final HashWitnesses witnesses = new HashWitnesses();
+
+        /** Whether the key waits for the hold, because a pause does not stop its changes. */
+        boolean deferred;
+
+        /** Whether the copy is valid until the current hold ends, even if the key is dirty. */
+        boolean finished;
 
         Entry(BigKey bigKey) {
             this.bigKey = bigKey;
+        }
+
+        boolean fieldsExpire() {
+            return witnesses.fieldsExpire() && bigKey.type().equals("hash");
         }
     }
 
@@ -54,6 +73,9 @@ final class BigKeyCopier {
     private final Set<Key> stale = new LinkedHashSet<>();
     private final Queue<BigKey> unreported = new ConcurrentLinkedQueue<>();
     private CompletableFuture<Void> pendingWrite = done();
+
+    /** Whether only field expiries can change the key of the running pass. */
+    private boolean ignoresChanges;
 
     BigKeyCopier(CopySource source, DirtyMemberTracker members) {
         this.source = source;
@@ -104,15 +126,30 @@ final class BigKeyCopier {
         return members.abandonReason(key);
     }
 
-    /** Returns the big keys that still need to be copied. The size of a tracked key is that of its dirty members. */
+    /** Returns whether a big key still needs to be copied, and is not deferred. */
+    boolean isPending(Key key) {
+        Entry big = entries.get(key);
+        return big != null && source.needsCopy(key) && !big.deferred && !big.finished;
+    }
+
     List<BigKey> pending() {
-        List<BigKey> pending = new ArrayList<>();
+        return remainingParts((key, big) -> isPending(key));
+    }
+
+    /** Returns the hashes that only {@link #finishTracked} can copy. */
+    List<BigKey> deferred() {
+        return remainingParts((key, big) -> big.deferred);
+    }
+
+    /** Returns the matching keys. The size of a tracked key is that of its dirty members. */
+    private List<BigKey> remainingParts(BiPredicate<Key, Entry> filter) {
+        List<BigKey> parts = new ArrayList<>();
         entries.forEach((key, big) -> {
-            if (source.needsCopy(key)) {
-                pending.add(members.isTracked(key) ? dirtyPart(big.bigKey, members.dirtyCount(key)) : big.bigKey);
+            if (filter.test(key, big)) {
+                parts.add(members.isTracked(key) ? dirtyPart(big.bigKey, members.dirtyCount(key)) : big.bigKey);
             }
         });
-        return pending;
+        return parts;
     }
 
     private static BigKey dirtyPart(BigKey big, long count) {
@@ -122,11 +159,17 @@ final class BigKeyCopier {
 
     /** Copies the stale keys that have not used up their attempts. */
     CompletableFuture<Void> copyWithinAttemptLimit() {
-        return copyStale(MAX_UNPAUSED_ATTEMPTS);
+        return forEach(
+                stale,
+                (key, big) -> big.attempts < MAX_UNPAUSED_ATTEMPTS ? copy(key, big, members.isTracked(key)) : done());
     }
 
     /** Starts tracking the collections that have changed, and copies what can be copied while clients write. */
     CompletableFuture<Void> catchUp() {
+        entries.values().forEach(big -> {
+            big.finished = false;
+            big.pausedCopies = 0;
+        });
         return trackChanged()
                 .thenCompose(ignored -> copyWithinAttemptLimit())
                 .thenCompose(ignored -> trackChanged()) // other keys may have changed during a long copy
@@ -151,31 +194,41 @@ final class BigKeyCopier {
                 : copy(key, big, true).thenCompose(ignored -> reduceDirtyMembers(key, big, count));
     }
 
-    /** Copies the last dirty members of the tracked keys. */
+    /** Copies the last dirty members of the tracked keys, and the deferred keys. The dirty set must be complete. */
     CompletableFuture<Void> finishTracked() {
+        entries.forEach((key, big) -> big.finished = big.fieldsExpire() && !source.needsCopy(key));
         return forEach(
-                stale,
-                (key, big) -> !members.isTracked(key)
+                entries.keySet(),
+                (key, big) -> big.finished || !(big.deferred || (members.isTracked(key) && source.needsCopy(key)))
                         ? done()
-                        : copy(key, big, true).thenRun(() -> {
+                        : copyInHold(key, big).thenRun(() -> {
+                            big.deferred &= big.finished;
                             if (isStale(key) && ++big.failedFinishes == MAX_FAILED_FINISHES) {
                                 members.abandon(key, "it changed while the routers held its writes");
                             }
                         }));
     }
 
+    /** Copies the remaining keys after {@link #finishTracked}. */
     CompletableFuture<Void> copyAll() {
-        return copyStale(Integer.MAX_VALUE);
+        return forEach(entries.keySet(), (key, big) -> isPending(key) ? copyInHold(key, big) : done());
     }
 
-    /** Copies the given keys if they are stale or have been modified since they were copied. */
+    /** Copies the given paused keys if they are pending. */
     CompletableFuture<Void> copyChanged(Set<Key> keys) {
-        return forEach(keys, (key, big) -> source.needsCopy(key) ? copy(key, big, members.isTracked(key)) : done());
+        return forEach(keys, (key, big) -> {
+            big.finished = false;
+            big.deferred |= isPending(key) && big.pausedCopies++ >= MAX_PAUSED_COPIES && big.fieldsExpire();
+            return isPending(key) ? copy(key, big, members.isTracked(key)) : done();
+        });
     }
 
-    private CompletableFuture<Void> copyStale(int maxAttempts) {
-        return forEach(
-                stale, (key, big) -> big.attempts < maxAttempts ? copy(key, big, members.isTracked(key)) : done());
+    private CompletableFuture<Void> copyInHold(Key key, Entry big) {
+        ignoresChanges = big.fieldsExpire();
+        return copy(key, big, members.isTracked(key)).thenRun(() -> {
+            big.finished = ignoresChanges && !isStale(key);
+            ignoresChanges = false;
+        });
     }
 
     private CompletableFuture<Void> forEach(Set<Key> keys, BiFunction<Key, Entry, CompletableFuture<Void>> step) {
@@ -207,27 +260,31 @@ final class BigKeyCopier {
                                 ? done()
                                 : transfer(
                                         "PERSIST",
+                                        big,
                                         snapshot,
                                         new DirtyMemberReader(source.server(), size, offset, tracked.get())));
             }
-            ChunkReader reader = members.isTracked(key)
+            big.witnesses.reset();
+            ChunkReader reader = members.isTracked(key) || ignoresChanges
                     ? ChunkReader.ofChanging(source.server(), size, offset)
                     : ChunkReader.of(source.server(), size, offset);
-            return transfer("UNLINK", snapshot, reader).thenRun(() -> big.untrackedDigest = reader.untrackedDigest());
+            return transfer("UNLINK", big, snapshot, reader)
+                    .thenRun(() -> big.untrackedDigest = reader.untrackedDigest());
         });
     }
 
     /** Runs {@code prepareCommand} on the key at its target, and then writes the reader's chunks there. */
-    private CompletableFuture<Void> transfer(String prepareCommand, KeySnapshot snapshot, ChunkReader reader) {
+    private CompletableFuture<Void> transfer(
+            String prepareCommand, Entry big, KeySnapshot snapshot, ChunkReader reader) {
         Key key = snapshot.key();
         CopyTarget target = source.targetOf(key);
         return target.server()
                 .execute(prepareCommand, key)
                 .thenCompose(unused -> repeatWhile(
-                                () -> reader.hasMore() && !hasUnknownChanges(key), () -> copyChunk(reader, target))
+                                () -> reader.hasMore() && !hasUnknownChanges(key), () -> copyChunk(big, reader, target))
                         .thenCompose(ignored -> pendingWrite)
                         .exceptionallyCompose(error -> CompletableFuture.failedFuture(reader.translateFailure(error))))
-                .thenCompose(ignored -> complete(snapshot, reader, target));
+                .thenCompose(ignored -> complete(big, snapshot, reader, target));
     }
 
     private static boolean usesSameCopyMethod(BigKey a, BigKey b) {
@@ -235,7 +292,7 @@ final class BigKeyCopier {
     }
 
     private boolean hasChanged(Key key) {
-        return source.dirtyTracker().dirtyKeys().contains(key);
+        return !ignoresChanges && source.dirtyTracker().dirtyKeys().contains(key);
     }
 
     private boolean hasUnknownChanges(Key key) {
@@ -243,10 +300,11 @@ final class BigKeyCopier {
     }
 
     /** Reads a chunk while the target writes the previous one. */
-    private CompletableFuture<Void> copyChunk(ChunkReader reader, CopyTarget target) {
+    private CompletableFuture<Void> copyChunk(Entry big, ChunkReader reader, CopyTarget target) {
         long before = source.bytes();
         return source.runBatch(batchSizer, reader::next)
                 .thenCompose(commands -> {
+                    commands.forEach(big.witnesses::record);
                     CompletableFuture<Void> earlier = pendingWrite;
                     if (!hasUnknownChanges(reader.key)) {
                         pendingWrite = source.write(
@@ -258,15 +316,20 @@ final class BigKeyCopier {
     }
 
     /**
-     * Verifies the copy's length and sets its expiry. The expiry comes last, so that a partial copy cannot expire and
+     * Verifies that the copy is intact, and sets its expiry. The expiry comes last, so that a partial copy cannot expire and
      * be recreated.
      */
-    private CompletableFuture<Void> complete(KeySnapshot original, ChunkReader reader, CopyTarget target) {
+    private CompletableFuture<Void> complete(Entry big, KeySnapshot original, ChunkReader reader, CopyTarget target) {
         Key key = original.key();
+        CompletableFuture<Boolean> check = big.fieldsExpire()
+                ? big.witnesses
+                        .anyExistsAt(source.server(), key)
+                        .thenCombine(big.witnesses.anyExistsAt(target.server(), key), Boolean::logicalAnd)
+                : KeySnapshot.readSize(target.server(), key).thenApply(copy -> copy.length() == original.length());
         return source.dirtyTracker()
                 .sync()
-                .thenCombine(KeySnapshot.readSize(target.server(), key), (pong, copy) -> copy)
-                .thenCompose(copy -> {
+                .thenCombine(check, (pong, intact) -> intact)
+                .thenCompose(intact -> {
                     if (reader.isInconsistent()) {
                         members.abandon(key, REPLACED);
                     }
@@ -274,9 +337,12 @@ final class BigKeyCopier {
                         source.dirtyTracker().markDirty(key);
                         return done();
                     }
-                    if (copy.length() != original.length()) {
-                        // Fields may have expired, or the copy was evicted. The key remains stale.
-                        members.abandon(key, "its copy has a different length, as after an expiry or an eviction");
+                    if (!intact) {
+                        members.abandon(
+                                key,
+                                big.fieldsExpire()
+                                        ? "too many of its fields have changed or expired"
+                                        : "its copy has a different length, as after an expiry or an eviction");
                         source.dirtyTracker().markDirty(key);
                         return target.verifyNoDataLoss();
                     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Dirty members are read again rather than replayed, so a superset is harmless: it may include options, and the
  * members of commands that failed or ran in another database. Expiry and eviction are not seen. They only remove
- * members, so the caller detects them by comparing lengths. Confined to the event loop.
+ * members, so the caller detects them by comparing lengths, or with {@link HashWitnesses}. Confined to the event loop.
  */
 final class DirtyMemberTracker {
     private static final long MAX_MEMORY_BYTES = 64 << 20;

@@ -1,0 +1,57 @@
+package dev.clockwise.mover.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.Value;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Proves that a hash was not evicted or expired as a whole since its copy began. If fields expire, lengths cannot show
+ * that, because HLEN counts an expired field until the server deletes it. A witness is a field of the first chunk that
+ * has not been written since, so it exists only if the hash has existed throughout.
+ */
+final class HashWitnesses {
+    private final Set<Key> fields = new LinkedHashSet<>();
+    private boolean chosen;
+    private boolean fieldsExpire;
+
+    /** Starts over for a new full copy. */
+    void reset() {
+        fields.clear();
+        chosen = false;
+    }
+
+    /** Records a command that writes the copy. */
+    void record(byte[][] command) {
+        String name = new String(command[0], UTF_8);
+        fieldsExpire |= name.equals("HPEXPIREAT");
+        if (name.equals("HSET")) {
+            for (int i = 2; i < command.length; i += 2) {
+                if (chosen) {
+                    fields.remove(new Key(command[i]));
+                } else {
+                    fields.add(new Key(command[i]));
+                }
+            }
+            chosen = true;
+        }
+    }
+
+    /** Returns whether any copy of the hash has had a field with an expiry. */
+    boolean fieldsExpire() {
+        return fieldsExpire;
+    }
+
+    CompletableFuture<Boolean> anyExistsAt(CopyConnection server, Key key) {
+        return fields.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : server.send(RespConversions.command(
+                                "HPEXPIRETIME", key, "FIELDS", fields.size(), List.copyOf(fields)))
+                        .thenApply(reply -> reply instanceof Value.Values expiries
+                                && !expiries.values().stream().allMatch(new Value.Number(-2)::equals));
+    }
+}
