@@ -3,13 +3,16 @@ package dev.clockwise.mover.copy;
 import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * A key that would block its server if it were copied with one command. It is copied in chunks if its type allows that.
@@ -20,9 +23,10 @@ import java.util.concurrent.CompletableFuture;
  * @param bytes the approximate memory usage
  * @param whole whether chunking would lose data, so that the key must be copied with one command that blocks both
  *     servers
+ * @param roundTrip the network round-trip time to the servers; zero if unknown
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
-public record BigKey(byte[] key, String type, long elements, long bytes, boolean whole) {
+public record BigKey(byte[] key, String type, long elements, long bytes, boolean whole, Duration roundTrip) {
     /** The element count above which a key is big. */
     public static final int THRESHOLD_ELEMENTS = 2_000;
 
@@ -33,12 +37,20 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
     private static final int MAX_WHOLE_BYTES = 128 << 20;
 
     private static final long NANOS_PER_ELEMENT = 3_000;
+    private static final int ROUND_TRIPS_PER_KEY = 6;
+
+    /** The server time of one chunk while writes are paused. */
+    private static final int PAUSED_CHUNK_MICROS = 2_000;
 
     /**
      * Estimated cost of DUMP and RESTORE per byte of memory. Measured at 6 to 36 ns for arrays, streams and vector
      * sets.
      */
     private static final long NANOS_PER_WHOLE_BYTE = 40;
+
+    public BigKey(byte[] key, String type, long elements, long bytes, boolean whole) {
+        this(key, type, elements, bytes, whole, Duration.ZERO);
+    }
 
     /** Creates a big key that is copied whole only if its type cannot be read in chunks. */
     public BigKey(byte[] key, String type, long elements, long bytes) {
@@ -64,10 +76,39 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
                 .thenApply(ignored -> big);
     }
 
-    /** Returns the estimated copy time on a fast network. */
+    public BigKey withRoundTrip(Duration time) {
+        return new BigKey(key, type, elements, bytes, whole, time);
+    }
+
+    /** Returns the shortest of a few runs of {@code ping}, since any one may be delayed. */
+    public static Duration measureRoundTrip(LongSupplier nanoTime, Runnable ping) {
+        long shortest = Long.MAX_VALUE;
+        for (int i = 0; i < 3; i++) {
+            long start = nanoTime.getAsLong();
+            ping.run();
+            shortest = Math.min(shortest, nanoTime.getAsLong() - start);
+        }
+        return Duration.ofNanos(shortest);
+    }
+
+    /** Returns the estimated copy time while writes are paused. Each chunk takes one round trip. */
     public Duration copyTime() {
+        int cost = type.equals(KeySnapshot.STREAM) && !whole ? StreamChunkReader.ENTRY_COST_FACTOR : 1;
+        long chunks = type.equals(KeySnapshot.STRING)
+                ? bytes / ChunkReader.STRING_CHUNK_BYTES
+                : cost * (elements + bytes / ChunkReader.BYTES_PER_MICRO) / PAUSED_CHUNK_MICROS;
         return CopyProgress.estimate(1, bytes)
-                .plusNanos(elements * NANOS_PER_ELEMENT + (whole ? bytes * NANOS_PER_WHOLE_BYTE : 0));
+                .plusNanos(cost * elements * NANOS_PER_ELEMENT + (whole ? bytes * NANOS_PER_WHOLE_BYTE : 0))
+                .plus(roundTrip.multipliedBy(ROUND_TRIPS_PER_KEY + (whole ? 0 : chunks)));
+    }
+
+    public static Duration totalCopyTime(Collection<BigKey> keys) {
+        return keys.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** Lists the first few names for display. */
+    public static String names(Collection<BigKey> keys) {
+        return Formatting.list(keys.stream().map(BigKey::name).toList(), 5);
     }
 
     /** Returns an error message if the key is too large to be copied. */

@@ -12,13 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one key in chunks. Each chunk yields the commands that recreate it on another server, and updates a digest of
  * the value.
  */
 abstract class ChunkReader {
-    private static final int BYTES_PER_MICRO = 300;
+    static final int BYTES_PER_MICRO = 300;
+    static final int STRING_CHUNK_BYTES = 128 * 1024;
 
     final CopyConnection server;
     final Key key;
@@ -145,7 +147,7 @@ abstract class ChunkReader {
 
     /** Reads a string. The chunk size is fixed, so that equal strings have equal digests. */
     private static final class StringReader extends ChunkReader {
-        private static final int CHUNK_BYTES = 128 * 1024;
+
         private long offset;
 
         StringReader(CopyConnection server, BigKey bigKey) {
@@ -154,12 +156,13 @@ abstract class ChunkReader {
 
         @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
-            return query("GETRANGE", key, offset, offset + CHUNK_BYTES - 1).thenApply(chunk -> {
-                contentDigest.add(offset, chunk);
-                offset += CHUNK_BYTES;
-                setFinished(toArgument(chunk).length < CHUNK_BYTES);
-                return appendCommand("APPEND", List.of(chunk));
-            });
+            return query("GETRANGE", key, offset, offset + STRING_CHUNK_BYTES - 1)
+                    .thenApply(chunk -> {
+                        contentDigest.add(offset, chunk);
+                        offset += STRING_CHUNK_BYTES;
+                        setFinished(toArgument(chunk).length < STRING_CHUNK_BYTES);
+                        return appendCommand("APPEND", List.of(chunk));
+                    });
         }
     }
 
@@ -205,6 +208,7 @@ abstract class ChunkReader {
     /** Reads a hash, set or sorted set with a cursor. */
     private static final class ScanReader extends MemberReader {
         private final ScanCursor cursor;
+        private @Nullable CompletableFuture<Value> nextPage;
 
         ScanReader(CopyConnection server, BigKey bigKey, long clockOffsetMillis, boolean changesTracked) {
             super(server, bigKey, clockOffsetMillis, changesTracked);
@@ -213,14 +217,20 @@ abstract class ChunkReader {
 
         @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
-            return query((Object[]) cursor.nextCommand(elements)).thenCompose(page -> {
+            return (nextPage == null ? readPage(elements) : nextPage).thenCompose(page -> {
                 if (isInconsistent()) {
                     return completedFuture(List.of());
                 }
                 List<Value> found = cursor.advance(page);
                 setFinished(!cursor.hasNext());
+                // The next page shares a round trip with the expiries of this one.
+                nextPage = hasMore() && readsExpiries() ? readPage(elements) : null;
                 return addCommands(found);
             });
+        }
+
+        private CompletableFuture<Value> readPage(int elements) {
+            return query((Object[]) cursor.nextCommand(elements));
         }
     }
 }

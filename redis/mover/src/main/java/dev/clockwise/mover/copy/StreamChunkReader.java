@@ -1,5 +1,6 @@
 package dev.clockwise.mover.copy;
 
+import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
 import static dev.clockwise.mover.copy.AsyncLoops.done;
 import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
 import static dev.clockwise.wire.reply.RespConversions.fieldsOf;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a stream page by page, including its consumer groups. */
 final class StreamChunkReader extends ChunkReader {
     /** The cost of a stream entry relative to a set member. Each entry needs its own XADD. */
-    private static final int ENTRY_COST_FACTOR = 4;
+    static final int ENTRY_COST_FACTOR = 4;
 
     private final boolean withEntries;
     private final Digest groupsDigest = new Digest();
@@ -100,10 +101,12 @@ final class StreamChunkReader extends ChunkReader {
         CompletableFuture<Void> range = withEntries
                 ? query("XRANGE", key, from, last, "COUNT", count).thenAccept(page -> entries.addAll(listOf(page)))
                 : done();
-        return range.thenCompose(unused -> sequentially(
-                        groupNames,
-                        group -> query("XPENDING", key, group, from, last, count)
-                                .thenAccept(page -> pending.put(group, listOf(page)))))
+        return CompletableFuture.allOf(
+                        range,
+                        concurrently(
+                                groupNames,
+                                group -> query("XPENDING", key, group, from, last, count)
+                                        .thenAccept(page -> pending.put(group, listOf(page)))))
                 .thenApply(unused -> {
                     StreamId end = Stream.concat(Stream.of(entries), pending.values().stream())
                             .filter(page -> page.size() == count)

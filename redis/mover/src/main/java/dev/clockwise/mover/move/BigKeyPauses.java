@@ -54,9 +54,9 @@ final class BigKeyPauses {
      * Pauses and copies modified big keys until the remaining changes fit in a short hold (the pause of all moving keys
      * at cutover). Call this after a catch-up.
      */
-    void copyDirtyBigKeys() {
+    void copyDirtyBigKeys(Duration roundTrip) {
         for (int pauses = 0; !copier.dirtyBigKeys().isEmpty(); pauses++) {
-            List<BigKey> keys = slowest(copier.dirtyBigKeys());
+            List<BigKey> keys = slowest(withRoundTrip(copier.dirtyBigKeys(), roundTrip));
             if (pauses == MAX_PAUSES) {
                 throw new MoveException(
                         "the big key " + keys.get(0).name() + " still changes after " + MAX_PAUSES + " pauses: "
@@ -70,6 +70,10 @@ final class BigKeyPauses {
             reportFullCopies(keys); // a reason can also arise during the pause
             catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.elapsedSince(start))));
         }
+    }
+
+    private static List<BigKey> withRoundTrip(List<BigKey> keys, Duration roundTrip) {
+        return keys.stream().map(big -> big.withRoundTrip(roundTrip)).toList();
     }
 
     /**
@@ -86,13 +90,14 @@ final class BigKeyPauses {
     }
 
     private void pause(List<BigKey> keys) {
-        Duration time = keys.stream().map(BigKey::copyTime).reduce(Duration.ZERO, Duration::plus);
+        Duration time = BigKey.totalCopyTime(keys);
+        publisher.pauseLimit().announce(keys);
         beforePause.run();
         reportFullCopies(keys);
         job.stats()
                 .reportNotice("the writes of big keys that keep changing will wait for about "
                         + Formatting.count(time.toMillis()) + " ms: "
-                        + Formatting.list(keys.stream().map(BigKey::name).toList(), MAX_LISTED));
+                        + BigKey.names(keys));
         job.stats().beginStep(Step.PAUSE);
         keys.forEach(big -> paused.add(big.key()));
         publishPause(time);
@@ -117,12 +122,10 @@ final class BigKeyPauses {
         waiter.await(others);
     }
 
-    /** Resumes all writes, ending any pause or hold. */
+    /** Resumes all writes, and waits for the routers, which could otherwise skip to the next pause. */
     void release() {
-        publisher.publish(publisher
-                .lastPublished()
-                .thenCopying(publisher.lastPublished().next().orElseThrow()));
         paused.clear();
+        barrier.awaitVersion(publisher.publishRelease().version(), startVersion);
     }
 
     /** Extends a pause whose deadline is near. */
@@ -130,6 +133,7 @@ final class BigKeyPauses {
         Revision published = publisher.lastPublished();
         Duration reserve = job.options().maxHold();
         if (!published.held().isEmpty()
+                && job.deadlineFor(reserve).isAfter(published.deadline().orElseThrow())
                 && waiter.now()
                         .plus(reserve.dividedBy(2))
                         .isAfter(published.deadline().orElseThrow())) {

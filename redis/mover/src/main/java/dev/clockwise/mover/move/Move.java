@@ -4,6 +4,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copier;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.copy.Participants;
@@ -44,6 +45,7 @@ final class Move implements Cutover.Copy {
     private final @Nullable ClusterSteps clusterSteps;
 
     private boolean hasBigKeys;
+    private Duration roundTrip = Duration.ZERO;
 
     private Move(
             MoveJob job,
@@ -112,6 +114,8 @@ final class Move implements Cutover.Copy {
         }
 
         TargetReplicas replicas = new TargetReplicas(job, servers.targets());
+        roundTrip = BigKey.measureRoundTrip(
+                waiter::nanoTime, () -> waiter.awaitAll(servers.all(), client -> client.execute("PING")));
         stats.beginStep(Step.COPY);
         waiter.setPeriodicTask(this::reportAndCheckLiveness);
         waiter.await(copier.copy());
@@ -134,7 +138,7 @@ final class Move implements Cutover.Copy {
             clusterSteps.requireNoCrossSlotCommands();
         }
         waiter.await(copier.catchUp());
-        pauses.copyDirtyBigKeys();
+        pauses.copyDirtyBigKeys(roundTrip);
         return copier.finalCopyEstimate();
     }
 
@@ -214,7 +218,7 @@ final class Move implements Cutover.Copy {
     private void reportBigKeys() {
         copier.takeNewBigKeys(big -> {
             hasBigKeys = true;
-            job.options().listener().onBigKey(big);
+            job.options().listener().onBigKey(big.withRoundTrip(roundTrip));
         });
     }
 

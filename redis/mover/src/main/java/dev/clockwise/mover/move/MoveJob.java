@@ -27,7 +27,7 @@ record MoveJob(
                 options,
                 waiter,
                 stats,
-                new MovePublisher(source, options.command(), waiter, stats),
+                new MovePublisher(source, options, waiter, stats),
                 new IdentityVerifier(environment.now()));
     }
 
@@ -36,7 +36,9 @@ record MoveJob(
      * After the deadline, any router is allowed to abort the move.
      */
     Instant deadlineFor(Duration work) {
-        return waiter.now().plusMillis(work.plus(options.maxHold()).toMillis());
+        return publisher
+                .pauseLimit()
+                .cap(waiter.now().plusMillis(work.plus(options.maxHold()).toMillis()));
     }
 
     MoveJob withoutForce() {

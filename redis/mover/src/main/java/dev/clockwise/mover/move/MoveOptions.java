@@ -3,6 +3,7 @@ package dev.clockwise.mover.move;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.node.NodeOptions;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -16,6 +17,7 @@ import java.util.function.UnaryOperator;
  *     the hold's deadline is three times this timeout, and at least 3 s
  * @param forced whether to continue if a lagging router would be locked out or a target cannot persist its keys
  * @param waitsForPersistence whether to wait until the targets have persisted the copied keys
+ * @param maxPause how long routers may hold a key's writes without interruption; if empty, derived from the estimate
  */
 public record MoveOptions(
         String command,
@@ -24,7 +26,8 @@ public record MoveOptions(
         MoveListener listener,
         Duration routerTimeout,
         boolean forced,
-        boolean waitsForPersistence) {
+        boolean waitsForPersistence,
+        Optional<Duration> maxPause) {
 
     /** Returns options with the default throttle, no listener, and a router timeout of one second. */
     public static MoveOptions of(String command) {
@@ -35,31 +38,41 @@ public record MoveOptions(
                 new MoveListener() {},
                 Duration.ofSeconds(1),
                 false,
-                true);
+                true,
+                Optional.empty());
     }
 
     public MoveOptions withThrottle(Throttle value) {
-        return new MoveOptions(command, value, nodeOptions, listener, routerTimeout, forced, waitsForPersistence);
+        return new MoveOptions(
+                command, value, nodeOptions, listener, routerTimeout, forced, waitsForPersistence, maxPause);
     }
 
     public MoveOptions withNodeOptions(UnaryOperator<NodeOptions> value) {
-        return new MoveOptions(command, throttle, value, listener, routerTimeout, forced, waitsForPersistence);
+        return new MoveOptions(
+                command, throttle, value, listener, routerTimeout, forced, waitsForPersistence, maxPause);
     }
 
     public MoveOptions withListener(MoveListener value) {
-        return new MoveOptions(command, throttle, nodeOptions, value, routerTimeout, forced, waitsForPersistence);
+        return new MoveOptions(
+                command, throttle, nodeOptions, value, routerTimeout, forced, waitsForPersistence, maxPause);
     }
 
     public MoveOptions withRouterTimeout(Duration value) {
-        return new MoveOptions(command, throttle, nodeOptions, listener, value, forced, waitsForPersistence);
+        return new MoveOptions(command, throttle, nodeOptions, listener, value, forced, waitsForPersistence, maxPause);
     }
 
     public MoveOptions withForce(boolean value) {
-        return new MoveOptions(command, throttle, nodeOptions, listener, routerTimeout, value, waitsForPersistence);
+        return new MoveOptions(
+                command, throttle, nodeOptions, listener, routerTimeout, value, waitsForPersistence, maxPause);
     }
 
     public MoveOptions withWaitForPersistence(boolean value) {
-        return new MoveOptions(command, throttle, nodeOptions, listener, routerTimeout, forced, value);
+        return new MoveOptions(command, throttle, nodeOptions, listener, routerTimeout, forced, value, maxPause);
+    }
+
+    public MoveOptions withMaxPause(Optional<Duration> value) {
+        return new MoveOptions(
+                command, throttle, nodeOptions, listener, routerTimeout, forced, waitsForPersistence, value);
     }
 
     /** Returns the time after which any router may abort a hold. */

@@ -24,6 +24,7 @@ final class MovePublisher {
     private final String command;
     private final MoveWaiter waiter;
     private final MoveStats stats;
+    private final PauseLimit pauseLimit;
 
     /** The last published revision, and any later proposals with an unknown outcome, which may still be applied. */
     private final List<Revision> sent = new ArrayList<>();
@@ -32,9 +33,10 @@ final class MovePublisher {
     private @Nullable Revision cutover;
     private @Nullable Revision holdRevision;
 
-    MovePublisher(TopologySource source, String command, MoveWaiter waiter, MoveStats stats) {
+    MovePublisher(TopologySource source, MoveOptions options, MoveWaiter waiter, MoveStats stats) {
         this.source = source;
-        this.command = command;
+        this.command = options.command();
+        this.pauseLimit = new PauseLimit(options, waiter);
         this.waiter = waiter;
         this.stats = stats;
     }
@@ -78,7 +80,21 @@ final class MovePublisher {
         sent.clear();
         sent.add(next);
         stats.onPublished(next, start);
+        if (next.deadline().isPresent()) {
+            pauseLimit.onPaused(start, this::publishRelease);
+        } else {
+            pauseLimit.reset();
+        }
         return next;
+    }
+
+    /** Ends any pause or hold. The move remains in progress. */
+    Revision publishRelease() {
+        return publish(lastPublished().thenCopying(lastPublished().next().orElseThrow()));
+    }
+
+    PauseLimit pauseLimit() {
+        return pauseLimit;
     }
 
     /** Publishes the new topology (rule M8 in docs/design/resharding.md). */

@@ -67,6 +67,7 @@ final class MoveRetryLoop {
             try {
                 return runRound(current, round >= MAX_ATTEMPTS);
             } catch (RuntimeException e) {
+                job.publisher().pauseLimit().reset();
                 if (job.publisher().isCutoverConfirmed()) {
                     return new SwitchedWithFault(e);
                 }

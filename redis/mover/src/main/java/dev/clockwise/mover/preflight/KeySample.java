@@ -6,6 +6,7 @@ import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +61,10 @@ final class KeySample {
         boolean unexplained = bytes - meanSmallKeyBytes * total > Math.max(MIN_UNEXPLAINED_BYTES, bytes / 10);
         while (client.hasMoreKeys(allKeys ? Long.MAX_VALUE : unexplained ? BIG_KEY_SEARCH_KEYS : DEFAULT_SAMPLE_KEYS)) {
             count(client.nextKeys());
+        }
+        if (!bigKeys.isEmpty()) {
+            Duration roundTrip = BigKey.measureRoundTrip(System::nanoTime, () -> client.call("PING"));
+            bigKeys.replaceAll(big -> big.withRoundTrip(roundTrip));
         }
     }
 

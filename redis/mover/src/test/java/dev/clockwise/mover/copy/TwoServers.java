@@ -40,9 +40,9 @@ abstract class TwoServers {
             return all
             """;
 
-    final RedisServer source = RedisServer.start("--enable-debug-command", "yes");
-    final TestClient atSource = source.connect();
-    final Node from = Node.of("s").withAddress("127.0.0.1:" + source.port());
+    final RedisServer source;
+    final TestClient atSource;
+    final Node from;
     final RedisServer target;
     final TestClient atTarget;
     final Node to;
@@ -54,6 +54,13 @@ abstract class TwoServers {
     }
 
     TwoServers(RedisBinary binaryOfTarget) throws IOException, InterruptedException {
+        this(RedisServer.version(), binaryOfTarget);
+    }
+
+    TwoServers(RedisBinary binaryOfSource, RedisBinary binaryOfTarget) throws IOException, InterruptedException {
+        source = RedisServer.start(binaryOfSource, "--enable-debug-command", "yes");
+        atSource = source.connect();
+        from = Node.of("s").withAddress("127.0.0.1:" + source.port());
         target = RedisServer.start(binaryOfTarget, "--enable-debug-command", "yes");
         atTarget = target.connect();
         to = Node.of("t").withAddress("127.0.0.1:" + target.port());

@@ -41,6 +41,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +55,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +89,7 @@ class MoverTest {
     private TopologySource source = new FixedTopologySource(two);
     private Duration patience = LONG;
     private boolean forced;
+    private Optional<Duration> maxPause = Optional.empty();
 
     /** The death of a mover. It publishes nothing more. */
     private static final class Killed extends Error {
@@ -109,6 +112,7 @@ class MoverTest {
         bigKeys.clear();
         patience = LONG;
         forced = false;
+        maxPause = Optional.empty();
         for (TestClient talk : talks.values()) {
             talk.call("ACL SETUSER default +@all");
             talk.send("CONFIG", "SET", "save", "");
@@ -177,6 +181,57 @@ class MoverTest {
         assertThat(ask(c, "HLEN " + big)).isEqualTo(":50001\r\n");
 
         underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEnds(Status.MOVED, move(two)));
+    }
+
+    /** The target stalls until the release is published. The limit is the default one, or 1 s. */
+    @ParameterizedTest
+    @CsvSource({"PAUSE,1000", "LAST_COPY,1000", "PAUSE,"})
+    void stalledPauseIsReleasedAtTheLimit(Step stalled, @Nullable Long limitMillis) {
+        maxPause = Optional.ofNullable(limitMillis).map(Duration::ofMillis);
+        patience = limitMillis == null ? Duration.ofSeconds(1) : LONG;
+        String big = unusedKey(a, c);
+        ask(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + big);
+        Consumer<Mover> stall = mover -> {
+            ask(
+                    a,
+                    "SET "
+                            + keysOf(three, c).stream()
+                                    .filter(keysOf(two, a)::contains)
+                                    .findFirst()
+                                    .orElseThrow() + " new");
+            ask(c, "CLIENT PAUSE 30000 WRITE");
+        };
+        Consumer<Mover> change = mover -> ask(a, "RPUSH " + big + " late");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        faults.put(Step.PAUSE, stalled == Step.PAUSE ? stall : mover -> faults.put(stalled, stall));
+        faults.put(Step.CANCEL, mover -> {
+            ask(c, "CLIENT UNPAUSE");
+            assertThat(source.current().deadline()).isEmpty();
+        });
+
+        MoveOutcome outcome = move(three);
+
+        assertThat(outcome.problem()).contains("the big key " + big, "released at the limit", "raise --max-pause");
+        assertThat(outcome.attempts()).isOne();
+        assertThat(ask(a, "DEL " + big)).isEqualTo(":1\r\n");
+        assertServes(two);
+    }
+
+    @Test
+    void maxPauseCapsTheDeadlineThatADeadMoverLeaves() {
+        maxPause = Optional.of(Duration.ofSeconds(5));
+        die(Step.SEAL, three);
+        assertThat(source.current().deadline().orElseThrow())
+                .isBeforeOrEqualTo(Instant.now().plusSeconds(6));
+    }
+
+    @Test
+    void maxPauseLimitsTheHoldOfAReplicatedMove() {
+        maxPause = Optional.of(Duration.ofMillis(1));
+        assertThat(run(source, mover -> mover.replicate(two, two.withReplicas(2)))
+                        .problem())
+                .contains("the moving keys were released at the limit of 1 ms");
+        assertServes(two);
     }
 
     /** MONITOR starts only after the first hold has raised the fence. */
@@ -825,6 +880,7 @@ class MoverTest {
                         .withListener(striking)
                         .withRouterTimeout(patience)
                         .withForce(forced)
+                        .withMaxPause(maxPause)
                         .withNodeOptions(MoverTest::patient))) {
             running.set(mover);
             return work.apply(mover);

@@ -1,0 +1,95 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Limits how long routers hold writes without interruption. Consecutive pauses and the hold after them count as one. */
+final class PauseLimit {
+    /** Allows for a slow copy, and for a catch-up that takes several times as long as the copy. */
+    private static final int DEFAULT_FACTOR = 10;
+
+    /** Lets a running mover release the writes before a router aborts the move. */
+    private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(1);
+
+    private final MoveOptions options;
+    private final MoveWaiter waiter;
+    private final Map<Long, BigKey> announced = new LinkedHashMap<>();
+    private @Nullable Instant start;
+    private long startNanos;
+
+    PauseLimit(MoveOptions options, MoveWaiter waiter) {
+        this.options = options;
+        this.waiter = waiter;
+    }
+
+    /** Warns of big keys whose estimated pause exceeds an explicit limit. The slowest key must come first. */
+    static List<PreflightFinding> check(MoveOptions options, List<BigKey> keys) {
+        List<BigKey> slow = keys.stream()
+                .filter(big -> options.maxPause()
+                        .filter(limit -> big.copyTime().compareTo(limit) > 0)
+                        .isPresent())
+                .toList();
+        return slow.isEmpty()
+                ? List.of()
+                : List.of(new PreflightFinding(
+                        PreflightFinding.Level.WARNING,
+                        "max-pause",
+                        "the big key " + BigKey.names(slow) + " may need a pause of "
+                                + Formatting.count(slow.get(0).copyTime().toMillis())
+                                + " ms, so the move can fail if clients write it: raise --max-pause"));
+    }
+
+    /** Records the keys that the next pause or hold copies. Each key extends the default limit only once. */
+    void announce(List<BigKey> keys) {
+        keys.forEach(big -> announced.merge(
+                Revision.digest(big.key()), big, BinaryOperator.maxBy(Comparator.comparing(BigKey::copyTime))));
+    }
+
+    /** Empty by default for a hold without big keys, which its deadline limits. */
+    private Optional<Duration> limit() {
+        Duration byDefault = BigKey.totalCopyTime(announced.values())
+                .multipliedBy(DEFAULT_FACTOR)
+                .plus(options.maxHold());
+        return options.maxPause().or(() -> announced.isEmpty() ? Optional.empty() : Optional.of(byDefault));
+    }
+
+    /** Caps the deadline of a pause or hold, so that routers enforce the limit if the mover dies. */
+    Instant cap(Instant deadline) {
+        Instant from = (start == null ? waiter.now() : start).plus(DEADLINE_MARGIN);
+        return limit().map(limit -> from.plusMillis(limit.toMillis()))
+                .filter(deadline::isAfter)
+                .orElse(deadline);
+    }
+
+    /** Starts or continues a pause. At the limit, the mover's current wait runs {@code release} and fails. */
+    void onPaused(long sentAtNanos, Runnable release) {
+        if (start == null) {
+            start = waiter.now();
+            startNanos = sentAtNanos;
+        }
+        limit().ifPresent(limit -> waiter.setTimeout(startNanos, limit, () -> {
+            String keys = announced.isEmpty() ? "the moving keys" : "the big key " + BigKey.names(announced.values());
+            release.run();
+            throw new MoveException("writes to " + keys + " were released at the limit of "
+                    + Formatting.count(limit.toMillis()) + " ms: raise --max-pause, or move when clients write less");
+        }));
+    }
+
+    void reset() {
+        start = null;
+        announced.clear();
+        waiter.clearTimeout();
+    }
+}
