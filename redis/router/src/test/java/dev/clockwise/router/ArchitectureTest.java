@@ -28,6 +28,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise.router.health",
                         "dev.clockwise.router.node",
+                        "dev.clockwise.router.batch",
                         "dev.clockwise.router.sentinel",
                         "dev.clockwise.router.fence",
                         "dev.clockwise.router.identity",

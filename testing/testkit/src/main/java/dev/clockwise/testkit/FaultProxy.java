@@ -46,6 +46,7 @@ public final class FaultProxy implements AutoCloseable {
     private volatile int targetPort;
     private volatile boolean closed;
     private final AtomicInteger acceptedCount = new AtomicInteger();
+    private final AtomicInteger requestChunks = new AtomicInteger();
     private volatile int openCount;
     private @Nullable ServerSocketChannel listener;
     private NetworkFault fault = NetworkFault.NONE;
@@ -155,6 +156,11 @@ public final class FaultProxy implements AutoCloseable {
         return acceptedCount.get();
     }
 
+    /** Returns how many chunks of requests have been read. A client that awaits each reply causes at least one per request. */
+    public int requestChunks() {
+        return requestChunks.get();
+    }
+
     /** Returns the number of currently open connections. */
     public int openConnections() {
         return openCount;
@@ -247,7 +253,8 @@ public final class FaultProxy implements AutoCloseable {
             SocketChannel target = SocketChannel.open();
             target.configureBlocking(false);
             boolean reachable = tryConnect(target);
-            ProxiedConnection connection = new ProxiedConnection(client, target, selector);
+            ProxiedConnection connection =
+                    new ProxiedConnection(client, target, selector, requestChunks::incrementAndGet);
             acceptedCount.incrementAndGet();
             if (reachable) {
                 connections.add(connection);

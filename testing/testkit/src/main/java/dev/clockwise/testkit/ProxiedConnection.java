@@ -20,6 +20,7 @@ final class ProxiedConnection {
     private final SocketChannel target;
     private final SelectionKey clientKey;
     private final SelectionKey targetKey;
+    private final Runnable onRequestChunk;
     private final Direction requests = new Direction();
     private final Direction replies = new Direction();
 
@@ -45,7 +46,9 @@ final class ProxiedConnection {
         private long dueNanos;
     }
 
-    ProxiedConnection(SocketChannel client, SocketChannel target, Selector selector) throws IOException {
+    ProxiedConnection(SocketChannel client, SocketChannel target, Selector selector, Runnable onRequestChunk)
+            throws IOException {
+        this.onRequestChunk = onRequestChunk;
         this.client = client;
         this.target = target;
         client.configureBlocking(false);
@@ -167,6 +170,9 @@ final class ProxiedConnection {
         direction.reachedEof = count < 0;
         if (count <= 0) {
             return false;
+        }
+        if (isRequest) {
+            onRequestChunk.run();
         }
         if (shouldDiscard(isRequest)) {
             corrupted = true;

@@ -5,6 +5,7 @@ import static dev.clockwise.wire.reply.RespConversions.toArgument;
 
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
@@ -26,14 +27,19 @@ final class BatchReader {
 
     private static final long NO_EXPIRY = -1;
     private static final int BYTES_PER_MICRO = 600;
+    private static final int MIN_SCRIPT_KEYS = 16;
     private static final double MIN_STRING_SHARE = 0.75;
     private static final byte[] GETRANGE = toArgument("GETRANGE");
     private static final byte[] PEXPIRETIME = toArgument("PEXPIRETIME");
     private static final byte[] ZERO = toArgument(0);
 
     private final CopyConnection server;
-    private final Deque<Key> queue;
     private final Consumer<Key> markClean;
+    private final Deque<Key> queue = new ArrayDeque<>();
+
+    /** The keys that a pipeline could not read. */
+    private final Deque<Key> scriptQueue = new ArrayDeque<>();
+
     private boolean mostlyStrings;
     private long meanStringBytes;
     private boolean hasExpiringKeys;
@@ -41,52 +47,62 @@ final class BatchReader {
     /** Set if the server rejects PEXPIRETIME, as Redis 6.2 does. */
     private boolean lacksExpireTime;
 
-    /** The number of keys at the head of the queue that a pipeline could not read. */
-    private int keysForScript;
+    private int pipelineKeys = MIN_SCRIPT_KEYS;
 
-    private int batchSize = 16;
+    /** The number of keys that the script is given. It reads as many of them as fit in its time budget. */
+    private int scriptKeys = 3 * MIN_SCRIPT_KEYS;
 
-    BatchReader(CopyConnection server, Deque<Key> queue, Consumer<Key> markClean) {
+    BatchReader(CopyConnection server, Consumer<Key> markClean) {
         this.server = server;
-        this.queue = queue;
         this.markClean = markClean;
     }
 
-    /** Returns the number of keys that fill a batch. */
-    int batchSize() {
-        return batchSize;
+    void add(Key key) {
+        queue.add(key);
     }
 
-    /** Reads keys from the head of the queue within a time budget, and removes the ones that it returns. The result may be empty. */
+    int queuedKeys() {
+        return queue.size() + scriptQueue.size();
+    }
+
+    boolean hasFullBatch() {
+        return queue.size() >= (usesPipeline() ? pipelineKeys : scriptKeys) || scriptQueue.size() >= scriptKeys;
+    }
+
+    private boolean usesPipeline() {
+        return mostlyStrings && !(hasExpiringKeys && lacksExpireTime);
+    }
+
+    /**
+     * Reads queued keys within a time budget. Keys that it takes but cannot read are queued again, so the result may be
+     * empty. Reads may overlap.
+     */
     CompletableFuture<List<KeySnapshot>> read(int micros, int maxKeys, boolean byElements) {
-        if (mostlyStrings && keysForScript == 0 && !(hasExpiringKeys && lacksExpireTime)) {
-            batchSize = (int) Math.min(
-                    maxKeys,
-                    1
-                            + (long) micros
-                                    * BYTES_PER_MICRO
-                                    / ((hasExpiringKeys ? 2L : 1L) * BYTES_PER_MICRO + meanStringBytes));
-            return readStrings(cleanHead(batchSize));
+        boolean fromScriptQueue = queue.isEmpty() || scriptQueue.size() >= scriptKeys;
+        if (usesPipeline() && !fromScriptQueue) {
+            long bytesPerKey = (hasExpiringKeys ? 2L : 1L) * BYTES_PER_MICRO + meanStringBytes;
+            pipelineKeys = (int) Math.min(maxKeys, 1 + (long) micros * BYTES_PER_MICRO / bytesPerKey);
+            return readStrings(take(queue, pipelineKeys));
         }
-        int limit = keysForScript > 0 ? keysForScript : 2 * batchSize + 16;
-        List<Key> keys = cleanHead(Math.min(Math.min(maxKeys, limit), KeySnapshot.maxKeysFor(micros)));
+        Deque<Key> from = fromScriptQueue ? scriptQueue : queue;
+        List<Key> keys = take(from, Math.min(Math.min(maxKeys, scriptKeys), KeySnapshot.maxKeysFor(micros)));
         return (byElements
                         ? KeySnapshot.readElements(server, keys, micros)
                         : KeySnapshot.readValues(server, keys, micros))
                 .thenApply(snapshots -> {
-                    snapshots.forEach(snapshot -> queue.remove());
-                    if (keysForScript > 0) {
-                        keysForScript -= snapshots.size();
-                    } else {
-                        batchSize = snapshots.size();
+                    from.addAll(keys.subList(snapshots.size(), keys.size()));
+                    scriptKeys = snapshots.size() < keys.size()
+                            ? snapshots.size() + MIN_SCRIPT_KEYS
+                            : Math.max(scriptKeys, 2 * keys.size());
+                    if (!fromScriptQueue) {
                         recordMix(snapshots, snapshots.size());
                     }
                     return snapshots;
                 });
     }
 
-    private List<Key> cleanHead(int count) {
-        List<Key> keys = KeySnapshot.first(queue, count);
+    private List<Key> take(Deque<Key> from, int count) {
+        List<Key> keys = KeySnapshot.take(from, count);
         keys.forEach(markClean);
         return keys;
     }
@@ -95,28 +111,29 @@ final class BatchReader {
     private CompletableFuture<List<KeySnapshot>> readStrings(List<Key> keys) {
         int maxBytes = Math.min(BigKey.THRESHOLD_BYTES, MAX_PIPELINE_BYTES / keys.size());
         byte[] lastOffset = toArgument(maxBytes); // inclusive, so a longer string returns one byte too many
+        boolean withExpiries = hasExpiringKeys;
         List<byte[][]> commands = new ArrayList<>(1 + 2 * keys.size());
         commands.add(command("INFO", "keyspace"));
         for (Key key : keys) {
             commands.add(new byte[][] {GETRANGE, key.bytes(), ZERO, lastOffset});
-            if (hasExpiringKeys) {
+            if (withExpiries) {
                 commands.add(new byte[][] {PEXPIRETIME, key.bytes()});
             }
         }
         return server.pipeline(commands).thenApply(replies -> {
-            boolean withExpiries = hasExpiringKeys;
             hasExpiringKeys =
                     !InfoReply.parse(replies.get(0).toString()).text("db0").contains(",expires=0,");
-            return hasExpiringKeys && !withExpiries
-                    ? List.of()
-                    : takeStrings(keys, replies.listIterator(1), withExpiries, maxBytes);
+            if (hasExpiringKeys && !withExpiries) {
+                queue.addAll(keys);
+                return List.of();
+            }
+            return takeStrings(keys, replies.listIterator(1), withExpiries, maxBytes);
         });
     }
 
-    /** Returns the complete strings. Keys that are missing, empty, too long or of another type stay queued for the script. */
+    /** Returns the complete strings. Keys that are missing, empty, too long or of another type are queued for the script. */
     private List<KeySnapshot> takeStrings(List<Key> keys, Iterator<Value> replies, boolean withExpiries, int maxBytes) {
         List<KeySnapshot> snapshots = new ArrayList<>(keys.size());
-        keys.forEach(key -> queue.remove());
         for (Key key : keys) {
             Value value = replies.next();
             long expiry = withExpiries ? expiryOf(replies.next()) : NO_EXPIRY;
@@ -127,8 +144,7 @@ final class BatchReader {
                     && expiry <= MAX_EXPIRY) {
                 snapshots.add(new KeySnapshot(key, KeySnapshot.STRING, expiry, text.bytes(), null, null));
             } else {
-                queue.addFirst(key);
-                keysForScript++;
+                scriptQueue.add(key);
             }
         }
         recordMix(snapshots, keys.size());

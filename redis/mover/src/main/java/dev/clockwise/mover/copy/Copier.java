@@ -8,6 +8,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.fleet.MovingKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,6 +117,7 @@ public final class Copier implements AutoCloseable {
                 throttle,
                 rateLimiter,
                 abortSignal,
+                sources.size(),
                 memoryPerSet,
                 this::onProgress);
         targets.forEach(
@@ -276,23 +278,21 @@ public final class Copier implements AutoCloseable {
      */
     private CompletableFuture<Void> countAtTarget(
             String targetServer, CopyTarget target, AtomicLong counted, List<Key> unexpected) {
-        KeyScanner scan = new KeyScanner(clientFactory, target.server(), throttle);
-        scan.enablePrefetch();
-        return repeatWhile(
-                scan::hasMore,
-                () -> scan.next(name -> {
-                    String from = moving.fromServer(name);
-                    CopySource source = sources.get(from);
-                    if (source != null
-                            && !from.equals(targetServer)
-                            && moving.toServer(name).equals(targetServer)) {
-                        counted.incrementAndGet();
-                        Key key = new Key(name);
-                        if (!source.ledger().markSeen(key) && unexpected.size() < MAX_UNEXPECTED_KEYS) {
-                            unexpected.add(key);
-                        }
-                    }
-                }));
+        BatchScheduler scheduler = BatchSizer.newScheduler(clientFactory, throttle);
+        KeyScanner scan = new KeyScanner(target.server(), scheduler, throttle);
+        return scheduler.run(() -> scan.startPage(name -> {
+            String from = moving.fromServer(name);
+            CopySource source = sources.get(from);
+            if (source != null
+                    && !from.equals(targetServer)
+                    && moving.toServer(name).equals(targetServer)) {
+                counted.incrementAndGet();
+                Key key = new Key(name);
+                if (!source.ledger().markSeen(key) && unexpected.size() < MAX_UNEXPECTED_KEYS) {
+                    unexpected.add(key);
+                }
+            }
+        }));
     }
 
     private CompletableFuture<Long> compareAt(CopySource source, List<Key> unexpected) {
@@ -301,9 +301,10 @@ public final class Copier implements AutoCloseable {
         unexpected.stream().filter(key -> source.isMovingOut(key.bytes())).forEach(keys::add);
         // Also sample directly from the source, to detect keys that the copier has missed entirely.
         KeyScanner scan = source.newScan();
-        return repeatWhile(
-                        () -> scan.hasMore() && scan.scannedKeys() < SOURCE_SAMPLE_KEYS,
-                        () -> scan.next(name -> {
+        return source.scheduler()
+                .run(() -> scan.scannedKeys() >= SOURCE_SAMPLE_KEYS
+                        ? null
+                        : scan.startPage(name -> {
                             if (source.isMovingOut(name) && !source.bigKeys().isBig(new Key(name))) {
                                 keys.add(new Key(name));
                             }

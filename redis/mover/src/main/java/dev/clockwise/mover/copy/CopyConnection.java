@@ -65,9 +65,13 @@ record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implement
 
     /** Returns the server's current time in epoch milliseconds. */
     CompletableFuture<Long> timeMillis() {
+        return timeMicros().thenApply(micros -> micros / 1000);
+    }
+
+    CompletableFuture<Long> timeMicros() {
         return execute("TIME")
-                .thenApply(time -> numberOf(listOf(time).get(0)) * 1000
-                        + numberOf(listOf(time).get(1)) / 1000);
+                .thenApply(time -> numberOf(listOf(time).get(0)) * 1_000_000
+                        + numberOf(listOf(time).get(1)));
     }
 
     @Override

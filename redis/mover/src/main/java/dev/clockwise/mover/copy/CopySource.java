@@ -2,17 +2,16 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
 import static dev.clockwise.mover.copy.AsyncLoops.done;
-import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
 import static dev.clockwise.wire.reply.RespConversions.numberOf;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.batch.BatchScheduler;
+import dev.clockwise.router.batch.CopyWindow;
 import dev.clockwise.router.fleet.MovingKeys;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +19,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the moving keys of one source server. It reads the next batch while the targets write the previous one. A key
- * that is modified during the copy is dirty, and must be copied again.
+ * Copies the moving keys of one source server. A key that is modified during the copy is dirty, and must be copied
+ * again.
+ *
+ * <p>Several batches are in flight. They are read on one connection and written in the order of the replies, so an older
+ * value never overwrites a newer one.
  */
 final class CopySource {
     private static final int SAMPLE_KEYS = 64;
@@ -37,6 +40,7 @@ final class CopySource {
             Throttle throttle,
             CopyRateLimiter rateLimiter,
             AbortSignal abortSignal,
+            int sourceCount,
             long memoryPerSet,
             Runnable onProgress) {}
 
@@ -45,6 +49,8 @@ final class CopySource {
     private final CopyConnection server;
     private final DirtyKeyTracker dirtyTracker;
     private final DirtyMemberTracker dirtyMembers;
+    private final BatchScheduler scheduler;
+    private final CopyWindow copyWindow;
     private final KeyScanner scan;
     private final BatchSizer batchSizer;
     private final BatchReader reader;
@@ -52,9 +58,7 @@ final class CopySource {
     private final ExpiryTracker expiries;
     private final BigKeyCopier bigKeys;
     private final Map<CopyTarget, ClockSkew> clockSkews = new LinkedHashMap<>();
-    private final Deque<Key> queue = new ArrayDeque<>();
     private VerificationSample sample = new VerificationSample(SAMPLE_KEYS);
-    private CompletableFuture<Void> pendingWrite = done();
     private boolean cache;
 
     /** Whether collections are read element by element. Set once a target has rejected this server's DUMP format. */
@@ -73,20 +77,22 @@ final class CopySource {
         this.dirtyTracker = new DirtyKeyTracker(
                 shared.clientFactory(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
         this.dirtyMembers = new DirtyMemberTracker(shared.clientFactory(), node, shared.memoryPerSet() / 4);
+        this.scheduler = BatchSizer.newScheduler(shared.clientFactory(), shared.throttle());
+        this.copyWindow = new CopyWindow(shared.sourceCount(), 2); // one batch is read while another is written
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
-        this.reader = new BatchReader(server, queue, dirtyTracker::markClean);
+        this.reader = new BatchReader(server, dirtyTracker::markClean);
         this.ledger = new KeyLedger(shared.memoryPerSet());
         this.expiries = new ExpiryTracker(server, ledger);
         this.bigKeys = new BigKeyCopier(this, dirtyMembers);
     }
 
     KeyScanner newScan() {
-        return new KeyScanner(shared.clientFactory(), server, shared.throttle());
+        return new KeyScanner(server, scheduler, shared.throttle());
     }
 
     BatchSizer newBatchSizer() {
-        return new BatchSizer(shared.clientFactory(), server, shared.throttle());
+        return new BatchSizer(server, shared.throttle());
     }
 
     /**
@@ -129,54 +135,50 @@ final class CopySource {
 
     /** Copies every moving key once. Dirty keys are deferred unless they approach the memory limit. */
     CompletableFuture<Void> copyAll() {
-        return repeatWhile(
-                        scan::hasMore,
-                        () -> scan.next(this::onScanned).thenCompose(page -> {
-                            shared.onProgress().run();
-                            return dirtyTracker.isNearMemoryLimit()
-                                    ? copyDirty()
-                                    : repeatWhile(() -> queue.size() >= reader.batchSize(), this::copyBatch);
-                        }))
-                .thenCompose(ignored -> copyQueue());
+        return scheduler.run(() -> reader.hasFullBatch() || !scan.hasMore() ? startBatch() : startPage());
+    }
+
+    private @Nullable CompletableFuture<?> startPage() {
+        CompletableFuture<?> page = scan.startPage(this::onScanned);
+        if (page != null && dirtyTracker.isNearMemoryLimit()) {
+            dirtyTracker.dirtyKeys().forEach(reader::add);
+        }
+        shared.onProgress().run();
+        return page;
     }
 
     private void onScanned(byte[] key) {
         if (isMovingOut(key)) {
             movingKeysFound++;
-            queue.add(new Key(key));
+            reader.add(new Key(key));
         }
     }
 
     /** Copies the small keys that are currently dirty. */
     CompletableFuture<Void> copyDirty() {
-        queue.addAll(dirtyTracker.dirtyKeys());
-        return copyQueue();
+        dirtyTracker.dirtyKeys().forEach(reader::add);
+        return scheduler.run(this::startBatch);
     }
 
     CompletableFuture<Void> copyDirtyIfNearLimit() {
         return dirtyTracker.isNearMemoryLimit() ? copyDirty() : done();
     }
 
-    private CompletableFuture<Void> copyQueue() {
-        return repeatWhile(() -> !queue.isEmpty(), this::copyBatch)
-                .thenCompose(ignored -> pendingWrite)
-                .thenCompose(
-                        written -> queue.isEmpty() ? done() : copyQueue()); // keys with a rejected DUMP were requeued
-    }
-
-    private CompletableFuture<Void> copyBatch() {
+    private @Nullable CompletableFuture<?> startBatch() {
+        if (reader.queuedKeys() == 0 || !copyWindow.hasRoom()) {
+            return null;
+        }
         boolean readByElements = byElements;
-        return runBatch(
-                        batchSizer,
-                        micros ->
-                                reader.read(micros, shared.rateLimiter().limitBatch(Integer.MAX_VALUE), readByElements))
-                .thenCompose(snapshots -> {
-                    CompletableFuture<Void> earlier = pendingWrite;
-                    long before = bytes;
-                    pendingWrite = store(snapshots, readByElements);
-                    long sentBytes = bytes - before;
-                    return earlier.thenCompose(written -> throttle(snapshots.size(), sentBytes));
-                });
+        int maxKeys = shared.rateLimiter().limitBatch(Integer.MAX_VALUE);
+        CompletableFuture<List<KeySnapshot>> read =
+                scheduler.track(runBatch(batchSizer, micros -> reader.read(micros, maxKeys, readByElements)));
+        return copyWindow.track(read.thenCompose(snapshots -> {
+            long before = bytes;
+            CompletableFuture<Void> written = store(snapshots, readByElements);
+            long sentBytes = bytes - before;
+            scheduler.pauseUntil(throttle(snapshots.size(), sentBytes));
+            return written.thenApply(ignored -> sentBytes);
+        }));
     }
 
     private CompletableFuture<Void> store(List<KeySnapshot> snapshots, boolean readByElements) {
@@ -217,7 +219,7 @@ final class CopySource {
                         .forEach(item -> target.failUnsupported(rejectedKey, item.type()));
             }
             byElements = true;
-            queue.add(rejectedKey);
+            reader.add(rejectedKey);
         });
     }
 
@@ -273,7 +275,8 @@ final class CopySource {
     /** Returns the estimated number of moving keys that have not been read yet. */
     long unreadKeyCount() {
         return scan.hasMore()
-                ? queue.size() + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.scannedKeys()))
+                ? reader.queuedKeys()
+                        + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.scannedKeys()))
                 : 0;
     }
 
@@ -288,11 +291,15 @@ final class CopySource {
 
     /** Returns the number of small keys that need to be copied, excluding unread ones. */
     long dirtyCount() {
-        return Math.max(dirtyTracker.dirtyKeys().size(), scan.hasMore() ? 0 : queue.size());
+        return Math.max(dirtyTracker.dirtyKeys().size(), scan.hasMore() ? 0 : reader.queuedKeys());
     }
 
     CopyConnection server() {
         return server;
+    }
+
+    BatchScheduler scheduler() {
+        return scheduler;
     }
 
     DirtyKeyTracker dirtyTracker() {

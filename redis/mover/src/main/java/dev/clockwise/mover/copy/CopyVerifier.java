@@ -3,7 +3,6 @@ package dev.clockwise.mover.copy;
 import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
 import static dev.clockwise.mover.copy.AsyncLoops.done;
 import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
-import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
 
 import dev.clockwise.inspect.client.MoveException;
 import java.util.ArrayDeque;
@@ -16,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the keys of one source with their copies while clients are writing. A mismatch is an error only if the key
@@ -25,12 +25,16 @@ final class CopyVerifier {
     /** A cluster member runs one script per key, so the time budget does not limit its batch. */
     private static final int CLUSTER_BATCH_KEYS = 16;
 
+    private static final int MAX_BATCHES_IN_FLIGHT = 8;
+
     /** A mismatch. {@code expiry} is the earliest expiry of the key or its fields, by the source's clock. */
-    private record Suspect(Key key, String difference, long expiry, boolean missing) {}
+    private record Suspect(CopyTarget target, Key key, String difference, long expiry, boolean missing) {}
 
     private final CopySource source;
     private final BatchSizer batchSizer;
     private final List<Suspect> suspects = new ArrayList<>();
+    private final Map<CopyTarget, Deque<Key>> byTarget = new LinkedHashMap<>();
+    private int batchesInFlight;
     private long compared;
 
     CopyVerifier(CopySource source) {
@@ -40,37 +44,45 @@ final class CopyVerifier {
 
     /** Compares the keys and returns how many were compared. The future fails on a confirmed mismatch. */
     CompletableFuture<Long> compare(Collection<Key> keys) {
-        Map<CopyTarget, Deque<Key>> byTarget = new LinkedHashMap<>();
         for (Key key : keys) {
             if (!source.needsCopy(key)) {
                 byTarget.computeIfAbsent(source.targetOf(key), unused -> new ArrayDeque<>())
                         .add(key);
             }
         }
-        return sequentially(
-                        byTarget.entrySet(),
-                        entry -> repeatWhile(
-                                        () -> !entry.getValue().isEmpty(),
-                                        () -> compareBatch(entry.getKey(), entry.getValue()))
-                                .thenCompose(ignored -> confirmSuspects(entry.getKey())))
+        return source.scheduler()
+                .run(this::startBatch)
+                .thenCompose(ignored -> confirmSuspects())
                 .thenApply(ignored -> compared);
     }
 
-    private CompletableFuture<Void> compareBatch(CopyTarget target, Deque<Key> remaining) {
-        return source.runBatch(batchSizer, micros -> {
-            List<Key> keys = KeySnapshot.first(
-                    remaining,
-                    target.server().client().isClusterMember() ? CLUSTER_BATCH_KEYS : KeySnapshot.maxKeysFor(micros));
-            CompletableFuture<List<KeySnapshot>> atSource = KeySnapshot.readValues(source.server(), keys, micros);
-            CompletableFuture<List<KeySnapshot>> atTarget = KeySnapshot.readValues(target.server(), keys, micros);
-            return atSource.thenCompose(originals -> atTarget.thenCompose(copies -> {
-                Iterator<KeySnapshot> copy = copies.iterator();
-                return concurrently(originals.subList(0, Math.min(originals.size(), copies.size())), original -> {
-                    remaining.remove();
-                    return compareKey(target, original, copy.next());
-                });
-            }));
-        });
+    private @Nullable CompletableFuture<?> startBatch() {
+        for (Map.Entry<CopyTarget, Deque<Key>> entry : byTarget.entrySet()) {
+            if (!entry.getValue().isEmpty() && batchesInFlight < MAX_BATCHES_IN_FLIGHT) {
+                batchesInFlight++;
+                return source.runBatch(batchSizer, micros -> compareBatch(entry.getKey(), entry.getValue(), micros))
+                        .thenRun(() -> batchesInFlight--);
+            }
+        }
+        return null;
+    }
+
+    private CompletableFuture<Void> compareBatch(CopyTarget target, Deque<Key> remaining, int micros) {
+        List<Key> keys = KeySnapshot.take(
+                remaining,
+                target.server().client().isClusterMember() ? CLUSTER_BATCH_KEYS : KeySnapshot.maxKeysFor(micros));
+        CompletableFuture<List<KeySnapshot>> atSource =
+                source.scheduler().track(KeySnapshot.readValues(source.server(), keys, micros));
+        CompletableFuture<List<KeySnapshot>> atTarget = KeySnapshot.readValues(target.server(), keys, micros);
+        return atSource.thenCompose(originals -> atTarget.thenCompose(copies -> {
+            int read = Math.min(originals.size(), copies.size());
+            remaining.addAll(keys.subList(read, keys.size()));
+            Iterator<KeySnapshot> copy = copies.iterator();
+            CompletableFuture<Void> checked =
+                    concurrently(originals.subList(0, read), original -> compareKey(target, original, copy.next()));
+            source.scheduler().pauseUntil(checked); // comparing elements needs further reads
+            return checked;
+        }));
     }
 
     private CompletableFuture<Void> compareKey(CopyTarget target, KeySnapshot original, KeySnapshot copy) {
@@ -83,9 +95,9 @@ final class CopyVerifier {
         if (!original.type().equals(copy.type())) {
             String difference =
                     copy.isAbsent() ? "is missing" : original.isAbsent() ? "should not exist" : "has a different type";
-            suspects.add(new Suspect(key, difference, expiry, copy.isAbsent()));
+            suspects.add(new Suspect(target, key, difference, expiry, copy.isAbsent()));
         } else if (Math.abs(sourceExpiry - targetExpiry) > skew.toleranceMillis()) {
-            suspects.add(new Suspect(key, "has a different expiry", Long.MAX_VALUE, false));
+            suspects.add(new Suspect(target, key, "has a different expiry", Long.MAX_VALUE, false));
         } else if (original.bigKeyDetails() != null
                 || copy.bigKeyDetails() != null
                 || !Arrays.equals(original.value(), copy.value())) {
@@ -119,28 +131,28 @@ final class CopyVerifier {
                     long earliest = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
                     return KeySnapshot.readSize(target.server(), key)
                             .thenAccept(current -> suspects.add(
-                                    new Suspect(key, "has a different value", earliest, current.isAbsent())));
+                                    new Suspect(target, key, "has a different value", earliest, current.isAbsent())));
                 });
     }
 
-    private CompletableFuture<Void> confirmSuspects(CopyTarget target) {
+    private CompletableFuture<Void> confirmSuspects() {
         if (suspects.isEmpty()) {
             return done();
         }
         return source.syncDirtyKeys()
-                .thenCompose(complete -> target.verifyNoDataLoss())
+                .thenCompose(complete -> concurrently(byTarget.keySet(), CopyTarget::verifyNoDataLoss))
                 .thenCompose(unused -> source.server().timeMillis())
                 .thenAccept(now -> {
                     suspects.removeIf(suspect -> source.needsCopy(suspect.key())
                             || suspect.expiry()
-                                    <= now + source.clockSkew(target).toleranceMillis()
-                            || (suspect.missing() && target.evicted() > 0));
+                                    <= now + source.clockSkew(suspect.target()).toleranceMillis()
+                            || (suspect.missing() && suspect.target().evicted() > 0));
                     if (!suspects.isEmpty()) {
                         Suspect first = suspects.get(0);
                         throw new MoveException(
                                 "the copy differs from " + source.server() + ": the key \"" + first.key() + "\" "
                                         + first.difference()
-                                        + " at " + target.server() + " (differences: " + suspects.size()
+                                        + " at " + first.target().server() + " (differences: " + suspects.size()
                                         + "); check that no client writes there without a router");
                     }
                 });

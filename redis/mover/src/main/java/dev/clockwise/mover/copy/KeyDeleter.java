@@ -1,29 +1,32 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 import static dev.clockwise.wire.reply.RespConversions.numberOf;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.reply.RespConversions;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Deletes keys on one server in throttled batches. Reserved keys are never deleted. */
 public final class KeyDeleter {
     private static final int MICROS_PER_KEY = 2;
 
     private final CopyConnection server;
+    private final BatchScheduler scheduler;
     private final BatchSizer batchSizer;
     private final CopyRateLimiter rateLimiter;
     private final Predicate<byte[]> shouldDelete;
     private final LongConsumer progress;
+    private final Queue<Key> queue = new ArrayDeque<>();
     private long removed;
 
     private KeyDeleter(
@@ -33,7 +36,8 @@ public final class KeyDeleter {
             Throttle throttle,
             LongConsumer progress) {
         this.server = new CopyConnection(client, new AbortSignal());
-        this.batchSizer = new BatchSizer(clientFactory, server, throttle);
+        this.scheduler = BatchSizer.newScheduler(clientFactory, throttle);
+        this.batchSizer = new BatchSizer(server, throttle);
         this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         this.shouldDelete = shouldDelete;
         this.progress = progress;
@@ -51,14 +55,9 @@ public final class KeyDeleter {
             Throttle throttle,
             LongConsumer progress) {
         KeyDeleter deleter = new KeyDeleter(clientFactory, client, shouldDelete, throttle, progress);
-        KeyScanner scan = new KeyScanner(clientFactory, deleter.server, throttle);
-        return clientFactory.runOnEventLoop(() -> repeatWhile(scan::hasMore, () -> {
-                    List<byte[]> page = new ArrayList<>();
-                    return scan.next(page::add)
-                            .thenCompose(unused -> deleter.unlink(
-                                    page.stream().filter(shouldDelete).toList().iterator()));
-                })
-                .thenApply(ignored -> deleter.removed));
+        KeyScanner scan = new KeyScanner(deleter.server, deleter.scheduler, throttle);
+        return clientFactory.runOnEventLoop(() -> deleter.run(() ->
+                deleter.hasFullBatch() || !scan.hasMore() ? deleter.startBatch() : scan.startPage(deleter::offer)));
     }
 
     /** Deletes the matching keys among the given ones, without a scan. */
@@ -70,37 +69,45 @@ public final class KeyDeleter {
             Throttle throttle,
             LongConsumer progress) {
         KeyDeleter deleter = new KeyDeleter(clientFactory, client, shouldDelete, throttle, progress);
-        return clientFactory.runOnEventLoop(
-                () -> deleter.unlink(keys.iterator()).thenApply(ignored -> deleter.removed));
-    }
-
-    private CompletableFuture<Void> unlink(Iterator<byte[]> keys) {
-        return repeatWhile(
-                keys::hasNext,
-                () -> batchSizer
-                        .runBatch(micros -> unlink(keys, micros))
-                        .thenCompose(sent -> rateLimiter.acquire(sent, 0)));
-    }
-
-    /** Sends one batch, and returns its number of keys. */
-    private CompletableFuture<Integer> unlink(Iterator<byte[]> keys, int micros) {
-        progress.accept(0);
-        int limit = rateLimiter.limitBatch(1 + micros / MICROS_PER_KEY);
-        List<byte[]> batch = new ArrayList<>();
-        while (keys.hasNext() && batch.size() < limit) {
-            byte[] key = keys.next();
-            if (!ReservedKeys.contains(key) && shouldDelete.test(key)) {
-                batch.add(key);
+        Iterator<byte[]> remaining = keys.iterator();
+        return clientFactory.runOnEventLoop(() -> deleter.run(() -> {
+            while (remaining.hasNext() && !deleter.hasFullBatch()) {
+                deleter.offer(remaining.next());
             }
+            return deleter.startBatch();
+        }));
+    }
+
+    private CompletableFuture<Long> run(BatchScheduler.Batches batches) {
+        return scheduler.run(batches).thenApply(ignored -> removed);
+    }
+
+    private void offer(byte[] key) {
+        if (!ReservedKeys.contains(key) && shouldDelete.test(key)) {
+            queue.add(new Key(key));
         }
-        return batch.isEmpty()
-                ? completedFuture(0)
-                : AsyncLoops.concurrently(
-                                server.splitForCluster(RespConversions.command("UNLINK", batch)),
-                                unlink -> server.execute(unlink).thenAccept(count -> {
-                                    removed += numberOf(count);
-                                    progress.accept(numberOf(count));
-                                }))
-                        .thenApply(deleted -> batch.size());
+    }
+
+    private int batchKeys() {
+        return rateLimiter.limitBatch(1 + batchSizer.sizeMicros() / MICROS_PER_KEY);
+    }
+
+    private boolean hasFullBatch() {
+        return queue.size() >= batchKeys();
+    }
+
+    private @Nullable CompletableFuture<?> startBatch() {
+        if (queue.isEmpty()) {
+            return null;
+        }
+        progress.accept(0);
+        List<Key> batch = KeySnapshot.take(queue, batchKeys());
+        scheduler.pauseUntil(rateLimiter.acquire(batch.size(), 0));
+        return scheduler.track(batchSizer.runBatch(micros -> AsyncLoops.concurrently(
+                server.splitForCluster(RespConversions.command("UNLINK", batch)),
+                unlink -> server.execute(unlink).thenAccept(count -> {
+                    removed += numberOf(count);
+                    progress.accept(numberOf(count));
+                }))));
     }
 }

@@ -7,8 +7,8 @@ import static dev.clockwise.wire.reply.RespConversions.toArgument;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -210,11 +210,16 @@ record KeySnapshot(
     }
 
     static List<Key> first(Collection<Key> keys, int limit) {
-        List<Key> first = new ArrayList<>(limit);
-        for (Iterator<Key> iterator = keys.iterator(); iterator.hasNext() && first.size() < limit; ) {
-            first.add(iterator.next());
+        return keys.stream().limit(limit).toList();
+    }
+
+    /** Removes and returns up to {@code limit} keys from the head of a queue. */
+    static List<Key> take(Queue<Key> queue, int limit) {
+        List<Key> taken = new ArrayList<>(Math.min(limit, queue.size()));
+        while (!queue.isEmpty() && taken.size() < limit) {
+            taken.add(queue.remove());
         }
-        return first;
+        return taken;
     }
 
     boolean isAbsent() {

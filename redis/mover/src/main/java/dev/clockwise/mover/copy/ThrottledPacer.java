@@ -7,9 +7,6 @@ import java.util.concurrent.CompletableFuture;
 /** Applies a {@link Throttle} to a resync. Confined to the connections' event loop. */
 public final class ThrottledPacer implements Resync.Pacer {
 
-    /** The approximate server time per key, on the source or the target. */
-    private static final int MICROS_PER_KEY = 2;
-
     private final CopyRateLimiter rateLimiter;
     private final int batchSize;
 

@@ -115,7 +115,9 @@ final class ReplicationSteps {
             job.publisher().requireCurrent(membership.revision());
             servers.keepAlive();
         });
-        job.waiter().await(runOnEventLoop("", resync::run));
+        job.waiter()
+                .await(runOnEventLoop(
+                        "", () -> resync.run(servers.clientFactory().loop(), job.waiter()::nanoTime)));
         report.run();
         job.waiter().setPeriodicTask(servers::keepAlive);
     }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -56,12 +54,10 @@ class BatchReaderTest extends TwoServers {
     void hugeStringAmongSmallOnesIsNotReadWhole() throws IOException {
         times(1000, "SET k# #");
         run(atSource, "SETRANGE k700 30000000 x");
-        Deque<Key> queue = new ArrayDeque<>();
-        IntStream.rangeClosed(1, 1000).forEach(i -> queue.add(new Key(("k" + i).getBytes(UTF_8))));
-        BatchReader reader =
-                new BatchReader(new CopyConnection(nodes.newClient(from), new AbortSignal()), queue, key -> {});
+        BatchReader reader = new BatchReader(new CopyConnection(nodes.newClient(from), new AbortSignal()), key -> {});
+        IntStream.rangeClosed(1, 1000).forEach(i -> reader.add(new Key(("k" + i).getBytes(UTF_8))));
         List<KeySnapshot> snapshots = new ArrayList<>();
-        while (!queue.isEmpty()) {
+        while (reader.queuedKeys() > 0) {
             snapshots.addAll(reader.read(250, 1000, false).join());
         }
         assertThat(snapshots)

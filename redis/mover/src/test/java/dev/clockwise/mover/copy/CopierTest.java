@@ -186,15 +186,13 @@ class CopierTest extends TwoServers {
     }
 
     @Test
-    void batchSizeAdaptsToLatencyWithinLimits() {
+    void batchSizeAdaptsToServerTimeWithinLimits() {
         BatchSizer budget = new BatchSizer(
-                nodes,
                 new CopyConnection(nodes.newClient(from), new AbortSignal()),
                 new Throttle(Duration.ofNanos(300_000), 0, 0));
-        budget.recordBaseline(5_000_000);
-        IntStream.range(0, 50).forEach(turn -> budget.recordBatchLatency(5_400_000));
+        IntStream.range(0, 50).forEach(turn -> budget.recordServerTime(400));
         assertThat(budget.sizeMicros()).isEqualTo(150);
-        IntStream.range(0, 50).forEach(turn -> budget.recordBatchLatency(5_200_000));
+        IntStream.range(0, 50).forEach(turn -> budget.recordServerTime(200));
         assertThat(budget.sizeMicros()).isEqualTo(900);
     }
 

@@ -140,17 +140,18 @@ final class Promotion {
                 holder -> connect(membership, holder),
                 Resync.Pacer.UNTHROTTLED,
                 deletesLostKeys() ? Resync.OnLoss.DELETE : Resync.OnLoss.KEEP);
-        CompletableFuture<?> unused = resync.run().whenComplete((done, error) -> {
-            if (version == membership.version() && error == null) {
-                resyncedVersion = version;
-                Runnable proposal = () -> publishResynced(membership, joining, resync);
-                pendingProposal = proposal;
-                stop();
-                proposal.run();
-            } else if (version == membership.version()) {
-                onResyncFailed(membership, joining, ReplicationException.of(error));
-            }
-        });
+        CompletableFuture<?> unused = resync.run(loop.eventLoop(), loop::nanoTime)
+                .whenComplete((done, error) -> {
+                    if (version == membership.version() && error == null) {
+                        resyncedVersion = version;
+                        Runnable proposal = () -> publishResynced(membership, joining, resync);
+                        pendingProposal = proposal;
+                        stop();
+                        proposal.run();
+                    } else if (version == membership.version()) {
+                        onResyncFailed(membership, joining, ReplicationException.of(error));
+                    }
+                });
     }
 
     private void publishResynced(Membership membership, List<Member> joining, Resync resync) {

@@ -1,5 +1,8 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.batch.BatchScheduler;
+import dev.clockwise.router.batch.CopyWindow;
+import dev.clockwise.router.batch.ParallelScan;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.Holder;
@@ -10,6 +13,7 @@ import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,8 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,13 +46,19 @@ public final class Resync {
     /** Scanning a key costs less than half as much as reading it. */
     private static final int BATCHES_PER_PAGE = 2;
 
+    /** The number of key names that all scans together may collect before they copy partial batches. */
+    private static final int MAX_SELECTED_KEYS = 100_000;
+
     private static final byte[] HINTS = RespConversions.toArgument(ReservedKeys.REPLICATION + ":hints");
 
     /** Throttles a resync. */
     public interface Pacer {
 
-        /** No pauses. Each source has one batch in flight. */
+        /** No rate limit. */
         Pacer UNTHROTTLED = (keys, bytes) -> CompletableFuture.completedFuture(null);
+
+        /** The approximate server time per key, on the source or the target. */
+        int MICROS_PER_KEY = 2;
 
         /** Returns the number of keys that are copied together. */
         default int batchSize() {
@@ -118,8 +131,10 @@ public final class Resync {
         return clients.computeIfAbsent(holder.server(), server -> connector.apply(holder));
     }
 
-    /** Runs the resync. The future fails on the first error. */
-    public CompletableFuture<Void> run() {
+    /** Runs the resync on its clients' event loop. The future fails on the first error. */
+    public CompletableFuture<Void> run(ScheduledExecutorService loop, LongSupplier nanoClock) {
+        Supplier<BatchScheduler> schedulers =
+                () -> new BatchScheduler(loop, nanoClock, pacer.batchSize() * Pacer.MICROS_PER_KEY);
         List<Holder> live =
                 membership.holders().stream().filter(Holder::receivesWrites).toList();
         List<Holder> targets = live.stream()
@@ -136,8 +151,8 @@ public final class Resync {
                                             pendingReport.join().hintsComplete());
                     // Scan the targets' existing keys first; a later scan would also find the newly copied keys.
                     return hinted
-                            ? scanAll(live, false)
-                            : scanAll(targets, true).thenCompose(done -> scanAll(live, false));
+                            ? scanAll(live, false, schedulers)
+                            : scanAll(targets, true, schedulers).thenCompose(done -> scanAll(live, false, schedulers));
                 })
                 .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(null))
                 .thenAccept(result::complete));
@@ -189,82 +204,103 @@ public final class Resync {
         });
     }
 
-    private CompletableFuture<Void> scanAll(List<Holder> holders, boolean asTarget) {
-        List<CompletableFuture<Void>> scans = new ArrayList<>();
-        for (Holder holder : holders) {
-            Scan scan = new Scan(holder, asTarget);
-            scans.add(scan.done);
-            scan.step();
-        }
-        return Futures.allOf(scans);
+    private CompletableFuture<Void> scanAll(
+            List<Holder> holders, boolean asTarget, Supplier<BatchScheduler> schedulers) {
+        return Futures.allOf(holders.stream()
+                .map(holder -> new Scan(holder, asTarget, schedulers.get(), new CopyWindow(holders.size(), 1)))
+                .map(scan -> failFast(scan.scheduler.run(scan::startNext)))
+                .toList());
     }
 
     /** Scans one server. Selected keys are collected into full batches, because each script call has a high fixed cost. */
     private final class Scan {
-        final CompletableFuture<Void> done = new CompletableFuture<>();
         private final Holder holder;
         private final boolean asTarget;
-        private final ScanCursor cursor = hinted ? ScanCursor.ofElements("SSCAN", HINTS) : ScanCursor.ofKeys();
-        private final Set<Value> selected = new LinkedHashSet<>();
+        private final BatchScheduler scheduler;
+        private final CopyWindow copyWindow;
+        private final ParallelScan scan =
+                new ParallelScan(hinted ? ScanCursor.ofElements("SSCAN", HINTS) : ScanCursor.ofKeys());
 
-        Scan(Holder holder, boolean asTarget) {
+        /** The keys to copy, grouped by the other server, so that a batch does not fan out into many small calls. */
+        private final Map<String, Set<Value>> selected = new LinkedHashMap<>();
+
+        private int selectedCount;
+
+        Scan(Holder holder, boolean asTarget, BatchScheduler scheduler, CopyWindow copyWindow) {
             this.holder = holder;
             this.asTarget = asTarget;
+            this.scheduler = scheduler;
+            this.copyWindow = copyWindow;
         }
 
-        void step() {
-            if (!cursor.hasNext() && selected.isEmpty()) {
-                done.complete(null);
-            } else if (!result.isDone()) {
-                CompletableFuture<?> unused = failFast(reportProgress()
-                        .thenCompose(reported ->
-                                cursor.hasNext() && selected.size() < pacer.batchSize() ? readPage() : copyBatch())
-                        .thenRun(this::step));
-            }
+        @Nullable
+        CompletableFuture<?> startNext() {
+            Set<Value> largest = selected.values().stream()
+                    .max(Comparator.comparingInt(Set::size))
+                    .orElse(Set.of());
+            boolean needsKeys = !scan.isFinished()
+                    && largest.size() < pacer.batchSize()
+                    && selectedCount <= MAX_SELECTED_KEYS / membership.holders().size();
+            boolean ready = needsKeys ? scan.canRequest() : !largest.isEmpty() && copyWindow.hasRoom();
+            return ready && !result.isDone()
+                    ? CompletableFuture.allOf(reportProgress(), needsKeys ? readPage() : copyBatch(largest))
+                    : null;
+        }
+
+        /** Returns the client for reading from a source. Reads from the scanned server count against its window. */
+        private NodeClient readerFor(Holder source) {
+            NodeClient client = clientFor(source);
+            return source.server().equals(holder.server())
+                    ? arguments -> scheduler.track(client.send(arguments))
+                    : client;
         }
 
         private CompletableFuture<Void> readPage() {
-            return clientFor(holder)
-                    .execute(cursor.nextCommand(BATCHES_PER_PAGE * pacer.batchSize()))
-                    .thenAccept(page -> {
-                        List<Value> found = cursor.advance(page);
+            return scan.next(readerFor(holder), BATCHES_PER_PAGE * pacer.batchSize())
+                    .thenAccept(found -> {
                         scanned.addAndGet(found.size());
                         for (Value key : found) {
-                            if (shouldCopy(holder, asTarget, RespConversions.bytesOf(key))) {
-                                selected.add(key);
+                            Holder peer = peerFor(holder, asTarget, RespConversions.bytesOf(key));
+                            if (peer != null
+                                    && selected.computeIfAbsent(peer.server(), unused -> new LinkedHashSet<>())
+                                            .add(key)) {
+                                selectedCount++;
                             }
                         }
                     });
         }
 
-        private CompletableFuture<Void> copyBatch() {
+        private CompletableFuture<Void> copyBatch(Set<Value> group) {
             List<byte[]> batch = new ArrayList<>();
-            for (Iterator<Value> next = selected.iterator();
+            for (Iterator<Value> next = group.iterator();
                     next.hasNext() && batch.size() < pacer.batchSize();
                     next.remove()) {
                 batch.add(RespConversions.bytesOf(next.next()));
             }
-            return deleteLost(holder, batch)
-                    .thenCompose(dropped -> copy(batch, true))
-                    .thenCompose(copiedBytes -> pacer.afterBatch(batch.size(), copiedBytes))
-                    .thenRun(() -> {});
+            selectedCount -= batch.size();
+            return copyWindow
+                    .track(deleteLost(holder, batch).thenCompose(dropped -> copy(batch, true, this::readerFor)))
+                    .thenAccept(copiedBytes -> scheduler.pauseUntil(pacer.afterBatch(batch.size(), copiedBytes)));
         }
     }
 
-    /** Returns whether a server must receive (if {@code asTarget}) or supply a key. */
-    private boolean shouldCopy(Holder holder, boolean asTarget, byte[] key) {
+    /**
+     * Returns the source from which a server must receive a key (if {@code asTarget}), or the first target to which it must
+     * supply it. Returns the server itself for a key without a source, and null if there is nothing to do.
+     */
+    private @Nullable Holder peerFor(Holder holder, boolean asTarget, byte[] key) {
         int index = replicaSet.load(membership, key).indexOf(holder);
         Holder source = source();
         boolean isSource = source != null && source.server().equals(holder.server());
         if (isSource == asTarget || ReservedKeys.contains(key)) {
-            return false;
+            return null;
         }
         for (int i = 0; i < replicaSet.size(); i++) {
             if ((asTarget ? i == index : i != index) && replicaSet.needsResync(i)) {
-                return true;
+                return asTarget && source != null ? source : replicaSet.holder(i);
             }
         }
-        return false;
+        return null;
     }
 
     /** Returns the source for the key loaded in the replica set, or null if it has none. */
@@ -304,11 +340,12 @@ public final class Resync {
      * Copies distinct keys from their primaries to all replicas. Use this instead of {@link #run} to repair known keys.
      */
     public CompletableFuture<Long> repair(List<byte[]> keyNames) {
-        return copy(keyNames, false);
+        return copy(keyNames, false, this::clientFor);
     }
 
     /** Copies keys and returns their total size. */
-    private CompletableFuture<Long> copy(List<byte[]> keyNames, boolean resyncOnly) {
+    private CompletableFuture<Long> copy(
+            List<byte[]> keyNames, boolean resyncOnly, Function<Holder, NodeClient> readers) {
         Map<Holder, List<KeyCopy>> bySource = new LinkedHashMap<>();
         for (byte[] key : keyNames) {
             replicaSet.load(membership, key);
@@ -319,7 +356,7 @@ public final class Resync {
         }
         bySource.forEach(
                 (source, items) -> new Transfer(membership, source, this::clientFor, replicaSet, resyncOnly, conditions)
-                        .run(clientFor(source), items));
+                        .run(readers.apply(source), items));
         List<KeyCopy> all = bySource.values().stream().flatMap(List::stream).toList();
         return Futures.allOf(all.stream().map(item -> item.size).toList()).thenCompose(done -> {
             long size = all.stream()
@@ -333,7 +370,7 @@ public final class Resync {
             bytes.addAndGet(size);
             return toRetry.isEmpty()
                     ? CompletableFuture.completedFuture(size)
-                    : copy(toRetry, resyncOnly).thenApply(retriedBytes -> size + retriedBytes);
+                    : copy(toRetry, resyncOnly, readers).thenApply(retriedBytes -> size + retriedBytes);
         });
     }
 

@@ -29,6 +29,18 @@ public final class ScanCursor {
         return new ScanCursor(command, key);
     }
 
+    /** Returns a new cursor over the same collection that starts at the given value. */
+    public ScanCursor startingAt(long value) {
+        ScanCursor copy = new ScanCursor(commandPrefix.toArray());
+        copy.cursor = Long.toString(value);
+        return copy;
+    }
+
+    /** Returns the cursor value that the next command sends. */
+    public String value() {
+        return cursor;
+    }
+
     public boolean hasNext() {
         return !finished;
     }

@@ -1,0 +1,109 @@
+package dev.clockwise.mover.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.reply.InfoReply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Copies through proxies that delay traffic, and that count how often they deliver requests. */
+class DistantCopyTest extends TwoServers {
+
+    private static final int KEYS = 12_000;
+    private static final Throttle SMALL_BATCHES = new Throttle(Duration.ofNanos(60_000), 0, 0);
+
+    private final FaultProxy toSource = FaultProxy.start(source.port());
+    private final FaultProxy toTarget = FaultProxy.start(target.port());
+    private final Node distantSource = from.withAddress("127.0.0.1:" + toSource.port());
+    private final Node distantTarget = to.withAddress("127.0.0.1:" + toTarget.port());
+    private final Copier distant = new Copier(
+            nodes,
+            MovingKeys.of(Topology.of(distantSource), Topology.of(distantTarget)),
+            List.of(distantSource),
+            List.of(distantTarget),
+            SMALL_BATCHES);
+
+    DistantCopyTest() throws IOException, InterruptedException {
+        NetworkFault delay = NetworkFault.slow(Duration.ofMillis(5), 1L << 40);
+        toSource.setFault(delay);
+        toTarget.setFault(delay);
+    }
+
+    @AfterEach
+    void stopProxies() {
+        toSource.close();
+        toTarget.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET k# #", "SET k# # EX 100000", "HSET k# a # b #"})
+    void eachPhaseSendsSeveralBatchesPerDelivery(String write) throws IOException {
+        times(KEYS, write);
+        assertBatchesOverlap("copy", toSource, atSource, distant::copy);
+        assertEqualServers();
+        assertBatchesOverlap("compare", toTarget, atTarget, distant::compare);
+        assertBatchesOverlap(
+                "delete by name",
+                toSource,
+                atSource,
+                () -> KeyDeleter.remove(
+                        nodes,
+                        nodes.newClient(distantSource),
+                        distant.keysAt(distantSource).orElseThrow(),
+                        key -> true,
+                        SMALL_BATCHES,
+                        count -> {}));
+        assertBatchesOverlap(
+                "scan and delete",
+                toTarget,
+                atTarget,
+                () -> KeyDeleter.remove(
+                        nodes, nodes.newClient(distantTarget), key -> true, SMALL_BATCHES, count -> {}));
+        assertThat(number(atSource, "DBSIZE") + number(atTarget, "DBSIZE")).isZero();
+    }
+
+    private static void assertBatchesOverlap(
+            String phase, FaultProxy proxy, TestClient server, Supplier<CompletableFuture<?>> work) throws IOException {
+        run(server, "CONFIG RESETSTAT");
+        long before = proxy.requestChunks();
+        work.get().join();
+        InfoReply stats = InfoReply.parse(server.call("INFO commandstats"));
+        // A batch of strings starts with INFO. The script may also call INFO.
+        long reads = Math.max(stats.number("cmdstat_info"), stats.number("cmdstat_eval"));
+        long batches = reads
+                + Stream.of("cmdstat_scan", "cmdstat_unlink")
+                        .mapToLong(stats::number)
+                        .sum();
+        assertThat(batches).as(phase).isGreaterThan(proxy.requestChunks() - before);
+    }
+
+    @Test
+    void overlappingBatchesLoseNoConcurrentWrite() throws IOException {
+        times(KEYS, "SET k# #");
+        List<String> writes =
+                List.of("APPEND # x", "DEL #", "HINCRBY # f 1", "SET # v EX 100000", "PERSIST #", "SET # w");
+        SplittableRandom random = new SplittableRandom(1);
+        CompletableFuture<?> copied = distant.copy().thenCompose(ignored -> distant.compare());
+        while (!copied.isDone()) {
+            atSource.call(writes.get(random.nextInt(writes.size())).replace("#", "k" + random.nextInt(KEYS / 4)));
+        }
+        copied.join();
+        assertThat(distant.finish().join()).isTrue();
+        assertEqualServers();
+    }
+}
