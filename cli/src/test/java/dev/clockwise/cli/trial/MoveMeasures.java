@@ -1,5 +1,10 @@
 package dev.clockwise.cli.trial;
 
+import static dev.clockwise.cli.trial.ResultTables.cell;
+import static dev.clockwise.cli.trial.ResultTables.head;
+import static dev.clockwise.cli.trial.ResultTables.median;
+import static dev.clockwise.cli.trial.ResultTables.row;
+import static dev.clockwise.cli.trial.ResultTables.spread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.RedisBinary;
@@ -13,7 +18,6 @@ import dev.clockwise.topology.store.Store;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -21,7 +25,6 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
@@ -366,31 +369,5 @@ class MoveMeasures {
         long begin = System.nanoTime();
         Thread.sleep(Math.round(1000 * seconds / SCALE));
         return new Probe.Span(begin, System.nanoTime());
-    }
-
-    private static <T> double median(List<T> runs, ToDoubleFunction<T> figure) {
-        double[] all = runs.stream().mapToDouble(figure).sorted().toArray();
-        return (all[(all.length - 1) / 2] + all[all.length / 2]) / 2;
-    }
-
-    private static <T> String spread(List<T> runs, ToDoubleFunction<T> figure) {
-        var all = runs.stream().mapToDouble(figure).summaryStatistics();
-        return cell(median(runs, figure)) + " (" + cell(all.getMin()) + " to " + cell(all.getMax()) + ")";
-    }
-
-    private static void head(String title, String text, String columns) {
-        System.out.println("\n## " + title + "\n\n" + text + "\n\n| " + columns + " |\n|"
-                + columns.replaceAll("[^|]+", "---") + "|");
-    }
-
-    private static void row(Object... cells) {
-        System.out.println(Stream.of(cells).map(MoveMeasures::cell).collect(Collectors.joining(" | ", "| ", " |")));
-    }
-
-    private static String cell(Object value) {
-        if (value instanceof Double figure) {
-            return String.format(Locale.ROOT, "%,.2f", figure);
-        }
-        return value instanceof Number count ? String.format(Locale.ROOT, "%,d", count.longValue()) : value.toString();
     }
 }

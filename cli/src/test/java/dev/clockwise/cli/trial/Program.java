@@ -108,6 +108,10 @@ public final class Program implements AutoCloseable {
         return process.isAlive();
     }
 
+    double cpuSeconds() {
+        return process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
+    }
+
     boolean hasUnreadLines() {
         return !unread.isEmpty();
     }

@@ -45,7 +45,7 @@ record Strings(int count, int bytes) {
         });
     }
 
-    /** Sends so many requests, each of which must be answered with a number. */
+    /** Sends so many requests, none of which may fail. */
     static void send(RedisServer server, int count, IntFunction<byte[]> request) throws IOException {
         try (TestClient talk = server.connect()) {
             ByteArrayOutputStream batch = new ByteArrayOutputStream();
@@ -55,7 +55,10 @@ record Strings(int count, int bytes) {
                 IntStream.range(from, to).mapToObj(request).forEach(batch::writeBytes);
                 talk.send(batch.toByteArray());
                 for (int i = from; i < to; i++) {
-                    talk.readNumber();
+                    byte[] reply = talk.read();
+                    if (reply[0] == '-') {
+                        throw new IOException(new String(reply, UTF_8));
+                    }
                 }
             }
         }

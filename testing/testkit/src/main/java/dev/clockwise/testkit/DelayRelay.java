@@ -1,4 +1,4 @@
-package dev.clockwise.bench.latency;
+package dev.clockwise.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
