@@ -12,6 +12,7 @@ import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.difference.Difference;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -67,6 +68,9 @@ public final class AdoptCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         NamedTopology input = NamedTopology.read(document);
+        if (ClusterReference.isCluster(input.topology())) {
+            throw new CliException(input.name() + " refers to a Redis Cluster, so it has no placement to adopt");
+        }
         Topology adopted = BusyIndicator.run(terminal, "adopting", () -> Adoption.of(input.topology()));
         String confirmation = "every key keeps its node (" + verifySameOwners(input.topology(), adopted) + ")";
         Revision next = input.revision().then(adopted).withTopology(adopted);

@@ -31,7 +31,6 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.json.RedactedAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -229,10 +228,10 @@ public final class MoveCommand implements Callable<Integer> {
     }
 
     private void showPlan(NamedTopology before, NamedTopology after) {
-        Optional<String> cluster = ClusterReference.uriOf(after.topology()).map(RedactedAddress::of);
-        if (cluster.isPresent()) {
-            jsonReport.addTargetCluster(cluster.get());
-            printText(() -> text.printClusterPlan(before, cluster.get()));
+        String cluster = ClusterReference.redactedUri(after.topology());
+        if (cluster != null) {
+            jsonReport.addTargetCluster(cluster);
+            printText(() -> text.printClusterPlan(before, cluster));
             return;
         }
         ChangePlan plan =

@@ -3,6 +3,7 @@ package dev.clockwise.cli.options;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
 
 /** A topology revision with its display name. */
 public record NamedTopology(String name, Revision revision) {
@@ -35,5 +36,11 @@ public record NamedTopology(String name, Revision revision) {
         return ClusterReference.uriOf(topology())
                 .map(uri -> new NamedTopology(name, new TopologyLocation(uri).read(credentials)))
                 .orElse(this);
+    }
+
+    /** Returns the number of nodes, such as {@code 3 nodes}, or the cluster that the topology refers to. */
+    public static String describeNodes(Topology topology) {
+        String uri = ClusterReference.redactedUri(topology);
+        return uri == null ? Formatting.plural(topology.nodes().size(), "node") : "Redis Cluster at " + uri;
     }
 }

@@ -351,8 +351,10 @@ public final class PlanCommand extends ReportCommand {
     }
 
     private NamedTopology read(TopologyLocation document) {
-        return BusyIndicator.run(
+        NamedTopology read = BusyIndicator.run(
                 terminal, "reading the topology", () -> NamedTopology.read(document, askOption.credentials()));
+        boolean comparesSlots = !applyOptions.isGiven() && documents.stream().anyMatch(TopologyLocation::isCluster);
+        return comparesSlots ? read.withClusterResolved(askOption.credentials()) : read;
     }
 
     private NamedTopology resolveAfter(NamedTopology before) {

@@ -5,6 +5,7 @@ import dev.clockwise.cli.load.LoadForecast;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.mover.cluster.SlotTransfer;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ final class PlanJson {
                 () -> json.text("name", side.name())
                         .number("epoch", side.topology().epoch())
                         .number("nodes", side.topology().nodes().size())
+                        .text("cluster", ClusterReference.redactedUri(side.topology()))
                         .text("rule", side.topology().rule().type())
                         .number("maxOverMean", side.balance().maxOverMean().toDouble())
                         .number("minOverMean", side.balance().minOverMean().toDouble())

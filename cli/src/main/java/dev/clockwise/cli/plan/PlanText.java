@@ -2,12 +2,14 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Share;
+import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +30,12 @@ final class PlanText {
 
     void print() {
         printChanges();
+        if (ClusterReference.isCluster(report.before().topology())
+                || ClusterReference.isCluster(report.after().topology())) {
+            // The document does not contain the cluster's slots, so there are no shares to compare.
+            terminal.println(Styled.bold(report.flows().isEmpty() ? "No key moves." : "All keys change owner."));
+            return;
+        }
         terminal.println();
         if (report.flows().isEmpty()) {
             boolean addressesOnly = report.changes().addressesOnly();
@@ -67,8 +75,7 @@ final class PlanText {
     }
 
     private static String details(Side side) {
-        return " (epoch " + side.topology().epoch() + ", "
-                + Formatting.plural(side.topology().nodes().size(), "node") + ")";
+        return " (epoch " + side.topology().epoch() + ", " + NamedTopology.describeNodes(side.topology()) + ")";
     }
 
     private void printMovedShare() {

@@ -6,6 +6,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Change;
 import dev.clockwise.placement.JumpRule;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;
@@ -126,6 +127,9 @@ final class TopologyChanges {
     }
 
     private List<String> describeChanges(boolean willBeWritten) {
+        if (ClusterReference.isCluster(before) != ClusterReference.isCluster(after)) {
+            return List.of(NamedTopology.describeNodes(after) + " replaced " + NamedTopology.describeNodes(before));
+        }
         List<String> lines = new ArrayList<>();
         List<Change> listed = allChanges.stream()
                 .filter(change -> !isPlannerAssignment(change) && !isDroppedByRule(change))

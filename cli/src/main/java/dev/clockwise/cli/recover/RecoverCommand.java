@@ -88,6 +88,10 @@ public final class RecoverCommand implements Callable<Integer> {
         try (TopologySource source =
                 BusyIndicator.run(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
             Revision current = source.current();
+            if (store.resolve(current).isCluster()) {
+                throw new CliException("a Redis Cluster manages its own replicas, so there is nothing to recover:"
+                        + " see docs/reference/redis-cluster.md#repairs");
+            }
             ReplicationStatus.requireConsistent(current);
             RecoveryLoss loss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
             printText(() -> text.printLoss(store, current, loss));

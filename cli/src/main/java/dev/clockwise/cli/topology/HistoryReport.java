@@ -1,9 +1,12 @@
 package dev.clockwise.cli.topology;
 
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
@@ -37,8 +40,7 @@ record HistoryReport(List<Step> steps) implements Report {
             }
             if (step.plan() == null) {
                 terminal.println("  "
-                        + Formatting.plural(
-                                step.entry().revision().topology().nodes().size(), "node")
+                        + NamedTopology.describeNodes(step.entry().revision().topology())
                         + "; oldest version in the history");
             } else if (step.entry().revision().state() == Revision.State.PLAIN) {
                 changes(step, step.plan()).forEach(line -> terminal.println("  " + line));
@@ -97,7 +99,9 @@ record HistoryReport(List<Step> steps) implements Report {
     public void write(Json json) {
         json.objects("versions", steps, step -> {
             writeHeader(step.entry(), json);
-            json.number("epoch", step.entry().revision().topology().epoch())
+            Topology topology = step.entry().revision().topology();
+            json.number("epoch", topology.epoch())
+                    .text("cluster", ClusterReference.redactedUri(topology))
                     .numberOrNull(
                             "previous",
                             step.previous() == null ? null : step.previous().version());

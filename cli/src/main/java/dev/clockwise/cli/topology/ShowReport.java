@@ -2,10 +2,12 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -53,6 +55,11 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
     }
 
     static void printTopology(Topology topology, Terminal terminal) {
+        if (ClusterReference.isCluster(topology)) {
+            terminal.println("epoch " + topology.epoch() + ", " + NamedTopology.describeNodes(topology));
+            terminal.println("The cluster assigns its own slots. To list its primaries, use clockwise balance.");
+            return;
+        }
         List<String> options = TopologyDocument.options(topology.rule());
         terminal.println("epoch " + topology.epoch() + ", "
                 + Formatting.plural(topology.nodes().size(), "node") + ", placement "
@@ -79,6 +86,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
 
     private static void writeTopology(Topology topology, Json json) {
         json.number("epoch", topology.epoch())
+                .text("cluster", ClusterReference.redactedUri(topology))
                 .text("rule", topology.rule().type())
                 .array("options", TopologyDocument.options(topology.rule()), json::text)
                 .number("replicas", topology.replicas())

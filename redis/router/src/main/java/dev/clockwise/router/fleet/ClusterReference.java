@@ -3,6 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.json.RedactedAddress;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,11 @@ public final class ClusterReference {
         return topology.nodes().size() == 1
                 ? Optional.ofNullable(topology.nodes().get(0).address()).filter(ClusterReference::isClusterUri)
                 : Optional.empty();
+    }
+
+    /** Returns the URI of {@link #uriOf} without secrets, or null if the topology does not refer to a cluster. */
+    public static @Nullable String redactedUri(Topology topology) {
+        return uriOf(topology).map(RedactedAddress::of).orElse(null);
     }
 
     public static boolean isCluster(Topology topology) {

@@ -1,0 +1,69 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.local.LocalCluster;
+import dev.clockwise.testkit.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How commands describe a topology document that refers to a Redis Cluster. */
+class ClusterDocumentTest {
+    @Test
+    @Tag("long")
+    void replicatedFleetReachesAClusterByFollowingTheAdvice(@TempDir Path folder) throws Exception {
+        try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1);
+                LocalCluster cluster = LocalCluster.start(2, 0)) {
+            site.run(0, "move --replicas 2 --yes --force");
+            String move = "move " + site.file + " " + cluster.name() + " --yes --force";
+            String advice = "move -t " + site.file + " --replicas 1";
+            for (String option : List.of("", " --replicas 1", " --replicas 2")) {
+                assertThat(CommandRun.expecting(2, move + option).err())
+                        .contains("first run clockwise " + advice + ";");
+            }
+
+            CommandRun.expecting(0, advice + " --yes");
+            assertThat(CommandRun.expecting(0, move).text()).contains("Moved 200 keys");
+
+            assertThat(CommandRun.expecting(0, "plan " + site.file + " " + cluster.name())
+                            .text())
+                    .contains("No key moves");
+        }
+    }
+
+    @Test
+    void storedVersionsAreDescribedAsAClusterWithoutReachingIt(@TempDir Path folder) throws Exception {
+        String uri = "cluster://127.0.0.1:" + FreePorts.take();
+        Path ring = Files.writeString(folder.resolve("old.yaml"), "clockwise: 1\nnodes: [{ id: a }, { id: b }]\n");
+        Path draft = Files.writeString(
+                folder.resolve("next.yaml"),
+                "clockwise: 1\nversion: 2\nnodes: [{ id: cluster, address: '" + uri.replace("//", "//:secret@")
+                        + "' }]\n");
+        Path file = Files.copy(ring, folder.resolve("t.yaml"));
+        CommandRun.expecting(0, "topology apply " + draft + " --force -t " + file);
+
+        for (String command : List.of(
+                "topology show -t " + file,
+                "topology history -t " + file,
+                "topology history -t " + draft,
+                "topology diff 1 2 -t " + file,
+                "plan " + ring + " " + file,
+                "plan " + file + " " + ring)) {
+            assertThat(CommandRun.of(command.split(" ", -1)).text())
+                    .as(command)
+                    .contains("Redis Cluster", uri)
+                    .doesNotContain("1 node", "placement ring", "cluster joined", "cluster left", "touched", "secret");
+            CommandRun json = CommandRun.of((command + " --json").split(" ", -1));
+            assertThat(json.json().findValuesAsString("cluster")).as(command).contains(uri);
+            assertThat(json.text()).doesNotContain("secret");
+        }
+        assertThat(CommandRun.expecting(2, "recover -t " + file).err())
+                .contains("Redis Cluster")
+                .doesNotContain("--replicas");
+        assertThat(CommandRun.expecting(2, "adopt " + file).err()).contains("Redis Cluster");
+    }
+}
