@@ -6,6 +6,7 @@ import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
@@ -117,7 +118,8 @@ public final class NodeClientFactory implements AutoCloseable {
         CompletableFuture<?> unused = handshake.client().execute("PING").thenRun(() -> {
             String first = runIds.computeIfAbsent(handshake.address().toString(), address -> handshake.runId());
             if (!first.equals(handshake.runId())) {
-                handshake.reject("the server has restarted, or another one has taken its address");
+                handshake.reject(
+                        DisconnectReason.Kind.OTHER, "the server has restarted, or another one has taken its address");
             }
         });
     }

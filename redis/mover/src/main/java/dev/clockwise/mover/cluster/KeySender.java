@@ -15,6 +15,30 @@ import java.util.stream.Stream;
 final class KeySender {
     private static final long MAX_TIMEOUT_MILLIS = 10_000;
 
+    /** The result of {@code MIGRATE}, which wraps the target's errors in an error of its own. */
+    private enum Result {
+        OK,
+        MOVED,
+        KEY_EXISTS,
+        PROTOCOL_ERROR,
+        TARGET_ERROR,
+        IO_ERROR,
+        OTHER;
+
+        static Result parse(Value reply) {
+            String[] parts = reply.toString().split("^ERR Target instance replied with error: ", 2);
+            String text = parts[parts.length - 1];
+            return switch (text.split(" ", 2)[0]) {
+                case "OK" -> OK;
+                case "MOVED" -> parts.length == 1 ? OTHER : MOVED;
+                case "BUSYKEY" -> KEY_EXISTS;
+                case "IOERR" -> IO_ERROR;
+                default ->
+                    parts.length == 1 ? OTHER : text.startsWith("ERR Protocol error") ? PROTOCOL_ERROR : TARGET_ERROR;
+            };
+        }
+    }
+
     private final ClusterClient cluster;
     private final ClusterMember source;
     private final ClusterMember target;
@@ -80,7 +104,7 @@ final class KeySender {
                 keys.stream().sorted(Comparator.comparingLong(SizedKey::bytes)).toList()) {
             if (!probed || isLarge(key)) {
                 Value reply = migrate(database, List.of(key), "COPY");
-                if (reply.toString().contains("MOVED ")) {
+                if (Result.parse(reply) == Result.MOVED) {
                     probed = true;
                 } else {
                     checkReply(reply, key, false);
@@ -114,11 +138,14 @@ final class KeySender {
         // overwrite newer data.
         Value reply = migrate(database, keys);
         checkReply(
-                reply.toString().contains("BUSYKEY") ? migrate(database, keys, "REPLACE") : reply, keys.get(0), true);
+                Result.parse(reply) == Result.KEY_EXISTS ? migrate(database, keys, "REPLACE") : reply,
+                keys.get(0),
+                true);
     }
 
     private void checkReply(Value reply, SizedKey key, boolean slotIsOpen) {
-        if (reply.toString().matches("(?s)IOERR.*|.*Protocol error.*")) {
+        Result result = Result.parse(reply);
+        if (result == Result.IO_ERROR || result == Result.PROTOCOL_ERROR) {
             String failure =
                     "MIGRATE from " + source.server() + " to " + host + ":" + ports.get(0) + " fails (" + reply + "): ";
             // Throws a retryable failure if the target is down, so that the error is not attributed to the key's size.
@@ -139,10 +166,11 @@ final class KeySender {
         for (int i = 0; ; i++) {
             byte[][] command = command(ports.get(i), database, keys, options);
             Value reply = database.whileSelected(() -> cluster.send(source.server(), command, replySeconds));
-            if (reply.toString().matches("(?s)OK|ERR Target instance replied.*")) {
+            Result result = Result.parse(reply);
+            if (result != Result.IO_ERROR && result != Result.OTHER) {
                 ports = List.of(ports.get(i));
             }
-            if (!reply.toString().startsWith("IOERR") || i == ports.size() - 1) {
+            if (result != Result.IO_ERROR || i == ports.size() - 1) {
                 return reply;
             }
         }

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.ConnectionPolicy;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
@@ -35,7 +36,7 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
 
     private void verifyNode(Handshake handshake) {
         if (cluster.isReplaced(Node.of(handshake.address().toString()))) {
-            handshake.reject(ClusterFeed.REPLACED_REASON);
+            handshake.reject(DisconnectReason.Kind.OTHER, ClusterFeed.REPLACED_REASON);
             return;
         }
         CompletableFuture<?> unused = handshake
@@ -47,7 +48,7 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
                     } else if (cluster.hasNodeId(id.toString())) {
                         handshake.accept();
                     } else {
-                        handshake.reject(FOREIGN_NODE_REASON);
+                        handshake.reject(DisconnectReason.Kind.OTHER, FOREIGN_NODE_REASON);
                     }
                 });
     }
@@ -60,11 +61,11 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
         if (error.startsWith("BUSY ")) {
             handshake.rejectAsBusy();
         } else if (error.contains("cluster support disabled")) {
-            handshake.reject(FOREIGN_NODE_REASON);
+            handshake.reject(DisconnectReason.Kind.OTHER, FOREIGN_NODE_REASON);
         } else if (error.startsWith("NOPERM ") || error.startsWith("ERR ")) {
             handshake.accept(); // the command is forbidden or disabled, so retrying would not help
         } else {
-            handshake.reject(Failure.sanitize(error));
+            handshake.reject(DisconnectReason.Kind.REFUSED, Failure.sanitize(error));
         }
     }
 }

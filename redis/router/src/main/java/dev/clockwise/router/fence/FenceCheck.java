@@ -1,6 +1,7 @@
 package dev.clockwise.router.fence;
 
 import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
@@ -36,6 +37,7 @@ final class FenceCheck {
                     || (error != null
                             && NodeClient.CommandFailure.of(error).error().startsWith("MOVED "))) {
                 handshake.reject(
+                        DisconnectReason.Kind.REFUSED,
                         "it is a node of a Redis Cluster: use cluster://" + handshake.address() + " as the topology");
             } else if (error != null) {
                 reject(handshake, NodeClient.CommandFailure.of(error));
@@ -138,14 +140,18 @@ final class FenceCheck {
         if (failed.error().startsWith("BUSY ")) {
             handshake.rejectAsBusy();
         } else if (failed.error().startsWith("NOAUTH ")) {
-            handshake.reject((handshake.address().sentinelAddress() != null
-                            ? "it requires a password: write :PASSWORD@ or USER:PASSWORD@ before the Sentinels"
-                            : "it requires a password: write redis://:PASSWORD@HOST:PORT, or"
-                                    + " redis://USER:PASSWORD@HOST:PORT, as its address")
-                    + ", or use nodes.passwordFile or --nodes-password-file");
+            handshake.reject(
+                    DisconnectReason.Kind.REFUSED,
+                    (handshake.address().sentinelAddress() != null
+                                    ? "it requires a password: write :PASSWORD@ or USER:PASSWORD@ before the Sentinels"
+                                    : "it requires a password: write redis://:PASSWORD@HOST:PORT, or"
+                                            + " redis://USER:PASSWORD@HOST:PORT, as its address")
+                            + ", or use nodes.passwordFile or --nodes-password-file");
         } else {
-            handshake.reject("its fence cannot be read (GETRANGE " + Fence.KEY + " answered -"
-                    + Failure.sanitize(failed.error()) + ")");
+            handshake.reject(
+                    DisconnectReason.Kind.REFUSED,
+                    "its fence cannot be read (GETRANGE " + Fence.KEY + " answered -" + Failure.sanitize(failed.error())
+                            + ")");
         }
     }
 
@@ -185,8 +191,10 @@ final class FenceCheck {
     private void onStoreUnavailable() {
         if (handshake.role() == ConnectionRole.MOVER
                 || (fencing.hasRemoteStore() && !(isRunIdUnknown() && fence != Fence.NONE))) {
-            handshake.reject("the server has lost its fence, and the topology store is unreadable: keys may have moved,"
-                    + " so new connections are refused until the store is readable");
+            handshake.reject(
+                    DisconnectReason.Kind.OTHER,
+                    "the server has lost its fence, and the topology store is unreadable: keys may have moved,"
+                            + " so new connections are refused until the store is readable");
         } else {
             CompletableFuture<?> unused = writeIfNeeded(0)
                     .thenCompose(written -> fencing.awaitOtherFences(handshake, fence))

@@ -1,6 +1,7 @@
 package dev.clockwise.router.fence;
 
 import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.node.NodeClient;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
  */
 public final class Fencing implements Handshake.Step {
     /** The prefix of the rejection reason when a server's fence is newer than this process's topology version. */
-    public static final String FENCED_REASON_PREFIX = "it is fenced at version ";
+    private static final String FENCED_REASON_PREFIX = "it is fenced at version ";
 
     /** How often a connection whose version is below the fence checks whether the new routing table has arrived. */
     private static final long TABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -83,8 +84,11 @@ public final class Fencing implements Handshake.Step {
                         if (error == null) {
                             applyFence(handshake, version);
                         } else {
-                            handshake.reject("the topology version cannot be checked: "
-                                    + NodeClient.CommandFailure.of(error).error());
+                            handshake.reject(
+                                    DisconnectReason.Kind.OTHER,
+                                    "the topology version cannot be checked: "
+                                            + NodeClient.CommandFailure.of(error)
+                                                    .error());
                         }
                     });
         };
@@ -103,8 +107,10 @@ public final class Fencing implements Handshake.Step {
         } else if (fence <= handshake.currentVersion()) {
             handshake.restart(fence);
         } else if (handshake.role() == ConnectionRole.MOVER) {
-            handshake.reject(FENCED_REASON_PREFIX + fence + ", but this command is using version "
-                    + handshake.announcedVersion() + ": the topology has changed");
+            handshake.reject(
+                    DisconnectReason.Kind.FENCED,
+                    FENCED_REASON_PREFIX + fence + ", but this command is using version " + handshake.announcedVersion()
+                            + ": the topology has changed");
         } else if (!handshake.isDone()) {
             refreshTopology(handshake, fence);
         }
@@ -143,9 +149,11 @@ public final class Fencing implements Handshake.Step {
                 disconnectAll.run();
             }
             if (error == null && stored < fence) {
-                handshake.reject(FENCED_REASON_PREFIX + fence + ", but the topology store only has version " + stored
-                        + ": publish the latest topology as version " + fence
-                        + " or higher; or, only if no keys were moved, run DEL clockwise:fence directly on the server");
+                handshake.reject(
+                        DisconnectReason.Kind.FENCED,
+                        FENCED_REASON_PREFIX + fence + ", but the topology store only has version " + stored
+                                + ": publish the latest topology as version " + fence
+                                + " or higher; or, only if no keys were moved, run DEL clockwise:fence directly on the server");
             } else {
                 long timeoutNanos = error == null ? 2 * options.connectTimeout().toNanos() : 0;
                 awaitTable(handshake, fence, LoopClock.nanoTime(loop) + timeoutNanos);
@@ -160,9 +168,11 @@ public final class Fencing implements Handshake.Step {
             Future<?> unused = loop.schedule(
                     () -> awaitTable(handshake, fence, deadlineNanos), TABLE_POLL_NANOS, TimeUnit.NANOSECONDS);
         } else {
-            handshake.reject(FENCED_REASON_PREFIX + fence + ", but this router only has version "
-                    + handshake.currentVersion() + ": waiting for the newer topology in " + source.name()
-                    + (hasRemoteStore() ? "" : "; if that is a copy, update or redeploy it"));
+            handshake.reject(
+                    DisconnectReason.Kind.FENCED,
+                    FENCED_REASON_PREFIX + fence + ", but this router only has version "
+                            + handshake.currentVersion() + ": waiting for the newer topology in " + source.name()
+                            + (hasRemoteStore() ? "" : "; if that is a copy, update or redeploy it"));
         }
     }
 

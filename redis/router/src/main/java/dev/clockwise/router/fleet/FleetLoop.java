@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.LoopClock;
@@ -290,7 +291,7 @@ public final class FleetLoop {
     }
 
     /** Returns why some event loop cannot connect to a node; null if all can. Thread-safe. */
-    public @Nullable String connectFailure(Node node) {
+    public @Nullable DisconnectReason connectFailure(Node node) {
         return state.connectFailure(node);
     }
 

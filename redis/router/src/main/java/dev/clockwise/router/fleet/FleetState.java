@@ -2,6 +2,7 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeObserver;
 import java.util.HashMap;
@@ -223,8 +224,8 @@ final class FleetState {
      * Records a failed connection attempt. A changed reason updates client errors but does not restart the failover
      * wait.
      */
-    private synchronized void onUnreachable(String server, Object loop, String reason) {
-        String before = reachability.cause(server);
+    private synchronized void onUnreachable(String server, Object loop, DisconnectReason reason) {
+        DisconnectReason before = reachability.cause(server);
         updateReachability(tracker -> tracker.onConnectFailed(server, loop, reason));
         if (before != null && !before.equals(reason)) {
             publishReachability();
@@ -232,7 +233,7 @@ final class FleetState {
     }
 
     @Nullable
-    String connectFailure(Node node) {
+    DisconnectReason connectFailure(Node node) {
         String server = MovingKeys.server(node);
         synchronized (this) {
             return reachability.cause(server);
@@ -301,8 +302,9 @@ final class FleetState {
             }
 
             @Override
-            public void onConnectFailed(Node node, String reason) {
-                onUnreachable(MovingKeys.server(node), this, reason);
+            public void onConnectFailed(Node node, DisconnectReason cause) {
+                String reason = cause.text();
+                onUnreachable(MovingKeys.server(node), this, cause);
                 updateHealth(
                         node,
                         isControlLoop ? health -> health.onFailure(reason) : health -> health.onConnectionLost(reason));

@@ -10,6 +10,7 @@ import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.identity.Verdict.Status;
 import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
@@ -91,7 +92,7 @@ public final class IdentityGuard {
                     Verdict verdict = verifier.check(revision, node, identity, isEjected(table, node));
                     // A working address is not given up for an unverified server.
                     if (mustReject(verdict, replicated || (handshake.isAddressProbe() && expectsMark(node)))) {
-                        handshake.reject(verdict.problemAndRemedy());
+                        handshake.reject(DisconnectReason.Kind.WRONG_SERVER, verdict.problemAndRemedy());
                     } else if (handshake.role() == ConnectionRole.ROUTER && !handshake.isAddressProbe()) {
                         handshake.setBeforeAccept(() -> {
                             record(revision, verdict);

@@ -1,5 +1,6 @@
 package dev.clockwise.router.fleet;
 
+import dev.clockwise.router.node.DisconnectReason;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -12,20 +13,20 @@ final class ReachabilityTracker {
     /** For each server, the event loops whose last connection attempt failed. */
     private final Map<String, Set<Object>> failingLoops = new HashMap<>();
 
-    private final Map<String, String> causes = new HashMap<>();
+    private final Map<String, DisconnectReason> causes = new HashMap<>();
     private long newestSeenVersion;
     private boolean awaitingFailover;
     private long changes;
 
     /** Records a failed connection attempt. Returns true if the server has just become unreachable. */
-    boolean onConnectFailed(String server, Object loop, String reason) {
+    boolean onConnectFailed(String server, Object loop, DisconnectReason reason) {
         failingLoops.computeIfAbsent(server, unused -> new HashSet<>()).add(loop);
         return causes.put(server, reason) == null;
     }
 
     /** Returns why a server is unreachable; null if it is reachable. */
     @Nullable
-    String cause(String server) {
+    DisconnectReason cause(String server) {
         return causes.get(server);
     }
 
@@ -60,7 +61,8 @@ final class ReachabilityTracker {
 
     /** Returns a snapshot with an incremented change count. */
     ReachabilitySnapshot nextSnapshot(Set<String> unconfirmed) {
-        return new ReachabilitySnapshot(
-                Map.copyOf(causes), unconfirmed, newestSeenVersion, awaitingFailover, ++changes);
+        Map<String, String> texts = new HashMap<>();
+        causes.forEach((server, cause) -> texts.put(server, cause.text()));
+        return new ReachabilitySnapshot(Map.copyOf(texts), unconfirmed, newestSeenVersion, awaitingFailover, ++changes);
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
@@ -77,7 +78,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
                 .info("replication")
                 .thenAccept(info -> {
                     if (isReplica(info)) {
-                        handshake.reject(REPLICA_REASON);
+                        handshake.reject(DisconnectReason.Kind.REFUSED, REPLICA_REASON);
                     }
                 });
         CompletableFuture<?> unused = CompletableFuture.allOf(
@@ -168,7 +169,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
             }
 
             @Override
-            public void onConnectFailed(Node node, String reason) {
+            public void onConnectFailed(Node node, DisconnectReason reason) {
                 next.onConnectFailed(node, reason);
             }
         };

@@ -10,6 +10,7 @@ import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.sentinel.SentinelStatus;
 import dev.clockwise.topology.TopologySource;
@@ -115,12 +116,14 @@ public final class HealthMonitor {
         Map<String, NodeFault> faults = new HashMap<>();
         List<HealthProblem> knownProblems = new ArrayList<>();
         for (Node node : table.active()) {
-            String failure = loop.connectFailure(node);
+            DisconnectReason failure = loop.connectFailure(node);
             // Without replication, a node that refuses new connections still serves keys over its existing ones. With
             // replication, the router stops using the node after one refused connection.
             if (failure != null && table.membership() == null && probe.isPartlyConnected(node)) {
                 knownProblems.add(new HealthProblem(
-                        HealthCause.NODE_REFUSES, node, "existing connections work, but new ones fail: " + failure));
+                        HealthCause.NODE_REFUSES,
+                        node,
+                        "existing connections work, but new ones fail: " + failure.text()));
                 failure = null;
             }
             NodeFault fault = failure == null ? probe.faultOf(node) : NodeFault.ofConnectFailure(node, failure);

@@ -1,43 +1,29 @@
 package dev.clockwise.router.monitor;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.health.HealthCause;
-import dev.clockwise.router.identity.Verdict;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.replication.ReplicationException;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A condition that makes all writes to a node fail, and possibly its reads too. */
 record NodeFault(HealthCause cause, String detail, boolean failsReads) {
 
-    /**
-     * Matches connection failures that show the server is running: an error reply, or the wrong role, credentials or
-     * certificate.
-     */
-    private static final Pattern REFUSED_BY_SERVER =
-            Pattern.compile("(?!.*timed out)([A-Z]{3,} |it is a |it requires |its fence cannot be read ).*");
-
     static final NodeFault WRITE_TIMEOUT =
             new NodeFault(HealthCause.NODE_REFUSES, "writes are timing out, possibly because of CLIENT PAUSE", false);
 
     /** Classifies the reason why the router cannot connect to a node. */
-    static NodeFault ofConnectFailure(Node node, String reason) {
-        HealthCause cause = HealthCause.NODE_DOWN;
-        if (reason.equals(ReplicationException.DATA_LOST_REASON)) {
-            cause = HealthCause.NODE_FLUSHED;
-        } else if (reason.startsWith(Verdict.PROBLEM_PREFIX)) {
-            cause = HealthCause.WRONG_SERVER;
-        } else if (reason.startsWith(Fencing.FENCED_REASON_PREFIX)) {
-            cause = HealthCause.STALE_TOPOLOGY;
-        } else if (NodeAddress.of(node).host().equals(NodeAddress.UNKNOWN_HOST)) {
-            cause = HealthCause.UNCOVERED_SLOTS;
-        } else if (REFUSED_BY_SERVER.matcher(reason).matches()) {
-            cause = HealthCause.NODE_REFUSES;
-        }
-        return new NodeFault(cause, reason, true);
+    static NodeFault ofConnectFailure(Node node, DisconnectReason reason) {
+        boolean hasNoAddress = NodeAddress.of(node).host().equals(NodeAddress.UNKNOWN_HOST);
+        HealthCause cause = switch (reason.kind()) {
+            case DATA_LOST -> HealthCause.NODE_FLUSHED;
+            case WRONG_SERVER -> HealthCause.WRONG_SERVER;
+            case FENCED -> HealthCause.STALE_TOPOLOGY;
+            case REFUSED -> HealthCause.NODE_REFUSES;
+            default -> hasNoAddress ? HealthCause.UNCOVERED_SLOTS : HealthCause.NODE_DOWN;
+        };
+        return new NodeFault(cause, reason.text(), true);
     }
 
     /**

@@ -333,7 +333,8 @@ final class CallQueue implements PendingCalls.Listener {
      * instead.
      */
     void retryOrFailCalls(boolean retry) {
-        Failure unanswered = errors.outcomeUnknown("was lost (" + cause.text() + ") before it replied");
+        Failure unanswered = errors.outcomeUnknown(
+                "was lost (" + cause.text() + ") before it replied", cause.kind() == DisconnectReason.Kind.TIMEOUT);
         if (retry) {
             calls.requeueRetryable(call -> call.fail(unanswered));
         } else {
@@ -343,7 +344,8 @@ final class CallQueue implements PendingCalls.Listener {
 
     @Override
     public void onQueueTimeout(Call call) {
-        call.fail(call.isSent() ? errors.outcomeUnknown(DisconnectReason.TIMEOUT.text()) : errors.connectTimeout());
+        call.fail(
+                call.isSent() ? errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), true) : errors.connectTimeout());
         onExpiry.run();
     }
 
@@ -352,7 +354,7 @@ final class CallQueue implements PendingCalls.Listener {
         if (carriesWrites && !call.isRead()) {
             guard.markInDoubt();
         }
-        call.fail(errors.outcomeUnknown(DisconnectReason.TIMEOUT.text()));
+        call.fail(errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), true));
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +19,7 @@ public final class ConnectionProbe {
     /** Slightly under ten seconds, because {@link #runIfDue} is called only about once a second. */
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(9500);
 
-    private static final Pattern REJECTED = Pattern.compile(
-            "((?:WRONGPASS |NOAUTH |ERR max number of clients|TLS connection failed(?!.*timed out)).*?)(?:\\): nothing was sent)?$");
-
-    /** A server that rejects a connection may reset it before its reason is read. */
-    private static final Pattern INCONCLUSIVE = Pattern.compile("closed|reset|Broken pipe");
+    private static final Pattern REJECTION_REPLY = Pattern.compile("WRONGPASS |NOAUTH |ERR max number of clients");
 
     private final EventLoop loop;
     private final String clientName;
@@ -66,14 +61,18 @@ public final class ConnectionProbe {
                 .execute("CLIENT", "SETNAME", clientName)
                 .whenComplete((reply, failure) -> {
                     running = false;
+                    DisconnectReason reason = connection.lastDisconnect();
                     connection.close();
-                    String error = failure == null
-                            ? ""
-                            : NodeClient.CommandFailure.of(failure).error();
-                    Matcher rejected = REJECTED.matcher(error);
-                    if (rejected.find()) {
-                        rejection = "new connections fail: " + Failure.sanitize(rejected.group(1));
-                    } else if (!INCONCLUSIVE.matcher(error).find()) {
+                    NodeClient.CommandFailure failed = failure == null ? null : NodeClient.CommandFailure.of(failure);
+                    // A server that rejects a connection may reset it before its reason is read.
+                    boolean inconclusive = reason.kind() == DisconnectReason.Kind.CLOSED_BY_PEER
+                            || reason.equals(DisconnectReason.TLS_CLOSED);
+                    if (failed != null
+                            && REJECTION_REPLY.matcher(failed.error()).lookingAt()) {
+                        rejection = "new connections fail: " + Failure.sanitize(failed.error());
+                    } else if (reason.kind() == DisconnectReason.Kind.REFUSED) {
+                        rejection = "new connections fail: " + Failure.sanitize(reason.text());
+                    } else if (!inconclusive) {
                         rejection = null;
                     } else if (rejection == null) {
                         dueNanos = LoopClock.nanoTime(loop) + INTERVAL_NANOS / 10;

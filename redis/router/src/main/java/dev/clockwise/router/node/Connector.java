@@ -326,7 +326,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         queue.detach(reason);
         link = null;
         if (handshake != null) {
-            handshake.reject(reason.text());
+            handshake.reject(DisconnectReason.Kind.OTHER, reason.text());
             handshake = null;
         }
     }
@@ -434,7 +434,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
                 observer.onTimeout(node);
             }
         } else {
-            observer.onConnectFailed(node, reason.text());
+            observer.onConnectFailed(node, reason);
         }
     }
 

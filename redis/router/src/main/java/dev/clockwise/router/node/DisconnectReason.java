@@ -1,17 +1,28 @@
 package dev.clockwise.router.node;
 
-/** Why a channel was closed or could not be opened. {@code text} is a human-readable line. */
-record DisconnectReason(Kind kind, String text) {
+/**
+ * Why a channel was closed or could not be opened. {@code text} is a human-readable line.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
+public record DisconnectReason(Kind kind, String text) {
+    static final DisconnectReason TLS_CLOSED = of("the server closed the connection during the TLS handshake");
     static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "the server is busy running a script");
     static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
 
     /** The categories that the router handles differently. */
-    enum Kind {
+    public enum Kind {
         /** The node is alive but is running a script. */
         BUSY,
         TIMEOUT,
         /** The node closed an established connection. */
         CLOSED_BY_PEER,
+        /** The server is running, but sent an error reply or has the wrong role, credentials or certificate. */
+        REFUSED,
+        FENCED,
+        DATA_LOST,
+        WRONG_SERVER,
         OTHER
     }
 

@@ -5,10 +5,11 @@ package dev.clockwise.router.node;
  *
  * @param kind what is known about the call's effect
  * @param text a human-readable line with the node, its address, the cause and the remedy
+ * @param isTimeout whether the call was sent and then timed out
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
-public record Failure(Kind kind, String text) {
+public record Failure(Kind kind, String text, boolean isTimeout) {
 
     public enum Kind {
         /** Not sent: the node is unreachable. */
@@ -36,14 +37,13 @@ public record Failure(Kind kind, String text) {
         }
     }
 
+    public Failure(Kind kind, String text) {
+        this(kind, text, false);
+    }
+
     /** Returns the complete error for the client. */
     public String error() {
         return kind.code() + " " + text;
-    }
-
-    /** Returns whether the call was sent and then timed out. */
-    public boolean isTimeout() {
-        return kind == Kind.UNKNOWN && text.contains(DisconnectReason.TIMEOUT.text());
     }
 
     private static final int MAX_DISPLAY_CHARS = 200;

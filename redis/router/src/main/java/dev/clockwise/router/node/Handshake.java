@@ -149,7 +149,7 @@ public final class Handshake {
             for (String password : passwords) {
                 text = text.replace(password, "(the password)");
             }
-            reject(Failure.sanitize(text));
+            reject(DisconnectReason.Kind.REFUSED, Failure.sanitize(text));
         }
     }
 
@@ -188,8 +188,8 @@ public final class Handshake {
     }
 
     /** Rejects the channel. */
-    public void reject(String reason) {
-        result.complete(new Rejected(DisconnectReason.of(reason)));
+    public void reject(DisconnectReason.Kind kind, String reason) {
+        result.complete(new Rejected(new DisconnectReason(kind, reason)));
     }
 
     /** Rejects the channel because the node is running a script. The connection is retried later. */

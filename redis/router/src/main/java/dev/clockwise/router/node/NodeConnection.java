@@ -285,4 +285,8 @@ public final class NodeConnection {
     public String toString() {
         return connector.toString();
     }
+
+    DisconnectReason lastDisconnect() {
+        return connector.queue().cause();
+    }
 }

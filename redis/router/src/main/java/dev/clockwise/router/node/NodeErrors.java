@@ -43,8 +43,8 @@ record NodeErrors(Node node, NodeAddress address) {
     }
 
     /** Returns the failure for a call that may have been sent before the given event. */
-    Failure outcomeUnknown(String event) {
-        return new Failure(Failure.Kind.UNKNOWN, this + " " + event + ": the command may have been executed");
+    Failure outcomeUnknown(String event, boolean timedOut) {
+        return new Failure(Failure.Kind.UNKNOWN, this + " " + event + ": the command may have been executed", timedOut);
     }
 
     @Override

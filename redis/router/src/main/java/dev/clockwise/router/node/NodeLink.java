@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.Objects;
@@ -263,7 +264,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     static DisconnectReason tlsFailure(@Nullable Throwable cause) {
         String reason = describe(cause);
-        return DisconnectReason.of("TLS connection failed: " + reason + tlsRemedy(reason));
+        return new DisconnectReason(
+                cause instanceof SslHandshakeTimeoutException
+                        ? DisconnectReason.Kind.OTHER
+                        : DisconnectReason.Kind.REFUSED,
+                "TLS connection failed: " + reason + tlsRemedy(reason));
     }
 
     boolean isControl() {

@@ -26,5 +26,5 @@ public interface NodeObserver {
     default void onConnectionLost(Node node, String reason) {}
 
     /** Called when a connection attempt fails. */
-    default void onConnectFailed(Node node, String reason) {}
+    default void onConnectFailed(Node node, DisconnectReason reason) {}
 }

@@ -115,7 +115,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail(context, DisconnectReason.of("the server closed the connection during the TLS handshake"), true);
+        fail(context, DisconnectReason.TLS_CLOSED, true);
     }
 
     @Override

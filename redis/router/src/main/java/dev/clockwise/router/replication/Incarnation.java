@@ -6,6 +6,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.identity.IncarnationNames;
 import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
@@ -96,9 +97,13 @@ public record Incarnation(String name, String previous, int dumpFormat) {
                     } else if (failed != null && failed.text().startsWith("NOAUTH ")) {
                         return; // the fence check fails too, with a more helpful message
                     } else if (failed != null && !failed.serverRejectsOlderCopies()) {
-                        handshake.reject(failed.text());
+                        boolean lost = failed.kind() == ReplicationException.Kind.DATA_LOST;
+                        handshake.reject(
+                                lost ? DisconnectReason.Kind.DATA_LOST : DisconnectReason.Kind.REFUSED, failed.text());
                     } else if (!IncarnationNames.matchesRunId(holder.member(), handshake.runId())) {
-                        handshake.reject(ReplicationException.dataLost().text());
+                        handshake.reject(
+                                DisconnectReason.Kind.DATA_LOST,
+                                ReplicationException.dataLost().text());
                     }
                 });
     }
