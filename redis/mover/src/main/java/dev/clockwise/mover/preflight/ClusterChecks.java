@@ -13,9 +13,9 @@ import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.ClusterClaim;
 import dev.clockwise.mover.copy.TargetCluster;
-import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.CrossSlotCommands;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
@@ -69,10 +69,11 @@ public final class ClusterChecks {
                                 + " with keys in several slots, which would fail with CROSSSLOT: give those keys the same {tag}");
     }
 
-    static Optional<ClusterClaim> readClaim(NodeClientFactory clientFactory, TargetCluster cluster) {
+    static Optional<ClusterClaim> readClaim(
+            NodeClientFactory clientFactory, TargetCluster cluster, TopologySource source, long version) {
         try (BlockingNodeClient holder =
                 new BlockingNodeClient(clientFactory, ClusterClaim.holderIn(cluster), Long.MAX_VALUE)) {
-            return ClusterClaim.parse(holder.await("GETRANGE", holder.async().send(Fence.readCommand())));
+            return holder.await("GETRANGE", ClusterClaim.read(holder.async(), source, version));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,10 @@ final class KeySample {
     private final Map<String, Long> keyCountByTarget = new HashMap<>();
 
     private final List<BigKey> bigKeys = new ArrayList<>();
+
+    /** The search for big keys in the last page. It shares a round trip with the next command. */
+    private CompletableFuture<List<BigKey>> pendingBigKeys = CompletableFuture.completedFuture(List.of());
+
     private long conflicting;
     private double meanSmallKeyBytes;
 
@@ -52,16 +57,18 @@ final class KeySample {
     /** Takes the sample. {@code bytes} is the server's dataset size. */
     void scan(long bytes, boolean allKeys) {
         List<byte[]> first = client.nextKeys();
+        count(first);
         meanSmallKeyBytes = client.await("MEMORY", sizes(first)).stream()
-                .mapToLong(size -> size instanceof Value.Number number ? number.number() : 0)
+                .mapToLong(this::bytesOf)
                 .filter(size -> size <= BigKey.THRESHOLD_BYTES)
                 .average()
                 .orElse(0);
-        count(first);
+
         boolean unexplained = bytes - meanSmallKeyBytes * total > Math.max(MIN_UNEXPLAINED_BYTES, bytes / 10);
         while (client.hasMoreKeys(allKeys ? Long.MAX_VALUE : unexplained ? BIG_KEY_SEARCH_KEYS : DEFAULT_SAMPLE_KEYS)) {
             count(client.nextKeys());
         }
+        bigKeys.addAll(client.await("EVAL", pendingBigKeys));
         if (!bigKeys.isEmpty()) {
             Duration roundTrip = BigKey.measureRoundTrip(System::nanoTime, () -> client.call("PING"));
             bigKeys.replaceAll(big -> big.withRoundTrip(roundTrip));
@@ -69,11 +76,17 @@ final class KeySample {
     }
 
     private CompletableFuture<List<Value>> sizes(List<byte[]> keys) {
-        List<CompletableFuture<Value>> sizes = keys.stream()
-                .map(key -> client.async().execute("MEMORY", "USAGE", key))
-                .toList();
-        return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
-                .thenApply(unused -> sizes.stream().map(CompletableFuture::join).toList());
+        return client.async()
+                .pipeline(keys.stream()
+                        .map(key -> RespConversions.command("MEMORY", "USAGE", key))
+                        .toList());
+    }
+
+    private long bytesOf(Value size) {
+        if (size instanceof Value.Error error) {
+            throw client.async().toException("MEMORY", error.text());
+        }
+        return size instanceof Value.Number number ? number.number() : 0;
     }
 
     private void count(List<byte[]> keys) {
@@ -89,7 +102,8 @@ final class KeySample {
                 conflicting++;
             }
         }
-        bigKeys.addAll(client.await("EVAL", BigKey.findAmong(client.async(), copied)));
+        bigKeys.addAll(client.await("EVAL", pendingBigKeys));
+        pendingBigKeys = BigKey.findAmong(client.async(), copied);
     }
 
     private boolean isSource(byte[] key) {

@@ -156,7 +156,7 @@ public record Preflight(
                 }
                 findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
                 claimed = cluster != null
-                        && ClusterChecks.readClaim(clientFactory, cluster)
+                        && ClusterChecks.readClaim(clientFactory, cluster, source, current.version())
                                 .filter(claim -> claim.allowsDeletion(current.topology(), source))
                                 .isPresent();
             }

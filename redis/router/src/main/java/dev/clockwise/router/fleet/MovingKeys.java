@@ -111,7 +111,7 @@ public final class MovingKeys {
 
     /**
      * Returns a node's server address as lowercase {@code host:port}. Two names for the same host yield different
-     * addresses, so compare run ids before deleting keys. This method parses the address; do not call it per key.
+     * addresses, so compare run ids before deleting keys. Do not call this method per key.
      */
     public static String server(Node node) {
         return NodeAddress.of(node)

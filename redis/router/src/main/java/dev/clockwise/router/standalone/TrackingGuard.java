@@ -72,6 +72,8 @@ public final class TrackingGuard implements TableWatcher {
          */
         private long countAtLastList;
 
+        private long polls;
+
         NodePoller(Node node) {
             this.node = node;
         }
@@ -81,9 +83,18 @@ public final class TrackingGuard implements TableWatcher {
                 watched.remove(Endpoint.of(node));
                 return;
             }
+            // New trackers are looked for at the idle rate. A cutover, which polling would lengthen, gets only those
+            // polls.
+            boolean recount = polls++ % (IDLE_POLL_NANOS / ACTIVE_POLL_NANOS) == 0 || trackers.isEmpty();
+            if (!recount && loop.table().isSwitching()) {
+                pollLater(true);
+                return;
+            }
             CompletableFuture<?> unused = CompletableFuture.completedFuture("clients")
-                    .thenCompose(section -> client().info(section))
-                    .thenCompose(info -> refreshTrackers(info.number("tracking_clients")))
+                    .thenCompose(section -> recount
+                            ? client().info(section).thenApply(info -> info.number("tracking_clients"))
+                            : CompletableFuture.completedFuture(countAtLastList))
+                    .thenCompose(this::refreshTrackers)
                     .thenCompose(listed -> closeStalled())
                     .whenComplete((done, error) -> pollLater(error == null));
         }
