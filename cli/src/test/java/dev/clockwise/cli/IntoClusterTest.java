@@ -371,8 +371,60 @@ class IntoClusterTest {
         assertThat(clusterKeys()).isEqualTo(102);
     }
 
+    /** Makes the primaries evict every key, including the claim, and then writes one key. */
+    private void evictAllAndWriteOneKey() {
+        for (LocalRedis primary : cluster.primaries()) {
+            ask(primary, "CONFIG SET maxmemory-policy allkeys-lru");
+            ask(primary, "CONFIG SET maxmemory 1");
+            await().until(() -> ask(primary, "DBSIZE").equals("0"));
+            ask(primary, "CONFIG SET maxmemory 0");
+            ask(primary, "CONFIG SET maxmemory-policy noeviction");
+        }
+        ask(cluster.primaries().get(0), "SET {b} v");
+    }
+
     @Test
-    void cancelReportsCopiesWhoseClaimWasEvicted() {
+    void evictedClaimAllowsARerun() {
+        abandonCopy();
+        evictAllAndWriteOneKey();
+        assertThat(move(0, " --yes")).contains("unfinished copy of this fleet");
+        assertThat(clusterKeys()).isEqualTo(100);
+    }
+
+    @Test
+    void evictedClaimAllowsOnlyOneCancel() {
+        abandonCopy();
+        evictAllAndWriteOneKey();
+        run(0, "move --cancel -t " + file);
+        assertThat(clusterKeys()).isZero();
+        assertLaterKeyIsKept();
+    }
+
+    @Test
+    void evictedClaimEndsWithAFlush() {
+        abandonCopy();
+        cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
+        assertLaterKeyIsKept();
+    }
+
+    private void assertLaterKeyIsKept() {
+        evictAllAndWriteOneKey();
+        assertThat(move(2, " --yes --force")).contains("must be empty");
+        assertThat(run(0, "move --cancel --force -t " + file)).contains("FLUSHALL");
+        assertThat(clusterKeys()).isOne();
+    }
+
+    @Test
+    void claimKeyOfAnOlderReleaseAllowsACancel() {
+        abandonCopy();
+        cluster.primaries().forEach(primary -> ask(primary, "SCRIPT FLUSH"));
+        run(0, "move --cancel -t " + file);
+        assertThat(clusterKeys()).isZero();
+    }
+
+    @Test
+    void cancelReportsCopiesWhoseClaimWasDeleted() {
+        cluster.primaries().forEach(primary -> ask(primary, "CONFIG RESETSTAT"));
         abandonCopy();
         cluster.primaries().forEach(primary -> ask(primary, "DEL clockwise:fence"));
         assertThat(run(0, "move --cancel -t " + file)).contains("100 keys", "FLUSHALL");
