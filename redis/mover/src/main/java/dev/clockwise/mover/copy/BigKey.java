@@ -39,9 +39,6 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
     private static final long NANOS_PER_ELEMENT = 3_000;
     private static final int ROUND_TRIPS_PER_KEY = 6;
 
-    /** The server time of one chunk while writes are paused. */
-    private static final int PAUSED_CHUNK_MICROS = 2_000;
-
     /**
      * Estimated cost of DUMP and RESTORE per byte of memory. Measured at 6 to 36 ns for arrays, streams and vector
      * sets.
@@ -96,7 +93,7 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
         int cost = type.equals(KeySnapshot.STREAM) && !whole ? StreamChunkReader.ENTRY_COST_FACTOR : 1;
         long chunks = type.equals(KeySnapshot.STRING)
                 ? bytes / ChunkReader.STRING_CHUNK_BYTES
-                : cost * (elements + bytes / ChunkReader.BYTES_PER_MICRO) / PAUSED_CHUNK_MICROS;
+                : cost * (elements + bytes / ChunkReader.BYTES_PER_MICRO) / Copier.MAX_BATCH_MICROS;
         return CopyProgress.estimate(1, bytes)
                 .plusNanos(cost * elements * NANOS_PER_ELEMENT + (whole ? bytes * NANOS_PER_WHOLE_BYTE : 0))
                 .plus(roundTrip.multipliedBy(ROUND_TRIPS_PER_KEY + (whole ? 0 : chunks)));

@@ -51,7 +51,7 @@ public final class Copier implements AutoCloseable {
     private static final int SOURCE_SAMPLE_KEYS = 125;
     private static final int ROUNDS_PER_DOUBLING = 3;
     private static final int MAX_DOUBLINGS = 7;
-    private static final int MAX_BATCH_MICROS = 2_000;
+    static final int MAX_BATCH_MICROS = 2_000;
     private static final int MAX_PAUSED_ATTEMPTS = 10;
     private static final long RETRY_DELAY_NANOS = 20_000_000;
 
@@ -75,6 +75,7 @@ public final class Copier implements AutoCloseable {
 
     private volatile CopyProgress progress = new CopyProgress(0, 0, 0, 0, Duration.ZERO, Duration.ZERO, 0);
     private volatile List<BigKey> dirtyBigKeys = List.of();
+    private volatile List<BigKey> deferredBigKeys = List.of();
     private volatile Duration finalCopyEstimate = Duration.ZERO;
 
     /**
@@ -222,6 +223,11 @@ public final class Copier implements AutoCloseable {
         return dirtyBigKeys;
     }
 
+    /** Returns the hashes with expiring fields that only {@link #finish} can copy. Its estimate excludes them. */
+    public List<BigKey> deferredBigKeys() {
+        return deferredBigKeys;
+    }
+
     /** Returns why the changed members of a big collection cannot be copied on their own, if that was tried. */
     public Optional<String> fullCopyReason(BigKey big) {
         return sources.values().stream()
@@ -248,9 +254,7 @@ public final class Copier implements AutoCloseable {
         return source.bigKeys()
                 .copyChanged(keys)
                 .thenCompose(unused -> source.syncDirtyKeys())
-                .thenCompose(complete -> remainingAttempts == 1
-                                || keys.stream()
-                                        .noneMatch(key -> source.bigKeys().isBig(key) && source.needsCopy(key))
+                .thenCompose(complete -> remainingAttempts == 1 || keys.stream().noneMatch(source.bigKeys()::isPending)
                         ? done()
                         : clientFactory
                                 .delay(RETRY_DELAY_NANOS)
@@ -371,6 +375,9 @@ public final class Copier implements AutoCloseable {
                     overrideBatchSize(0);
                     List<BigKey> big = pendingBigKeys();
                     dirtyBigKeys = estimateCopyNanos(big) > MAX_BIG_COPY_IN_HOLD_NANOS ? big : List.of();
+                    deferredBigKeys = sources.values().stream()
+                            .flatMap(source -> source.bigKeys().deferred().stream())
+                            .toList();
                     finalCopyEstimate = Duration.ofNanos((dirtyCount() + recheckedStreams) * nanosPerKey
                             + Math.min(MAX_BIG_COPY_IN_HOLD_NANOS, estimateCopyNanos(big)));
                     updateProgress();
@@ -407,7 +414,7 @@ public final class Copier implements AutoCloseable {
     }
 
     private static long estimateCopyNanos(List<BigKey> keys) {
-        return keys.stream().mapToLong(key -> key.copyTime().toNanos()).sum();
+        return BigKey.totalCopyTime(keys).toNanos();
     }
 
     private void onProgress() {

@@ -92,7 +92,9 @@ final class CopyVerifier {
         long sourceExpiry = original.expiry() < 0 ? Long.MAX_VALUE : original.expiry();
         long targetExpiry = copy.expiry() < 0 ? Long.MAX_VALUE : copy.expiry() - skew.offsetMillis();
         long expiry = original.isAbsent() ? targetExpiry : sourceExpiry;
-        if (!original.type().equals(copy.type())) {
+        if (copy.isAbsent() && original.type().equals("hash")) { // its last field may have expired
+            return compareDigests(target, new BigKey(key.bytes(), "hash", 0, 0), expiry);
+        } else if (!original.type().equals(copy.type())) {
             String difference =
                     copy.isAbsent() ? "is missing" : original.isAbsent() ? "should not exist" : "has a different type";
             suspects.add(new Suspect(target, key, difference, expiry, copy.isAbsent()));
@@ -130,8 +132,12 @@ final class CopyVerifier {
                     }
                     long earliest = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
                     return KeySnapshot.readSize(target.server(), key)
-                            .thenAccept(current -> suspects.add(
-                                    new Suspect(target, key, "has a different value", earliest, current.isAbsent())));
+                            .thenAccept(current -> suspects.add(new Suspect(
+                                    target,
+                                    key,
+                                    current.isAbsent() ? "is missing" : "has a different value",
+                                    earliest,
+                                    current.isAbsent())));
                 });
     }
 

@@ -72,6 +72,21 @@ final class BigKeyPauses {
         }
     }
 
+    /** Announces the hashes that the hold must copy, and returns the time to allow for them. */
+    Duration announceDeferredKeys(Duration roundTrip) {
+        List<BigKey> keys = withRoundTrip(copier.deferredBigKeys(), roundTrip);
+        Duration time = BigKey.totalCopyTime(keys);
+        String notice = "fields of the big key " + BigKey.names(keys)
+                + " keep expiring, so all moving keys must wait for about " + Formatting.count(time.toMillis()) + " ms";
+        if (time.compareTo(job.options().maxPause().orElse(job.options().maxHold())) > 0) {
+            throw new MoveException(notice + ": allow that with a higher --max-pause, or let the mover use MONITOR");
+        } else if (!keys.isEmpty()) {
+            job.stats().reportNotice(notice);
+        }
+        publisher.pauseLimit().announce(keys);
+        return time.multipliedBy(4); // a released hold wastes the whole copy
+    }
+
     private static List<BigKey> withRoundTrip(List<BigKey> keys, Duration roundTrip) {
         return keys.stream().map(big -> big.withRoundTrip(roundTrip)).toList();
     }

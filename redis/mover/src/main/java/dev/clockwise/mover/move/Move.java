@@ -139,7 +139,7 @@ final class Move implements Cutover.Copy {
         }
         waiter.await(copier.catchUp());
         pauses.copyDirtyBigKeys(roundTrip);
-        return copier.finalCopyEstimate();
+        return copier.finalCopyEstimate().plus(pauses.announceDeferredKeys(roundTrip));
     }
 
     @Override
