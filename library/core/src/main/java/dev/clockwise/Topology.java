@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable set of nodes, the rule that places keys on them, and an epoch that increases with each change.
@@ -26,9 +25,6 @@ public final class Topology {
     private final PlacementRule rule;
     private final int replicas;
     private final List<Node> nodes;
-
-    /** Computed on first use. */
-    private volatile @Nullable Fingerprint placementFingerprint;
 
     private Topology(long epoch, PlacementRule rule, int replicas, List<Node> nodes) {
         this.epoch = epoch;
@@ -194,19 +190,13 @@ public final class Topology {
      * node's id, weight, zone, explicit points and attributes. All routers must agree on it. O(nodes).
      */
     public Fingerprint placementFingerprint() {
-        Fingerprint known = placementFingerprint;
-        if (known != null) {
-            return known;
-        }
         Fingerprint.Builder fields = ruleFields("clockwise-placement-1", rule.canonical());
         for (Node node : nodes) {
             if (node.isActive()) {
                 addNodeFields(fields, node);
             }
         }
-        known = fields.fingerprint();
-        placementFingerprint = known;
-        return known;
+        return fields.fingerprint();
     }
 
     /** Returns a fingerprint of everything except the epoch, including addresses and drained nodes. O(nodes). */

@@ -1,5 +1,6 @@
 package dev.clockwise.inspect;
 
+import dev.clockwise.Fingerprint;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.NodeClientFactory;
@@ -56,8 +57,11 @@ public record Presence(
      * Returns the node's role: a digest of the placement and the node id. Servers with equal roles own the same keys.
      */
     public static String roleOf(Topology topology, Node node) {
-        return UUID.nameUUIDFromBytes(
-                        (topology.placementFingerprint() + " " + node.id()).getBytes(StandardCharsets.UTF_8))
+        return roleOf(topology.placementFingerprint(), node);
+    }
+
+    static String roleOf(Fingerprint placement, Node node) {
+        return UUID.nameUUIDFromBytes((placement + " " + node.id()).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
 

@@ -1,5 +1,6 @@
 package dev.clockwise.inspect;
 
+import dev.clockwise.Fingerprint;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
@@ -190,13 +191,12 @@ public final class PresenceAnnouncer implements AutoCloseable {
                 announcements.remove(node);
             }
         });
+        Fingerprint placement = router.document().topology().placementFingerprint();
         String addresses = Presence.digestAddresses(topology);
         Set<String> down = router.downNodeIds();
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : activeNodes) {
-            String role = changing
-                    ? Presence.CHANGING
-                    : Presence.roleOf(router.document().topology(), node);
+            String role = changing ? Presence.CHANGING : Presence.roleOf(placement, node);
             String name = new Presence(
                             router.name(),
                             role,

@@ -10,6 +10,7 @@ import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.MarkWriter;
 import dev.clockwise.router.identity.Verdict;
@@ -178,10 +179,12 @@ final class MoveConnections implements AutoCloseable {
         job.waiter().awaitAll(all(), client -> client.send(arguments));
     }
 
-    /** Pings all servers, which may otherwise close idle connections. */
+    /** Keeps the connections from being closed as idle, and the fences from being evicted as unused. */
     void keepAlive() {
         for (AsyncNodeClient client : clients.values()) {
-            CompletableFuture<?> unused = client.execute("PING"); // a failure surfaces with the next command
+            // A failure surfaces with the next command.
+            CompletableFuture<?> unused =
+                    client.isClusterMember() ? client.execute("PING") : client.send(Fence.readCommand());
         }
     }
 

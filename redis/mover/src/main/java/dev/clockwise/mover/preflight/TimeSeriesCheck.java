@@ -4,6 +4,7 @@ import static dev.clockwise.wire.reply.RespConversions.command;
 import static dev.clockwise.wire.reply.RespConversions.listOf;
 
 import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.Optional;
@@ -18,16 +19,14 @@ public final class TimeSeriesCheck {
     /** Checks a server. {@code pipeline} sends commands to it, and returns their replies, including errors. */
     public static Optional<PreflightFinding> check(
             ClientSettings server, Function<List<byte[][]>, List<Value>> pipeline) {
-        String cursor = "0";
-        for (int page = 0;
-                page < PAGES && server.modules().contains("timeseries") && (page == 0 || !cursor.equals("0"));
-                page++) {
-            byte[][] scan = command("SCAN", cursor, "COUNT", 1000, "TYPE", "TSDB-TYPE");
+        ScanCursor cursor = ScanCursor.ofKeys();
+        for (int page = 0; page < PAGES && server.modules().contains("timeseries") && cursor.hasNext(); page++) {
+            byte[][] scan = command(List.of(cursor.nextCommand(1000)), "TYPE", "TSDB-TYPE");
             if (!(pipeline.apply(List.<byte[][]>of(scan)).get(0) instanceof Value.Values reply)) {
                 break;
             }
-            cursor = reply.values().get(0).toString();
-            List<byte[][]> queries = listOf(reply.values().get(1)).stream()
+
+            List<byte[][]> queries = cursor.advance(reply).stream()
                     .map(key -> command("TS.INFO", key))
                     .toList();
             if (pipeline.apply(queries).stream().anyMatch(TimeSeriesCheck::hasRules)) {
