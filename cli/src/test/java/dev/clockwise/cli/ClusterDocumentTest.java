@@ -32,6 +32,9 @@ class ClusterDocumentTest {
             assertThat(CommandRun.expecting(0, "plan " + site.file + " " + cluster.name())
                             .text())
                     .contains("No key moves");
+            Path page = folder.resolve("plan.html");
+            CommandRun.expecting(0, "plan " + site.file + " " + site.file + " --html " + page);
+            assertThat(page).content().contains(">slot-table");
         }
     }
 

@@ -116,12 +116,29 @@ class ClusterMoveTest {
     }
 
     @Test
+    void targetWithoutTheSourcesNotificationsIsARisk() {
+        ask(first, "CONFIG SET notify-keyspace-events Egx");
+        try {
+            assertThat(run(1, "move", "--yes --json --weight " + server(second) + "=2")
+                            .json()
+                            .findValue("findings"))
+                    .anySatisfy(finding -> {
+                        assertThat(finding.get("name").asString()).isEqualTo("notifications");
+                        assertThat(finding.get("nodes")).hasToString("[\"" + server(second) + "\"]");
+                    });
+        } finally {
+            ask(first, "CONFIG SET notify-keyspace-events g"); // without K or E, nothing is published
+        }
+    }
+
+    @Test
     void compareAcceptsACluster() {
         assertThat(run(0, "compare", "").text()).contains("2 nodes");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            move | --reverse --max-pause 1s | --max-pause is not supported with cluster://
             plan | --add 127.0.0.1:1 --apply | --apply is not supported with cluster://
             plan | --placement ring | --placement is not supported with cluster://
             move | --zone a=b | --zone is not supported with cluster://

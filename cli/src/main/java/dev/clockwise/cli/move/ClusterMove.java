@@ -80,7 +80,8 @@ final class ClusterMove {
         ClusterOptions.rejectUnsupportedChanges(command);
         ClusterOptions.reject(
                 command, "Redis Cluster manages its own replicas: add one with CLUSTER REPLICATE", "--replicas");
-        ClusterOptions.reject(command, "routers do not pause requests during a slot move: omit it", "--patience");
+        ClusterOptions.reject(
+                command, "routers do not pause requests during a slot move: omit it", "--patience", "--max-pause");
         ClusterOptions.reject(command, "a slot move does not wait for data to be saved to disk: omit it", "--no-save");
         if (!settings.throttle().delay().equals(Throttle.DEFAULT.delay())) {
             throw new CliException("--throttle in ms is not supported with cluster://, because the servers migrate"

@@ -31,6 +31,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,11 +39,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,6 +119,13 @@ public final class MoveCommand implements Callable<Integer> {
     private String routerTimeoutSeconds = "1";
 
     @Option(
+            names = "--max-pause",
+            paramLabel = "DURATION",
+            description = "Cancel the move if routers hold a key's writes for longer than this, such as 500ms or 5s"
+                    + " (default: 10 times the estimated pause, plus 3 times --patience).")
+    private @Nullable String maxPause;
+
+    @Option(
             names = "--no-save",
             description =
                     "Do not run BGSAVE or wait for copied keys to reach disk. Use this for caches and managed servers.")
@@ -143,6 +154,7 @@ public final class MoveCommand implements Callable<Integer> {
                 .withThrottle(throttleOption.throttle())
                 .withNodeOptions(credentials::applyTo)
                 .withForce(force)
+                .withMaxPause(Optional.ofNullable(maxPause).map(this::parseMaxPause))
                 .withWaitForPersistence(!noSave)
                 .withRouterTimeout(
                         Duration.ofSeconds(NumericOptions.parseInt("--patience", routerTimeoutSeconds, 1, 10, "1")));
@@ -202,6 +214,20 @@ public final class MoveCommand implements Callable<Integer> {
             }
             return run(location, source, options, plan::run);
         }
+    }
+
+    private Duration parseMaxPause(String value) {
+        if (targetOptions.isCancel()) {
+            throw new CliException("--max-pause does not apply to --cancel: remove it");
+        }
+        Matcher time = Pattern.compile("([0-9]{1,9})(ms|s|m)").matcher(value);
+        Map<String, Long> units = Map.of("ms", 1L, "s", 1000L, "m", 60_000L);
+        long millis = time.matches() ? Long.parseLong(time.group(1)) * units.getOrDefault(time.group(2), 0L) : 0;
+        if (millis < 1 || millis > 600_000) {
+            throw new CliException("--max-pause must be a duration from 1ms to 10m (was " + Formatting.quoted(value)
+                    + "): write a whole number and a unit, such as 500ms or 5s");
+        }
+        return Duration.ofMillis(millis);
     }
 
     private int moveSlots(TopologyLocation cluster, MoveOptions options, @Nullable Consumer<String> uriPublisher) {

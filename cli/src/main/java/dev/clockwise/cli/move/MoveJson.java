@@ -68,7 +68,8 @@ final class MoveJson {
                 findings,
                 finding -> json.text("level", MoveText.levelName(finding))
                         .text("name", finding.name())
-                        .text("text", finding.text()));
+                        .text("text", finding.text())
+                        .array("nodes", finding.nodes(), json::text));
     }
 
     private static void writeOutcome(MoveOutcome outcome, Json json) {

@@ -25,6 +25,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.cluster.WeightChange;
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
@@ -77,6 +78,8 @@ public final class PlanCommand extends ReportCommand {
 
     /** The slot transfers; null unless the topology is a Redis Cluster. */
     private @Nullable List<SlotTransfer> slotTransfers;
+
+    private boolean refersToCluster;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -221,14 +224,16 @@ public final class PlanCommand extends ReportCommand {
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
             // Skip the stale value check with replication, because replicas legitimately store keys that they may later
             // own. Also skip it for Redis Cluster, because the move command runs its own check.
-            StaleValues staleValues =
-                    factors.stored() || isCluster() || documents.stream().anyMatch(TopologyLocation::isCluster)
-                            ? StaleValues.NONE
-                            : BusyIndicator.run(
-                                    terminal,
-                                    "querying the nodes",
-                                    () -> askOption.findStaleValues(
-                                            movement, before.revision().version()));
+            StaleValues staleValues = factors.stored()
+                            || refersToCluster
+                            || isCluster()
+                            || documents.stream().anyMatch(TopologyLocation::isCluster)
+                    ? StaleValues.NONE
+                    : BusyIndicator.run(
+                            terminal,
+                            "querying the nodes",
+                            () -> askOption.findStaleValues(
+                                    movement, before.revision().version()));
             PlanReport report = BusyIndicator.run(
                     terminal, "computing shares", () -> analysis.report(before, after, reportedFactors, staleValues));
             writeOutputs(files, report, movement, after.revision());
@@ -353,8 +358,13 @@ public final class PlanCommand extends ReportCommand {
     private NamedTopology read(TopologyLocation document) {
         NamedTopology read = BusyIndicator.run(
                 terminal, "reading the topology", () -> NamedTopology.read(document, askOption.credentials()));
-        boolean comparesSlots = !applyOptions.isGiven() && documents.stream().anyMatch(TopologyLocation::isCluster);
-        return comparesSlots ? read.withClusterResolved(askOption.credentials()) : read;
+        boolean needsSlots =
+                htmlFile != null || keyFile != null || documents.stream().anyMatch(TopologyLocation::isCluster);
+        refersToCluster |= ClusterReference.isCluster(read.topology());
+        // A document that is written must keep its reference to the cluster.
+        return needsSlots && !applyOptions.isGiven() && saveFile == null
+                ? read.withClusterResolved(askOption.credentials())
+                : read;
     }
 
     private NamedTopology resolveAfter(NamedTopology before) {

@@ -53,10 +53,12 @@ final class SlotPermissionCheck {
                 .toList();
         if (!denied.isEmpty()) {
             findings.add(
-                    new PreflightFinding(
+                    PreflightFinding.ofNode(
                             required ? PreflightFinding.Level.REFUSED : PreflightFinding.Level.WARNING,
                             "rights",
-                            server + " forbids or lacks " + String.join(", ", denied)
+                            server,
+                            server,
+                            " forbids or lacks " + String.join(", ", denied)
                                     + (required ? "" : ", so atomic migration has no fallback")
                                     + ": check its ACL and rename-command; on a managed service, use the service's resharding"));
         }

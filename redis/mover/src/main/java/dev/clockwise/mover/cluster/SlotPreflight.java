@@ -3,7 +3,9 @@ package dev.clockwise.mover.cluster;
 import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.preflight.AofReplayCheck;
+import dev.clockwise.mover.preflight.ClientSettings;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.preflight.TimeSeriesCheck;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;
@@ -17,6 +19,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -44,8 +47,7 @@ public record SlotPreflight(
             findings.addAll(SlotPermissionCheck.check(cluster, snapshot, goal));
         }
         if (hasFinding(findings, PreflightFinding.Level.REFUSED)) {
-            findings.sort(Comparator.comparing(PreflightFinding::level));
-            return new SlotPreflight(0, 0, false, List.of(), findings);
+            return new SlotPreflight(0, 0, false, List.of(), PreflightFinding.merge(findings));
         }
         if (!snapshot.openSlots().isEmpty()) {
             findings.add(new PreflightFinding(
@@ -95,10 +97,26 @@ public record SlotPreflight(
             AofReplayCheck.check(target, cluster.info(target, "INFO"), command -> cluster.execute(target, command))
                     .ifPresent(findings::add);
         }
+        Function<String, ClientSettings> settings =
+                server -> ClientSettings.parse(server, server, cluster.sendAll(server, ClientSettings.COMMANDS));
+        List<ClientSettings> sources = transfers.stream()
+                .map(SlotTransfer::source)
+                .distinct()
+                .map(settings)
+                .toList();
+        transfers.stream()
+                .map(SlotTransfer::target)
+                .distinct()
+                .forEach(target -> findings.addAll(settings.apply(target).compareWith(sources)));
+        sources.forEach(source -> TimeSeriesCheck.check(source, commands -> cluster.sendAll(source.node(), commands))
+                .ifPresent(findings::add));
         big.sort(Comparator.comparingLong(BigKey::bytes).reversed());
-        findings.sort(Comparator.comparing(PreflightFinding::level));
         return new SlotPreflight(
-                keys, incomingBytes.values().stream().mapToLong(Long::longValue).sum(), all, big, findings);
+                keys,
+                incomingBytes.values().stream().mapToLong(Long::longValue).sum(),
+                all,
+                big,
+                PreflightFinding.merge(findings));
     }
 
     /** Returns whether any finding has this level. */
@@ -120,12 +138,12 @@ public record SlotPreflight(
         } else if (view.self().slotCount() > 0 || (view.members().size() > 1 && !snapshot.listsOtherMembers(view))) {
             reason = server + " belongs to another cluster: name an empty server";
         } else if (view.self().isReplica()) {
-            return Optional.of(
-                    new PreflightFinding(
-                            PreflightFinding.Level.WARNING,
-                            "replica",
-                            server
-                                    + " is currently a replica: it will drop its data, and its primary will have one replica fewer"));
+            return Optional.of(PreflightFinding.ofNode(
+                    PreflightFinding.Level.WARNING,
+                    "replica",
+                    server,
+                    server,
+                    " is currently a replica: it will drop its data, and its primary will have one replica fewer"));
         } else if (!Database.inUse(cluster, server).isEmpty()) {
             reason = server + " holds keys: name an empty server";
         } else {
@@ -181,12 +199,13 @@ public record SlotPreflight(
         // Add 25%, because MEMORY USAGE does not include the server's own hash tables.
         return limit == 0 || bytes + bytes / 4 <= free
                 ? Optional.empty()
-                : Optional.of(new PreflightFinding(
+                : Optional.of(PreflightFinding.ofNode(
                         PreflightFinding.Level.RISK,
                         "memory",
+                        target,
                         target + " would receive about " + Formatting.bytes(bytes) + ", plus 25% overhead, but has "
-                                + Formatting.bytes(free)
-                                + " free, so it would evict or reject keys: raise its maxmemory, or lower its weight"));
+                                + Formatting.bytes(free),
+                        " free, so it would evict or reject keys: raise its maxmemory, or lower its weight"));
     }
 
     private static Optional<PreflightFinding> version(ClusterClient cluster, SlotTransfer transfer) {
@@ -199,11 +218,13 @@ public record SlotPreflight(
                 : to.startsWith("Valkey") && Arrays.compare(source, new int[] {7, 2}) <= 0;
         return readable
                 ? Optional.empty()
-                : Optional.of(new PreflightFinding(
+                : Optional.of(PreflightFinding.ofNode(
                         PreflightFinding.Level.RISK,
                         "version",
+                        transfer.target(),
                         transfer.target() + " runs " + to + ", and might not be able to read the keys of "
-                                + transfer.source() + ", which runs " + from + ": run the same version on both"));
+                                + transfer.source(),
+                        ", which runs " + from + ": run the same version on both"));
     }
 
     private static String version(ClusterClient cluster, String server) {

@@ -6,6 +6,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.fleet.RecentPlacements;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class ColocationCheck {
     }
 
     private static PositionHash keyHash(Topology topology) {
-        Placement placement = Placement.of(topology);
+        Placement placement = RecentPlacements.of(topology);
         return placement.hasPositions() ? placement.keyHash() : PositionHash.NATIVE;
     }
 
