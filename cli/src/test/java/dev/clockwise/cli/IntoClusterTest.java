@@ -225,6 +225,12 @@ class IntoClusterTest {
     }
 
     @Test
+    void clusterWithoutTheSourcesNotificationsIsOneRisk() throws IOException {
+        own(source.connect()).call("CONFIG SET notify-keyspace-events Egx");
+        assertThat(move(1, " --yes")).containsOnlyOnce("risk (notifications)");
+    }
+
+    @Test
     void planSaysThatThereIsNoWayBack() {
         assertThat(move(1, "")).contains("There is no way back", "To copy: 100 keys");
         assertThat(clusterKeys()).isZero();

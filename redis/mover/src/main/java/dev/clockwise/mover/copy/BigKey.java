@@ -88,15 +88,15 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
         return Duration.ofNanos(shortest);
     }
 
-    /** Returns the estimated copy time while writes are paused. Each chunk takes one round trip. */
+    /** Returns the estimated copy time while writes are paused. A chunk that needs a cursor takes one round trip. */
     public Duration copyTime() {
         int cost = type.equals(KeySnapshot.STREAM) && !whole ? StreamChunkReader.ENTRY_COST_FACTOR : 1;
-        long chunks = type.equals(KeySnapshot.STRING)
-                ? bytes / ChunkReader.STRING_CHUNK_BYTES
+        long chunks = whole || List.of("string", "list", "zset").contains(type)
+                ? 0
                 : cost * (elements + bytes / ChunkReader.BYTES_PER_MICRO) / Copier.MAX_BATCH_MICROS;
         return CopyProgress.estimate(1, bytes)
                 .plusNanos(cost * elements * NANOS_PER_ELEMENT + (whole ? bytes * NANOS_PER_WHOLE_BYTE : 0))
-                .plus(roundTrip.multipliedBy(ROUND_TRIPS_PER_KEY + (whole ? 0 : chunks)));
+                .plus(roundTrip.multipliedBy(ROUND_TRIPS_PER_KEY + chunks));
     }
 
     public static Duration totalCopyTime(Collection<BigKey> keys) {

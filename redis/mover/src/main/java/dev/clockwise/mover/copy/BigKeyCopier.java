@@ -4,6 +4,7 @@ import static dev.clockwise.mover.copy.AsyncLoops.done;
 import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
 
+import dev.clockwise.router.batch.CopyWindow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the big keys of one source in chunks. A key is stale until it has a valid copy, and a chunked copy is valid
@@ -41,6 +43,10 @@ final class BigKeyCopier {
     /** Number of copies in one pause after which a hash with expiring fields is left for the hold. */
     private static final int MAX_PAUSED_COPIES = 2;
 
+    /** The relative cost of a field with an expiry, which needs its own HPEXPIREAT. */
+    private static final int EXPIRING_FIELD_COST = 3;
+
+    private static final int EXPECTED_BUSY_SOURCES = 4;
     private static final String REPLACED = "it was emptied or replaced";
 
     private static final class Entry {
@@ -72,7 +78,8 @@ final class BigKeyCopier {
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
     private final Set<Key> stale = new LinkedHashSet<>();
     private final Queue<BigKey> unreported = new ConcurrentLinkedQueue<>();
-    private CompletableFuture<Void> pendingWrite = done();
+    private final CopyWindow window = new CopyWindow(EXPECTED_BUSY_SOURCES, 2);
+    private CompletableFuture<?> lastRead = done();
 
     /** Whether only field expiries can change the key of the running pass. */
     private boolean ignoresChanges;
@@ -146,7 +153,11 @@ final class BigKeyCopier {
         List<BigKey> parts = new ArrayList<>();
         entries.forEach((key, big) -> {
             if (filter.test(key, big)) {
-                parts.add(members.isTracked(key) ? dirtyPart(big.bigKey, members.dirtyCount(key)) : big.bigKey);
+                BigKey all = big.fieldsExpire()
+                        ? new BigKey(
+                                key.bytes(), "hash", EXPIRING_FIELD_COST * big.bigKey.elements(), big.bigKey.bytes())
+                        : big.bigKey;
+                parts.add(members.isTracked(key) ? dirtyPart(big.bigKey, members.dirtyCount(key)) : all);
             }
         });
         return parts;
@@ -280,9 +291,8 @@ final class BigKeyCopier {
         CopyTarget target = source.targetOf(key);
         return target.server()
                 .execute(prepareCommand, key)
-                .thenCompose(unused -> repeatWhile(
-                                () -> reader.hasMore() && !hasUnknownChanges(key), () -> copyChunk(big, reader, target))
-                        .thenCompose(ignored -> pendingWrite)
+                .thenCompose(unused -> source.scheduler()
+                        .run(() -> startChunk(big, reader, target))
                         .exceptionallyCompose(error -> CompletableFuture.failedFuture(reader.translateFailure(error))))
                 .thenCompose(ignored -> complete(big, snapshot, reader, target));
     }
@@ -299,20 +309,26 @@ final class BigKeyCopier {
         return hasChanged(key) && !members.isTracked(key);
     }
 
-    /** Reads a chunk while the target writes the previous one. */
-    private CompletableFuture<Void> copyChunk(Entry big, ChunkReader reader, CopyTarget target) {
-        long before = source.bytes();
-        return source.runBatch(batchSizer, reader::next)
-                .thenCompose(commands -> {
-                    commands.forEach(big.witnesses::record);
-                    CompletableFuture<Void> earlier = pendingWrite;
-                    if (!hasUnknownChanges(reader.key)) {
-                        pendingWrite = source.write(
-                                target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type()));
-                    }
-                    return earlier;
-                })
-                .thenCompose(written -> source.throttle(0, source.bytes() - before));
+    /** Starts copying the next chunk, if possible. Chunks are written in the order in which they were read. */
+    private @Nullable CompletableFuture<?> startChunk(Entry big, ChunkReader reader, CopyTarget target) {
+        if (!reader.hasMore()
+                || hasUnknownChanges(reader.key)
+                || !window.hasRoom()
+                || !(lastRead.isDone() || reader.canPipeline())) {
+            return null;
+        }
+        CompletableFuture<List<byte[][]>> read = source.scheduler().track(source.runBatch(batchSizer, reader::next));
+        lastRead = read;
+        return window.track(read.thenCompose(commands -> {
+            commands.forEach(big.witnesses::record);
+            long before = source.bytes();
+            CompletableFuture<Void> written = hasUnknownChanges(reader.key)
+                    ? done()
+                    : source.write(target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type()));
+            long bytes = source.bytes() - before;
+            source.scheduler().pauseUntil(source.throttle(0, bytes));
+            return written.thenApply(ignored -> bytes);
+        }));
     }
 
     /**

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class ChunkReader {
     static final int BYTES_PER_MICRO = 300;
-    static final int STRING_CHUNK_BYTES = 128 * 1024;
 
     final CopyConnection server;
     final Key key;
@@ -91,6 +90,11 @@ abstract class ChunkReader {
         return new Value.Nothing();
     }
 
+    /** Returns whether a chunk can be requested before the previous one has arrived. Chunks past the end are empty. */
+    final boolean canPipeline() {
+        return this instanceof StringReader || this instanceof RangeReader;
+    }
+
     final String type() {
         return type;
     }
@@ -148,7 +152,8 @@ abstract class ChunkReader {
     /** Reads a string. The chunk size is fixed, so that equal strings have equal digests. */
     private static final class StringReader extends ChunkReader {
 
-        private long offset;
+        private static final int CHUNK_BYTES = 128 * 1024;
+        private long nextOffset;
 
         StringReader(CopyConnection server, BigKey bigKey) {
             super(server, bigKey);
@@ -156,13 +161,14 @@ abstract class ChunkReader {
 
         @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
-            return query("GETRANGE", key, offset, offset + STRING_CHUNK_BYTES - 1)
-                    .thenApply(chunk -> {
-                        contentDigest.add(offset, chunk);
-                        offset += STRING_CHUNK_BYTES;
-                        setFinished(toArgument(chunk).length < STRING_CHUNK_BYTES);
-                        return appendCommand("APPEND", List.of(chunk));
-                    });
+            long offset = nextOffset;
+            nextOffset += CHUNK_BYTES;
+            return query("GETRANGE", key, offset, offset + CHUNK_BYTES - 1).thenApply(chunk -> {
+                contentDigest.add(offset, chunk);
+
+                setFinished(toArgument(chunk).length < CHUNK_BYTES);
+                return appendCommand("APPEND", List.of(chunk));
+            });
         }
     }
 
@@ -170,6 +176,7 @@ abstract class ChunkReader {
     private static final class RangeReader extends ChunkReader {
         private final boolean list;
         private long rank;
+        private long requested;
 
         RangeReader(CopyConnection server, BigKey bigKey) {
             super(server, bigKey);
@@ -178,8 +185,10 @@ abstract class ChunkReader {
 
         @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
-            long last = rank + elements - 1;
-            return (list ? query("LRANGE", key, rank, last) : query("ZRANGE", key, rank, last, "WITHSCORES"))
+            long first = requested;
+            requested += elements;
+            long last = requested - 1;
+            return (list ? query("LRANGE", key, first, last) : query("ZRANGE", key, first, last, "WITHSCORES"))
                     .thenApply(reply -> {
                         List<byte[][]> commands = list ? items(listOf(reply)) : members(listOf(reply));
                         setFinished(rank <= last);
@@ -223,9 +232,10 @@ abstract class ChunkReader {
                 }
                 List<Value> found = cursor.advance(page);
                 setFinished(!cursor.hasNext());
+                CompletableFuture<List<byte[][]>> commands = addCommands(found);
                 // The next page shares a round trip with the expiries of this one.
-                nextPage = hasMore() && readsExpiries() ? readPage(elements) : null;
-                return addCommands(found);
+                nextPage = hasMore() && !commands.isDone() ? readPage(elements) : null;
+                return commands;
             });
         }
 

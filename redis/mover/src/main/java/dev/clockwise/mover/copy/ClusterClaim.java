@@ -113,7 +113,7 @@ public record ClusterClaim(String fleet, long version) {
         return "-- revoked " + encode();
     }
 
-    public static Optional<ClusterClaim> parse(Value reply) {
+    private static Optional<ClusterClaim> parse(Value reply) {
         Matcher parts = FORMAT.matcher(reply.toString());
         return parts.matches()
                 ? Optional.of(new ClusterClaim(parts.group(1), Long.parseLong(parts.group(2))))

@@ -28,10 +28,6 @@ abstract class MemberReader extends ChunkReader {
         return type().equals("hash") ? hashCommand : type().equals("set") ? setCommand : sortedSetCommand;
     }
 
-    final boolean readsExpiries() {
-        return fieldsCanExpire && type().equals("hash");
-    }
-
     /** Returns the commands that write the given members, each followed by its value or score if it has one. */
     final CompletableFuture<List<byte[][]>> addCommands(List<Value> flat) {
         if (type().equals("set")) {

@@ -79,7 +79,7 @@ final class BigKeyPauses {
         String notice = "fields of the big key " + BigKey.names(keys)
                 + " keep expiring, so all moving keys must wait for about " + Formatting.count(time.toMillis()) + " ms";
         if (time.compareTo(job.options().maxPause().orElse(job.options().maxHold())) > 0) {
-            throw new MoveException(notice + ": allow that with a higher --max-pause, or let the mover use MONITOR");
+            throw new MoveException(notice + ": allow that with a higher --max-pause");
         } else if (!keys.isEmpty()) {
             job.stats().reportNotice(notice);
         }

@@ -144,7 +144,7 @@ final class MovePublisher {
                         && proposal.then(proposal.topology()).equals(current));
         return !endsOwnHold
                 || historyEntry(current.version())
-                        .filter(entry -> entry.command().contains("deadline"))
+                        .filter(entry -> entry.command().equals("router: the hold is past its deadline"))
                         .isEmpty();
     }
 

@@ -218,6 +218,22 @@ class MoverTest {
     }
 
     @Test
+    void cancelKeepsAndReportsCopiesAtATargetThatEvictedItsFence() {
+        die(Step.COMPARE, three);
+        ask(c, "CONFIG SET maxmemory-policy allkeys-lru");
+        ask(c, "CONFIG SET maxmemory 1");
+        await().until(() -> ask(c, "DBSIZE").equals(":0\r\n"));
+        ask(c, "CONFIG SET maxmemory 0");
+        ask(c, "CONFIG SET maxmemory-policy noeviction");
+        ask(c, "SET " + unusedKey(a, c) + " unproven");
+        MoveOutcome outcome = run(source, Mover::cancel);
+        ask(c, "CONFIG RESETSTAT");
+        assertThat(outcome.notes())
+                .anyMatch(note -> note.contains("evicted its fence") && note.contains("audit --remove"));
+        assertThat(ask(c, "GET " + unusedKey(a, c))).contains("unproven");
+    }
+
+    @Test
     void maxPauseCapsTheDeadlineThatADeadMoverLeaves() {
         maxPause = Optional.of(Duration.ofSeconds(5));
         die(Step.SEAL, three);
