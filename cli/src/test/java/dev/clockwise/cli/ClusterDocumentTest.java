@@ -3,6 +3,11 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalCluster;
+import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.admin.AdminContext;
+import dev.clockwise.server.admin.AdminOptions;
+import dev.clockwise.server.admin.AdminServer;
+import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +39,10 @@ class ClusterDocumentTest {
                     .contains("No key moves");
             Path page = folder.resolve("plan.html");
             CommandRun.expecting(0, "plan " + site.file + " " + site.file + " --html " + page);
-            assertThat(page).content().contains(">slot-table");
+            assertThat(page)
+                    .content()
+                    .contains("127.0.0.1:" + cluster.primaries().get(1).port())
+                    .doesNotContain("cluster://");
         }
     }
 
@@ -68,5 +76,21 @@ class ClusterDocumentTest {
                 .contains("Redis Cluster")
                 .doesNotContain("--replicas");
         assertThat(CommandRun.expecting(2, "adopt " + file).err()).contains("Redis Cluster");
+    }
+
+    @Test
+    void routerThatHasNotReachedItsClusterReportsTheClusterBackend(@TempDir Path folder) throws Exception {
+        Files.writeString(
+                folder.resolve("t.yaml"),
+                "clockwise: 1\nnodes: [{ id: cluster, address: 'cluster://127.0.0.1:" + FreePorts.take() + "' }]\n");
+        String config = "clockwise: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: t.yaml }]\n";
+        try (RouterServer router = RouterServer.start(ServerDocument.parse(config, folder.resolve("server.yaml")));
+                AdminServer admin = AdminServer.start(
+                        AdminOptions.loopback(0),
+                        AdminContext.of(List.of(router.clusters().get(0).listener()), "1"),
+                        false)) {
+            CommandRun status = CommandRun.of("status", "--admin=" + admin.url());
+            assertThat(status.text()).as(status.err()).contains("(cluster, version 1)");
+        }
     }
 }

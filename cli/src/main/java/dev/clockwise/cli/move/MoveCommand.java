@@ -26,7 +26,6 @@ import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
-import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -254,7 +253,7 @@ public final class MoveCommand implements Callable<Integer> {
     }
 
     private void showPlan(NamedTopology before, NamedTopology after) {
-        String cluster = ClusterReference.redactedUri(after.topology());
+        String cluster = NamedTopology.clusterUri(after.topology());
         if (cluster != null) {
             jsonReport.addTargetCluster(cluster);
             printText(() -> text.printClusterPlan(before, cluster));

@@ -3,7 +3,9 @@ package dev.clockwise.cli.options;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;
+import org.jspecify.annotations.Nullable;
 
 /** A topology revision with its display name. */
 public record NamedTopology(String name, Revision revision) {
@@ -40,7 +42,12 @@ public record NamedTopology(String name, Revision revision) {
 
     /** Returns the number of nodes, such as {@code 3 nodes}, or the cluster that the topology refers to. */
     public static String describeNodes(Topology topology) {
-        String uri = ClusterReference.redactedUri(topology);
+        String uri = clusterUri(topology);
         return uri == null ? Formatting.plural(topology.nodes().size(), "node") : "Redis Cluster at " + uri;
+    }
+
+    /** Returns the URI, without secrets, of the cluster that a topology refers to, or null. */
+    public static @Nullable String clusterUri(Topology topology) {
+        return ClusterReference.uriOf(topology).map(RedactedAddress::of).orElse(null);
     }
 }

@@ -2,10 +2,10 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.CopyMovement;
 import dev.clockwise.cli.load.LoadForecast;
+import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.mover.cluster.SlotTransfer;
-import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class PlanJson {
                 () -> json.text("name", side.name())
                         .number("epoch", side.topology().epoch())
                         .number("nodes", side.topology().nodes().size())
-                        .text("cluster", ClusterReference.redactedUri(side.topology()))
+                        .text("cluster", NamedTopology.clusterUri(side.topology()))
                         .text("rule", side.topology().rule().type())
                         .number("maxOverMean", side.balance().maxOverMean().toDouble())
                         .number("minOverMean", side.balance().minOverMean().toDouble())

@@ -6,7 +6,6 @@ import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
@@ -101,7 +100,7 @@ record HistoryReport(List<Step> steps) implements Report {
             writeHeader(step.entry(), json);
             Topology topology = step.entry().revision().topology();
             json.number("epoch", topology.epoch())
-                    .text("cluster", ClusterReference.redactedUri(topology))
+                    .text("cluster", NamedTopology.clusterUri(topology))
                     .numberOrNull(
                             "previous",
                             step.previous() == null ? null : step.previous().version());

@@ -86,7 +86,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
 
     private static void writeTopology(Topology topology, Json json) {
         json.number("epoch", topology.epoch())
-                .text("cluster", ClusterReference.redactedUri(topology))
+                .text("cluster", NamedTopology.clusterUri(topology))
                 .text("rule", topology.rule().type())
                 .array("options", TopologyDocument.options(topology.rule()), json::text)
                 .number("replicas", topology.replicas())

@@ -3,7 +3,6 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.json.RedactedAddress;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +32,6 @@ public final class ClusterReference {
         return topology.nodes().size() == 1
                 ? Optional.ofNullable(topology.nodes().get(0).address()).filter(ClusterReference::isClusterUri)
                 : Optional.empty();
-    }
-
-    /** Returns the URI of {@link #uriOf} without secrets, or null if the topology does not refer to a cluster. */
-    public static @Nullable String redactedUri(Topology topology) {
-        return uriOf(topology).map(RedactedAddress::of).orElse(null);
     }
 
     public static boolean isCluster(Topology topology) {

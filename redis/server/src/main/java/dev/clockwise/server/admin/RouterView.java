@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.topology.json.RedactedAddress;
@@ -68,6 +69,8 @@ public record RouterView(
         return new RouterView(
                 "this router",
                 fleet.table().isCluster()
+                                || ClusterReference.isCluster(
+                                        fleet.table().document().topology())
                         ? "cluster"
                         : fleet.table().revision().storedReplicas() > 1 ? "replicated" : "standalone",
                 fleet.table().version(),
