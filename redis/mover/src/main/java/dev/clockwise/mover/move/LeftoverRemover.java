@@ -6,6 +6,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.HistoryEntry;
@@ -234,6 +235,14 @@ final class LeftoverRemover {
         private boolean needsCleanup(AsyncNodeClient source, LongPredicate fenceNeedsCleanup) {
             long fence = waiter.await(source.readFence());
             if (!fenceNeedsCleanup.test(fence)) {
+                if (!afterCutover
+                        && fence == Fence.NONE
+                        && waiter.await(source.info("stats")).number("evicted_keys") > 0) {
+                    job.stats()
+                            .reportNotice(NodeClientFactory.hostAndPort(source.node())
+                                    + " may have evicted its fence, so any copies there are kept: run clockwise"
+                                    + " audit --remove, or empty the server if no topology uses it");
+                }
                 return false;
             }
             if (!scope.covers(source)) { // another fleet can have the same fence
