@@ -364,6 +364,7 @@ class IntoClusterTest {
                 .join();
         assertThat(run(0, "move --yes --force --patience 10 --weight a=1 -t " + file))
                 .contains("may have another use now");
+        assertThat(run(0, "move --cancel -t " + file)).contains("--cancel --force");
         assertThat(clusterKeys()).isEqualTo(101);
         run(0, "move --cancel --force -t " + file);
         assertThat(clusterKeys()).isZero();

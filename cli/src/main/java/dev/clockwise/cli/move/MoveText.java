@@ -233,7 +233,7 @@ final class MoveText {
             terminal.warn("Do not delete anything yet. For the recovery steps, see the section "
                     + "\"A new server has lost its keys\" in docs/guides/failures.md.");
         } else if (outcome.problem() != null) {
-            String remedy = outcome.problem().endsWith("--force") ? "--cancel --force" : "--cancel";
+            String remedy = outcome.needsForce() ? "--cancel --force" : "--cancel";
             switch (outcome.status()) {
                 case FAILED, OVERTAKEN -> terminal.printErr("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->

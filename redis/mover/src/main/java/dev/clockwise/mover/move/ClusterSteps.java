@@ -100,6 +100,7 @@ final class ClusterSteps {
             return false;
         }
         if (!mayDelete) {
+            job.stats().suggestForce();
             throw new MoveException(cluster + " has the copies of an earlier move, but may have another use now"
                     + LeftoverRemover.FORCE_HINT);
         }

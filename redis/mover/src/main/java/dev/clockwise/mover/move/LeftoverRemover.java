@@ -246,6 +246,9 @@ final class LeftoverRemover {
                 return false;
             }
             if (!scope.covers(source)) { // another fleet can have the same fence
+                if (skipReasons.isEmpty()) {
+                    job.stats().suggestForce(); // only the first reason is reported
+                }
                 skipReasons.add(NodeClientFactory.hostAndPort(source.node())
                         + " is not in the fleet and may have another use now" + FORCE_HINT);
                 return false;

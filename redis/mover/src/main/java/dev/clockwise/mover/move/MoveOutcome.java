@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param status how the move ended
  * @param problem why the move failed or was superseded, or why leftover keys remain; otherwise null
  * @param originalsKept whether the originals were kept because a new owner may have lost keys
+ * @param needsForce whether the leftover keys can be deleted only by force
  * @param revision the newest revision that the mover has seen
  * @param keys the number of keys copied
  * @param bytes the number of bytes copied
@@ -26,6 +27,7 @@ public record MoveOutcome(
         Status status,
         @Nullable String problem,
         boolean originalsKept,
+        boolean needsForce,
         Revision revision,
         long keys,
         long bytes,

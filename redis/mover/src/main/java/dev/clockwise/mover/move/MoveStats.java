@@ -26,6 +26,7 @@ final class MoveStats {
     private int attempts;
     private boolean serversModified;
     private boolean originalsKept;
+    private boolean needsForce;
 
     private final class LongestInterval {
         private Duration time = Duration.ZERO;
@@ -56,6 +57,7 @@ final class MoveStats {
         }
         if (step == Step.BEGIN) {
             attempts++;
+            needsForce = false;
         }
         serversModified |= step == Step.CLEAN;
         originalsKept = false;
@@ -76,6 +78,11 @@ final class MoveStats {
      */
     void keepOriginals() {
         originalsKept = true;
+    }
+
+    /** Records that a check which {@code --force} overrides has failed. */
+    void suggestForce() {
+        needsForce = true;
     }
 
     boolean keepsOriginals() {
@@ -115,6 +122,7 @@ final class MoveStats {
                 status,
                 problem,
                 problem != null && originalsKept,
+                problem != null && needsForce,
                 revision,
                 keys,
                 bytes,

@@ -55,6 +55,7 @@ final class TargetReplicas {
 
     private static void onTimeout(MoveJob job, String message) {
         if (!job.options().forced()) {
+            job.stats().suggestForce();
             throw new MoveException(message + ": repair or detach it and run the move again, or add --force");
         }
         job.stats().reportNotice(message);
