@@ -128,7 +128,7 @@ class MoveScaleMeasures {
                     site.startRouter(launcher, "router", port, source, "").program();
             fill(site, scenario, nodes, Placement.of(topology));
             router.awaitLine("serving");
-            Thread.sleep(1_000); // lets the router finish starting
+            Thread.sleep((3_000 + 50L * scenario.nodes()) / SCALE); // keeps the router's startup out of its CPU time
 
             Node joiner = nodes.get(scenario.nodes());
             List<String> move = Program.with(launcher, "move", "-t", source, "--yes", "--json");

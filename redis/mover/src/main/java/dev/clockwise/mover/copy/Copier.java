@@ -418,7 +418,8 @@ public final class Copier implements AutoCloseable {
     }
 
     private void onProgress() {
-        if (progress.keys() == 0 || clientFactory.nanoTime() - lastReportNanos >= 2 * RETRY_DELAY_NANOS) {
+        if ((progress.keys() == 0 && copiedKeyCount() > 0)
+                || clientFactory.nanoTime() - lastReportNanos >= 2 * RETRY_DELAY_NANOS) {
             updateProgress();
         }
     }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param markReadable false if the server's ACL denies reading the mark
  */
 public record ServerIdentity(String runId, long keys, Map<String, String> fields, boolean markReadable) {
+    private static final Pattern VERSION = Pattern.compile("[0-9]{1,19}");
 
     private static final Pattern DENIED = Pattern.compile("NOPERM|WRONGTYPE|ERR unknown command");
     private static final List<String> REPLICATION_FIELDS = List.of("incarnation", "version", "previous");
@@ -137,7 +138,7 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
 
     /** Returns the highest topology version that the incarnation has seen; 0 if it was never used. */
     public long replicationVersion() {
-        return field("version").matches("[0-9]{1,19}") ? Long.parseUnsignedLong(field("version")) : 0;
+        return VERSION.matcher(field("version")).matches() ? Long.parseUnsignedLong(field("version")) : 0;
     }
 
     /** Returns whether the data descends from the same node as the given incarnation. */

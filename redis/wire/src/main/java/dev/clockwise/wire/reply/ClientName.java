@@ -1,6 +1,5 @@
 package dev.clockwise.wire.reply;
 
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -18,13 +17,14 @@ public record ClientName(String owner, long version) {
     public static final String MOVER_PREFIX = "clockwise:mover:";
 
     private static final String VERSION_LABEL = ",version:";
-    private static final Pattern VERSIONED = Pattern.compile("(.+)" + VERSION_LABEL + "(\\d{1,19})");
+    private static final Pattern VERSION = Pattern.compile("\\d{1,19}");
 
     /** Parses any name, including those of other programs. */
     public static ClientName parse(String name) {
-        Matcher versioned = VERSIONED.matcher(name);
-        return versioned.matches()
-                ? new ClientName(versioned.group(1), Long.parseUnsignedLong(versioned.group(2)))
+        int label = name.lastIndexOf(VERSION_LABEL);
+        String version = label > 0 ? name.substring(label + VERSION_LABEL.length()) : "";
+        return VERSION.matcher(version).matches()
+                ? new ClientName(name.substring(0, label), Long.parseUnsignedLong(version))
                 : new ClientName(name, NO_VERSION);
     }
 
