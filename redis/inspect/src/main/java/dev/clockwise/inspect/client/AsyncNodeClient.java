@@ -64,7 +64,8 @@ public final class AsyncNodeClient implements NodeClient {
         if (!isBroken()) {
             factory.loop().execute(connection()::abort);
         }
-        return MoveException.retryable(failureMessage(new String(command, StandardCharsets.UTF_8), failure.error()));
+        String name = new String(command, StandardCharsets.UTF_8);
+        return MoveException.retryable(failureMessage(name, failure.error())).withDisconnect(name);
     }
 
     /** Returns a view that reports error replies as {@link CommandFailure}, so that replication code can classify them. */
@@ -104,6 +105,9 @@ public final class AsyncNodeClient implements NodeClient {
     @Override
     public MoveException toException(String command, String errorReply) {
         String message = failureMessage(command, errorReply);
+        if (errorReply.startsWith("ERR Protocol error")) {
+            return new MoveException(message).withDisconnect(command);
+        }
         return errorReply.matches("(BUSY|LOADING|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|UNBLOCKED) .*")
                         || errorReply.contains("READONLY ")
                 ? MoveException.retryable(message)

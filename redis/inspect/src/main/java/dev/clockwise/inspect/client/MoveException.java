@@ -7,6 +7,7 @@ public final class MoveException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final boolean retryable;
+    private String disconnectedCommand = "";
 
     private MoveException(String message, @Nullable Throwable cause, boolean retryable) {
         super(message, cause);
@@ -29,6 +30,17 @@ public final class MoveException extends RuntimeException {
      */
     public static MoveException retryable(String message) {
         return new MoveException(message, null, true);
+    }
+
+    /** Records that the connection broke while the given command was waiting for its reply. */
+    MoveException withDisconnect(String command) {
+        disconnectedCommand = command;
+        return this;
+    }
+
+    /** Returns whether the connection broke while the given command was waiting for its reply. */
+    public boolean isDisconnectDuring(String command) {
+        return disconnectedCommand.equals(command);
     }
 
     /** Returns whether the operation may be restarted. */

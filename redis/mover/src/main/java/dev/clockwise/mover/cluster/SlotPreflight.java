@@ -209,13 +209,15 @@ public record SlotPreflight(
     }
 
     private static Optional<PreflightFinding> version(ClusterClient cluster, SlotTransfer transfer) {
-        String from = version(cluster, transfer.source());
-        String to = version(cluster, transfer.target());
+        InfoReply fromInfo = cluster.info(transfer.source(), "INFO server");
+        InfoReply toInfo = cluster.info(transfer.target(), "INFO server");
+        String from = fromInfo.product();
+        String to = toInfo.product();
         int[] source = majorMinor(from);
         // Valkey reads the DUMP format of Redis 7.2 and earlier. The formats of later versions are incompatible.
-        boolean readable = from.startsWith("Valkey") == to.startsWith("Valkey")
+        boolean readable = fromInfo.has("valkey_version") == toInfo.has("valkey_version")
                 ? Arrays.compare(source, majorMinor(to)) <= 0
-                : to.startsWith("Valkey") && Arrays.compare(source, new int[] {7, 2}) <= 0;
+                : toInfo.has("valkey_version") && Arrays.compare(source, new int[] {7, 2}) <= 0;
         return readable
                 ? Optional.empty()
                 : Optional.of(PreflightFinding.ofNode(
@@ -225,10 +227,6 @@ public record SlotPreflight(
                         transfer.target() + " runs " + to + ", and might not be able to read the keys of "
                                 + transfer.source(),
                         ", which runs " + from + ": run the same version on both"));
-    }
-
-    private static String version(ClusterClient cluster, String server) {
-        return cluster.info(server, "INFO server").product();
     }
 
     private static int[] majorMinor(String version) {

@@ -74,8 +74,7 @@ final class WholeKeyReader extends ChunkReader {
     Throwable translateFailure(Throwable error) {
         if ((error instanceof CompletionException ? error.getCause() : error) instanceof MoveException moveError) {
             String reason = String.valueOf(moveError.getMessage());
-            if (reason.matches("(DUMP|RESTORE) failed .*")
-                    && (moveError.isRetryable() || reason.contains("Protocol error"))) {
+            if (moveError.isDisconnectDuring("DUMP") || moveError.isDisconnectDuring("RESTORE")) {
                 return new MoveException(
                         "the key \"" + key + "\" has " + bytes + " bytes and may be too large to be copied whole ("
                                 + reason
