@@ -7,7 +7,7 @@ import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.Presence;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.ClusterClaim;
+import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.TargetCluster;
@@ -82,7 +82,7 @@ final class ClusterSteps {
                     || steps.removeCopies(lastMoveRevision.version(), scope.coversCluster(uri))) {
                 steps.readClaim(lastMoveRevision.version())
                         .ifPresent(claim -> job.waiter().await(claim.revoke(steps.claimHolder())));
-                job.waiter().await(steps.claimHolder().execute("UNLINK", ClusterClaim.KEY));
+                job.waiter().await(steps.claimHolder().execute("UNLINK", CopyClaim.KEY));
             }
         }
     }
@@ -119,12 +119,12 @@ final class ClusterSteps {
     /** Claims an empty cluster, or deletes the copies of an earlier attempt (rules I3 and I4). */
     void claimAndClean() {
 
-        Optional<ClusterClaim> earlier = disconnectOldMoversAndReadClaim(revision.version());
+        Optional<CopyClaim> earlier = disconnectOldMoversAndReadClaim(revision.version());
         if (earlier.isPresent()) {
             deleteAllKeys();
         }
         claim(
-                earlier.orElse(ClusterClaim.of(revision.topology(), revision.version())),
+                earlier.orElse(CopyClaim.of(revision.topology(), revision.version())),
                 earlier.isPresent() ? 0 : countKeys());
         writeReplicationBarrier();
     }
@@ -135,19 +135,19 @@ final class ClusterSteps {
                 .sum();
     }
 
-    private void claim(ClusterClaim claim, long foreignKeys) {
+    private void claim(CopyClaim claim, long foreignKeys) {
         if (foreignKeys > 0
-                || (waiter.await(claimHolder().execute("SET", ClusterClaim.KEY, claim.encode(), "NX"))
+                || (waiter.await(claimHolder().execute("SET", CopyClaim.KEY, claim.encode(), "NX"))
                                 instanceof Value.Nothing
                         && !readClaim(revision.version()).equals(Optional.of(claim)))) {
-            throw new MoveException(ClusterClaim.notEmptyMessage(cluster, Math.max(1, foreignKeys)));
+            throw new MoveException(CopyClaim.notEmptyMessage(cluster, Math.max(1, foreignKeys)));
         }
         waiter.await(claim.protectFromEviction(claimHolder()));
     }
 
     /** Returns this fleet's claim. The mover of another fleet that has claimed the cluster is not disconnected. */
-    private Optional<ClusterClaim> disconnectOldMoversAndReadClaim(long lastVersion) {
-        Predicate<ClusterClaim> isOwn = claim -> claim.allowsDeletion(revision.topology(), job.source());
+    private Optional<CopyClaim> disconnectOldMoversAndReadClaim(long lastVersion) {
+        Predicate<CopyClaim> isOwn = claim -> claim.allowsDeletion(revision.topology(), job.source());
         if (readClaim(lastVersion).filter(isOwn.negate()).isPresent()) {
             return Optional.empty();
         }
@@ -163,12 +163,12 @@ final class ClusterSteps {
         return readClaim(lastVersion).filter(isOwn);
     }
 
-    private Optional<ClusterClaim> readClaim(long lastVersion) {
-        return waiter.await(ClusterClaim.read(claimHolder(), job.source(), lastVersion));
+    private Optional<CopyClaim> readClaim(long lastVersion) {
+        return waiter.await(CopyClaim.read(claimHolder(), job.source(), lastVersion));
     }
 
     private AsyncNodeClient claimHolder() {
-        return servers.connectionTo(ClusterClaim.holderIn(cluster));
+        return servers.connectionTo(CopyClaim.holderIn(cluster));
     }
 
     private long deleteAllKeys() {

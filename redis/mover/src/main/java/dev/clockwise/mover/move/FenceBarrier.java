@@ -5,6 +5,7 @@ import dev.clockwise.inspect.ConnectedRouters.State;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
@@ -39,6 +40,9 @@ final class FenceBarrier {
     private final MoveStats stats;
     private final MoveOptions options;
 
+    /** The routers in the last listing of all servers. */
+    private Set<String> knownRouters = Set.of();
+
     /** A router or mover connection from a server's CLIENT LIST. */
     private record Client(AsyncNodeClient server, long id, String name, long version, boolean isRouter) {}
 
@@ -62,8 +66,10 @@ final class FenceBarrier {
     private Set<String> awaitFollowers(long version, Predicate<Set<String>> mayLag) {
         Predicate<List<Client>> caughtUp = routers -> mayLag.test(routersBehind(routers, version));
         for (int round = 1; ; round++) {
+            long start = waiter.nanoTime();
+            pollFirstServer(startTimeout(), caughtUp);
             List<Client> routers = awaitRouters(
-                    pollFirstServer(startTimeout(), caughtUp),
+                    startTimeout().minus(waiter.elapsedSince(start)),
                     caughtUp.and(all -> findRouterProblem(all, version).isEmpty()));
             Set<String> late = routersBehind(routers, version);
             boolean blocked = !late.isEmpty() && (!options.forced() || late.equals(names(routers)));
@@ -148,6 +154,8 @@ final class FenceBarrier {
     void fenceOldMovers(long version) {
         raiseFences(servers.targets(), version);
         killOldMovers(servers.targets(), version);
+        CopyClaim claim = CopyClaim.of(publisher.lastPublished().topology(), version);
+        waiter.awaitAll(servers.targets(), claim::protectFromEviction);
     }
 
     void killOldMovers(List<AsyncNodeClient> subset, long version) {
@@ -166,8 +174,13 @@ final class FenceBarrier {
     private boolean fenceAndKill(long fence, long version, long startVersion) {
         long start = waiter.nanoTime();
         Predicate<List<Client>> confirmed = routers -> allConfirm(routers, version, startVersion);
-        Duration remaining = pollFirstServer(options.routerTimeout(), confirmed);
-        if (!mayFenceOut(routersBehind(awaitRouters(remaining, confirmed), version))) {
+        List<Client> seen = pollFirstServer(options.routerTimeout(), confirmed);
+        // One server can show that all routers have the version. Safety rests on the listing after the fences are
+        // raised.
+        if (seen.isEmpty() || !names(seen).equals(knownRouters) || !confirmed.test(seen)) {
+            seen = awaitRouters(options.routerTimeout().minus(waiter.elapsedSince(start)), confirmed);
+        }
+        if (!mayFenceOut(routersBehind(seen, version))) {
             return false;
         }
         raiseFences(servers.all(), fence);
@@ -221,17 +234,17 @@ final class FenceBarrier {
         return names;
     }
 
-    /** In a large fleet, waits until the condition holds on one server. Returns the rest of the timeout. */
-    private Duration pollFirstServer(Duration timeout, Predicate<List<Client>> condition) {
-        long start = waiter.nanoTime();
-        if (servers.all().size() > MAX_POLLED_SERVERS) {
-            awaitRouters(servers.all().subList(0, 1), timeout, condition);
-        }
-        return timeout.minus(waiter.elapsedSince(start));
+    /** In a large fleet, waits until the condition holds on one server, and returns its routers. Otherwise returns none. */
+    private List<Client> pollFirstServer(Duration timeout, Predicate<List<Client>> condition) {
+        return servers.all().size() > MAX_POLLED_SERVERS
+                ? awaitRouters(servers.all().subList(0, 1), timeout, condition)
+                : List.of();
     }
 
     private List<Client> awaitRouters(Duration timeout, Predicate<List<Client>> condition) {
-        return awaitRouters(servers.all(), timeout, condition);
+        List<Client> routers = awaitRouters(servers.all(), timeout, condition);
+        knownRouters = names(routers);
+        return routers;
     }
 
     /** Polls the routers' connections, with increasing intervals, until the condition holds or the timeout expires. */

@@ -5,6 +5,7 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.ClusterReference;
@@ -232,8 +233,18 @@ final class LeftoverRemover {
             return failure == null;
         }
 
-        private boolean needsCleanup(AsyncNodeClient source, LongPredicate fenceNeedsCleanup) {
+        /** Returns a server's fence, or the version of its claim if a canceled move's target has evicted the fence. */
+        private long readFence(AsyncNodeClient source) {
             long fence = waiter.await(source.readFence());
+            return afterCutover || fence != Fence.NONE
+                    ? fence
+                    : waiter.await(CopyClaim.read(source, job.source(), lastMoveRevision.version()))
+                            .map(CopyClaim::version)
+                            .orElse(fence);
+        }
+
+        private boolean needsCleanup(AsyncNodeClient source, LongPredicate fenceNeedsCleanup) {
+            long fence = readFence(source);
             if (!fenceNeedsCleanup.test(fence)) {
                 if (!afterCutover
                         && fence == Fence.NONE
@@ -312,6 +323,10 @@ final class LeftoverRemover {
                 });
             } finally {
                 job.stats().addRemoved(deleted.getAndSet(0));
+            }
+            if (!afterCutover) {
+                CopyClaim claim = CopyClaim.of(lastMoveRevision.topology(), lastMoveRevision.version());
+                waiter.awaitAll(sources, claim::revoke);
             }
             // While originals remain, the new owners must keep the fence that was set for the cutover.
             waiter.awaitAll(

@@ -99,6 +99,7 @@ final class MovePublisher {
 
     /** Publishes the new topology (rule M8 in docs/design/resharding.md). */
     void publishCutover() {
+        pauseLimit.reset(); // a cutover with an unknown outcome must not be followed by a release
         holdRevision = lastPublished();
         cutover = lastPublished().thenSwitched();
         publish(cutover);

@@ -11,7 +11,7 @@ import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.ClusterClaim;
+import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.TargetCluster;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.fleet.CrossSlotCommands;
@@ -69,11 +69,11 @@ public final class ClusterChecks {
                                 + " with keys in several slots, which would fail with CROSSSLOT: give those keys the same {tag}");
     }
 
-    static Optional<ClusterClaim> readClaim(
+    static Optional<CopyClaim> readClaim(
             NodeClientFactory clientFactory, TargetCluster cluster, TopologySource source, long version) {
         try (BlockingNodeClient holder =
-                new BlockingNodeClient(clientFactory, ClusterClaim.holderIn(cluster), Long.MAX_VALUE)) {
-            return holder.await("GETRANGE", ClusterClaim.read(holder.async(), source, version));
+                new BlockingNodeClient(clientFactory, CopyClaim.holderIn(cluster), Long.MAX_VALUE)) {
+            return holder.await("GETRANGE", CopyClaim.read(holder.async(), source, version));
         }
     }
 
@@ -89,7 +89,7 @@ public final class ClusterChecks {
             checks.add(
                     WARNING, "not-empty", cluster + " has an unfinished copy of this fleet, which the move replaces");
         } else if (keys > 0) {
-            checks.add(REFUSED, "not-empty", ClusterClaim.notEmptyMessage(cluster, keys));
+            checks.add(REFUSED, "not-empty", CopyClaim.notEmptyMessage(cluster, keys));
         }
         cluster.unsettledMemberRisk().ifPresent(risk -> checks.add(RISK, "cluster", risk));
         checks.checkTags(before);

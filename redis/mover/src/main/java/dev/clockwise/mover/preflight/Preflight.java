@@ -7,6 +7,7 @@ import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.TargetCluster;
@@ -284,12 +285,16 @@ public record Preflight(
             List<Node> targets, TopologySource source, Revision current, UnaryOperator<NodeOptions> options) {
         try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, current.version(), options)) {
             return targets.stream()
-                    .map(node -> clientFactory
-                            .newClient(node)
-                            .readFence()
-                            .exceptionally(unreachable -> -1L)
-                            .join())
-                    .anyMatch(fence -> NodeClientFactory.wasFencedByMove(source, fence));
+                    .map(clientFactory::newClient)
+                    .anyMatch(target -> NodeClientFactory.wasFencedByMove(
+                                    source,
+                                    target.readFence()
+                                            .exceptionally(unreachable -> -1L)
+                                            .join())
+                            || CopyClaim.read(target, source, current.version())
+                                    .exceptionally(unreachable -> Optional.empty())
+                                    .join()
+                                    .isPresent());
         }
     }
 

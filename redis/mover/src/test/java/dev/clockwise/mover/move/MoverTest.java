@@ -13,6 +13,7 @@ import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.Preflight;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
@@ -119,6 +120,8 @@ class MoverTest {
             talk.read();
             talk.call("CONFIG SET maxmemory 0");
             talk.call("FLUSHALL");
+            talk.call("SCRIPT FLUSH");
+            talk.call("CONFIG RESETSTAT");
         }
         for (Node node : two.nodes()) {
             ask(node, "MSET " + String.join(" value ", keysOf(two, node)) + " value");
@@ -217,17 +220,39 @@ class MoverTest {
         assertServes(two);
     }
 
-    @Test
-    void cancelKeepsAndReportsCopiesAtATargetThatEvictedItsFence() {
-        die(Step.COMPARE, three);
+    private void evictAllKeysOfTheTarget() {
         ask(c, "CONFIG SET maxmemory-policy allkeys-lru");
         ask(c, "CONFIG SET maxmemory 1");
         await().until(() -> ask(c, "DBSIZE").equals(":0\r\n"));
         ask(c, "CONFIG SET maxmemory 0");
         ask(c, "CONFIG SET maxmemory-policy noeviction");
+    }
+
+    @Test
+    void claimReplacesAnEvictedFenceUntilTheCleanup() {
+        die(Step.COMPARE, three);
+        evictAllKeysOfTheTarget();
+        ask(c, "SET " + unusedKey(a, c) + " copy");
+        assertThat(new MovePlan(source, source.current(), three, false)
+                        .preflight(MoveOptions.of("move"), false)
+                        .findings())
+                .filteredOn(finding -> finding.name().equals("not-empty"))
+                .extracting(PreflightFinding::level)
+                .containsExactly(PreflightFinding.Level.WARNING);
+        assertThat(run(source, Mover::cancel).removed()).isOne();
+
+        evictAllKeysOfTheTarget();
+        ask(c, "SET " + unusedKey(a, c) + " foreign");
+        assertThat(run(source, Mover::cancelByForce).removed()).isZero();
+    }
+
+    @Test
+    void cancelKeepsAndReportsCopiesWithoutAFenceOrAClaim() {
+        die(Step.COMPARE, three);
+        evictAllKeysOfTheTarget();
+        ask(c, "SCRIPT FLUSH");
         ask(c, "SET " + unusedKey(a, c) + " unproven");
         MoveOutcome outcome = run(source, Mover::cancel);
-        ask(c, "CONFIG RESETSTAT");
         assertThat(outcome.notes())
                 .anyMatch(note -> note.contains("evicted its fence") && note.contains("audit --remove"));
         assertThat(ask(c, "GET " + unusedKey(a, c))).contains("unproven");

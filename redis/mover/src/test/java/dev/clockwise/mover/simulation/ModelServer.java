@@ -113,6 +113,7 @@ final class ModelServer {
     String run(Command command) {
         return switch (command.name()) {
             case "PING" -> Resp.PONG;
+            case "SCRIPT" -> Resp.error("NOPERM the model keeps no claims in its script cache");
             case "INFO" ->
                 Resp.text("run_id:" + runId() + "\r\nrole:master\r\ntracking_clients:"
                         + sessions.stream()

@@ -1,7 +1,6 @@
 package dev.clockwise.mover.copy;
 
 import static dev.clockwise.wire.reply.RespConversions.command;
-import static dev.clockwise.wire.reply.RespConversions.numberOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.Node;
@@ -24,39 +23,39 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Marks the keys in a Redis Cluster as one fleet's unfinished copy, which a mover of that fleet may delete (rule I4 in docs/design/resharding.md). It is stored in the cluster as {@code copy-of FLEET VERSION}.
  *
  * <p>A full cache may evict that key, so the claim is also recorded as a comment in the script cache, which is not
- * subject to eviction. A script cannot be deleted, so a second script revokes it.
+ * subject to eviction. A script cannot be deleted, so a second script revokes it and all earlier claims. On a standalone
+ * target, the fence is the claim, and has the same backup.
  *
  * @param fleet a digest of the source addresses
  * @param version the topology version under which the cluster was found empty
  */
-public record ClusterClaim(String fleet, long version) {
+public record CopyClaim(String fleet, long version) {
     /** The reserved key that holds the claim. A cluster has no fence, so the fence's key is free. */
     public static final String KEY = Fence.KEY;
 
     private static final int MAX_VERSIONS = 200;
     private static final Pattern FORMAT = Pattern.compile("copy-of (\\S+) (\\d{1,18})");
 
-    public static ClusterClaim of(Topology sources, long version) {
+    public static CopyClaim of(Topology sources, long version) {
         List<String> servers = sources.nodes().stream()
                 .filter(Node::isActive)
                 .map(MovingKeys::server)
                 .sorted()
                 .toList();
-        return new ClusterClaim(
+        return new CopyClaim(
                 UUID.nameUUIDFromBytes(servers.toString().getBytes(UTF_8)).toString(), version);
     }
 
     /** Reads the claim key. If it may have been evicted, looks for an unrevoked claim of the move at {@code lastVersion} in the script cache. Reads the store's history in the calling thread. */
-    public static CompletableFuture<Optional<ClusterClaim>> read(
+    public static CompletableFuture<Optional<CopyClaim>> read(
             NodeClient holder, TopologySource store, long lastVersion) {
-        List<ClusterClaim> candidates = new ArrayList<>();
+        List<CopyClaim> candidates = new ArrayList<>();
         boolean afterHold = false;
         for (HistoryEntry entry : store.history(Math.max(0, lastVersion - MAX_VERSIONS), lastVersion)) {
             if (entry.revision().next().isPresent()) {
@@ -72,29 +71,29 @@ public record ClusterClaim(String fleet, long version) {
                         : CompletableFuture.completedFuture(parse(value)));
     }
 
-    private static CompletableFuture<Optional<ClusterClaim>> findEvicted(
-            NodeClient holder, InfoReply info, List<ClusterClaim> candidates) {
+    private static CompletableFuture<Optional<CopyClaim>> findEvicted(
+            NodeClient holder, InfoReply info, List<CopyClaim> candidates) {
         List<String> digests = candidates.stream()
                 .flatMap(claim -> Stream.of(claim.script(info), claim.revocation()))
                 .map(script -> Sha1.hex(script.getBytes(UTF_8)))
                 .toList();
-        return holder.send(command("SCRIPT", "EXISTS", digests))
-                .thenApply(reply -> IntStream.range(0, candidates.size())
-                        .filter(i -> info.number("evicted_keys") > 0
-                                && reply instanceof Value.Values found
-                                && numberOf(found.values().get(2 * i)) == 1
-                                && numberOf(found.values().get(2 * i + 1)) == 0)
-                        .mapToObj(candidates::get)
-                        .findFirst());
+        return holder.send(command("SCRIPT", "EXISTS", digests)).thenApply(reply -> {
+            List<Value> exists = reply instanceof Value.Values found ? found.values() : List.of();
+            int newest = exists.lastIndexOf(new Value.Number(1));
+            boolean isClaim = newest % 2 == 0; // revocations have odd indexes
+            return isClaim && info.number("evicted_keys") > 0
+                    ? Optional.of(candidates.get(newest / 2))
+                    : Optional.empty();
+        });
     }
 
     /** Records the claim in the script cache, unless the server forbids that. */
-    public CompletableFuture<?> protectFromEviction(NodeClient holder) {
+    public CompletableFuture<Value> protectFromEviction(NodeClient holder) {
         return holder.info("all").thenCompose(info -> holder.send(command("SCRIPT", "LOAD", script(info))));
     }
 
     /** Revokes the claim in the script cache. */
-    public CompletableFuture<?> revoke(NodeClient holder) {
+    public CompletableFuture<Value> revoke(NodeClient holder) {
         return holder.send(command("SCRIPT", "LOAD", revocation()));
     }
 
@@ -113,10 +112,10 @@ public record ClusterClaim(String fleet, long version) {
         return "-- revoked " + encode();
     }
 
-    private static Optional<ClusterClaim> parse(Value reply) {
+    private static Optional<CopyClaim> parse(Value reply) {
         Matcher parts = FORMAT.matcher(reply.toString());
         return parts.matches()
-                ? Optional.of(new ClusterClaim(parts.group(1), Long.parseLong(parts.group(2))))
+                ? Optional.of(new CopyClaim(parts.group(1), Long.parseLong(parts.group(2))))
                 : Optional.empty();
     }
 
