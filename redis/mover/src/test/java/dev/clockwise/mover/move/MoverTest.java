@@ -156,6 +156,23 @@ class MoverTest {
         assertServes(two);
     }
 
+    /** With this many servers, the mover polls only one of them before it raises the fences. */
+    @Test
+    void tenNodesJoinAndLeaveUnderWrites() throws Exception {
+        List<Node> all = new ArrayList<>(two.nodes());
+        while (all.size() < 12) {
+            RedisServer server = RedisServer.start();
+            servers.add(server);
+            all.add(Node.of("n" + all.size()).withAddress("127.0.0.1:" + server.port()));
+        }
+        underWrites(KEYS.stream().limit(40).map(key -> "INCR n" + key).toList(), () -> {
+            assertThat(assertEnds(Status.MOVED, move(Topology.of(two.rule(), all)))
+                            .attempts())
+                    .isOne();
+            assertThat(assertEnds(Status.MOVED, move(two)).attempts()).isOne();
+        });
+    }
+
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"zk", "etcd"})
