@@ -4,6 +4,7 @@ import static dev.clockwise.cli.trial.ResultTables.head;
 import static dev.clockwise.cli.trial.ResultTables.median;
 import static dev.clockwise.cli.trial.ResultTables.row;
 import static dev.clockwise.cli.trial.ResultTables.spread;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
@@ -64,17 +65,19 @@ class MoveScaleMeasures {
     private static void compareLatencies(String name, String write, boolean replicates) throws Exception {
         Scenario near = new Scenario(4, 300_000 / SCALE, write, 0, replicates);
         Scenario far = new Scenario(4, 300_000 / SCALE, write, 2, replicates);
-        runInTurns(near, far)
-                .forEach((build, results) -> row(
-                        name,
-                        build,
-                        spread(results.get(near), Result::moveSeconds),
-                        spread(results.get(far), Result::moveSeconds),
-                        median(results.get(far), Result::moveSeconds) / median(results.get(near), Result::moveSeconds),
-                        median(results.get(near), Result::wholeSeconds),
-                        median(results.get(far), Result::wholeSeconds),
-                        median(results.get(far), Result::wholeSeconds)
-                                / median(results.get(near), Result::wholeSeconds)));
+        runInTurns(near, far).forEach((build, results) -> {
+            List<Result> nearRuns = requireNonNull(results.get(near));
+            List<Result> farRuns = requireNonNull(results.get(far));
+            row(
+                    name,
+                    build,
+                    spread(nearRuns, Result::moveSeconds),
+                    spread(farRuns, Result::moveSeconds),
+                    median(farRuns, Result::moveSeconds) / median(nearRuns, Result::moveSeconds),
+                    median(nearRuns, Result::wholeSeconds),
+                    median(farRuns, Result::wholeSeconds),
+                    median(farRuns, Result::wholeSeconds) / median(nearRuns, Result::wholeSeconds));
+        });
     }
 
     @Test
