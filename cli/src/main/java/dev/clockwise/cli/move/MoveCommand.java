@@ -121,7 +121,7 @@ public final class MoveCommand implements Callable<Integer> {
             names = "--max-pause",
             paramLabel = "DURATION",
             description = "Cancel the move if routers hold a key's writes for longer than this, such as 500ms or 5s"
-                    + " (default: 10 times the estimated pause, plus 3 times --patience).")
+                    + " (default: at least 10 times the estimated pause, plus 3 times --patience).")
     private @Nullable String maxPause;
 
     @Option(

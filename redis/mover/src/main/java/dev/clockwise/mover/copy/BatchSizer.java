@@ -56,7 +56,15 @@ final class BatchSizer {
     }
 
     void recordServerTime(long micros) {
-        sizeMicros *= micros > allowedMicros ? SHRINK_FACTOR : GROW_FACTOR;
+        resize(micros > allowedMicros ? SHRINK_FACTOR : GROW_FACTOR);
+    }
+
+    void shrink() {
+        resize(SHRINK_FACTOR);
+    }
+
+    private void resize(double factor) {
+        sizeMicros *= factor;
         sizeMicros = Math.max(
                 initialMicros / 2.0, Math.min(sizeMicros, Math.min(MAX_MICROS, initialMicros * MAX_GROWTH_FACTOR)));
     }

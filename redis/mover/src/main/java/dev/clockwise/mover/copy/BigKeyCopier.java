@@ -4,7 +4,6 @@ import static dev.clockwise.mover.copy.AsyncLoops.done;
 import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
 import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
 
-import dev.clockwise.router.batch.CopyWindow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Later passes copy only its dirty members. Its copy is valid after a pass during which the key did not change.
  *
  * <p>The expiry of a hash field is reported like a write, so such a pass may never happen. The last pass over a hash with
- * expiring fields runs in the hold, where no client can write, and ignores these reports. The key remains dirty, in case the hold is released.
+ * expiring fields runs in the hold, where no client can write, and ignores these reports. The key remains dirty, so
+ * the pass counts for nothing if the hold is released, or was only the warm-up.
  */
 final class BigKeyCopier {
     /** Number of copy attempts after which a key that keeps changing is not retried until its writes are paused. */
@@ -46,7 +46,6 @@ final class BigKeyCopier {
     /** The relative cost of a field with an expiry, which needs its own HPEXPIREAT. */
     private static final int EXPIRING_FIELD_COST = 3;
 
-    private static final int EXPECTED_BUSY_SOURCES = 4;
     private static final String REPLACED = "it was emptied or replaced";
 
     private static final class Entry {
@@ -78,10 +77,9 @@ final class BigKeyCopier {
     private final Map<Key, Entry> entries = new LinkedHashMap<>();
     private final Set<Key> stale = new LinkedHashSet<>();
     private final Queue<BigKey> unreported = new ConcurrentLinkedQueue<>();
-    private final CopyWindow window = new CopyWindow(EXPECTED_BUSY_SOURCES, 2);
     private CompletableFuture<?> lastRead = done();
 
-    /** Whether only field expiries can change the key of the running pass. */
+    /** Whether the running pass treats invalidations as field expiries. */
     private boolean ignoresChanges;
 
     BigKeyCopier(CopySource source, DirtyMemberTracker members) {
@@ -313,13 +311,13 @@ final class BigKeyCopier {
     private @Nullable CompletableFuture<?> startChunk(Entry big, ChunkReader reader, CopyTarget target) {
         if (!reader.hasMore()
                 || hasUnknownChanges(reader.key)
-                || !window.hasRoom()
+                || !source.copyWindow().hasRoom()
                 || !(lastRead.isDone() || reader.canPipeline())) {
             return null;
         }
         CompletableFuture<List<byte[][]>> read = source.scheduler().track(source.runBatch(batchSizer, reader::next));
         lastRead = read;
-        return window.track(read.thenCompose(commands -> {
+        return source.copyWindow().track(read.thenCompose(commands -> {
             commands.forEach(big.witnesses::record);
             long before = source.bytes();
             CompletableFuture<Void> written = hasUnknownChanges(reader.key)
@@ -337,11 +335,14 @@ final class BigKeyCopier {
      */
     private CompletableFuture<Void> complete(Entry big, KeySnapshot original, ChunkReader reader, CopyTarget target) {
         Key key = original.key();
-        CompletableFuture<Boolean> check = big.fieldsExpire()
-                ? big.witnesses
-                        .anyExistsAt(source.server(), key)
-                        .thenCombine(big.witnesses.anyExistsAt(target.server(), key), Boolean::logicalAnd)
-                : KeySnapshot.readSize(target.server(), key).thenApply(copy -> copy.length() == original.length());
+        CompletableFuture<Boolean> check =
+                KeySnapshot.readSize(target.server(), key).thenApply(copy -> copy.length() == original.length());
+        if (big.fieldsExpire()) {
+            check = big.witnesses
+                    .anyExistsAt(source.server(), key)
+                    .thenCombine(big.witnesses.anyExistsAt(target.server(), key), Boolean::logicalAnd)
+                    .thenCombine(check, Boolean::logicalOr);
+        }
         return source.dirtyTracker()
                 .sync()
                 .thenCombine(check, (pong, intact) -> intact)

@@ -91,8 +91,8 @@ abstract class ChunkReader {
     }
 
     /** Returns whether a chunk can be requested before the previous one has arrived. Chunks past the end are empty. */
-    final boolean canPipeline() {
-        return this instanceof StringReader || this instanceof RangeReader;
+    boolean canPipeline() {
+        return false;
     }
 
     final String type() {
@@ -160,6 +160,11 @@ abstract class ChunkReader {
         }
 
         @Override
+        boolean canPipeline() {
+            return true;
+        }
+
+        @Override
         CompletableFuture<List<byte[][]>> read(int elements) {
             long offset = nextOffset;
             nextOffset += CHUNK_BYTES;
@@ -181,6 +186,11 @@ abstract class ChunkReader {
         RangeReader(CopyConnection server, BigKey bigKey) {
             super(server, bigKey);
             this.list = bigKey.type().equals("list");
+        }
+
+        @Override
+        boolean canPipeline() {
+            return true;
         }
 
         @Override

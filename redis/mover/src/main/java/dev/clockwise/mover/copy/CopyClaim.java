@@ -13,6 +13,7 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
@@ -56,14 +57,16 @@ public record CopyClaim(String fleet, long version) {
     public static CompletableFuture<Optional<CopyClaim>> read(
             NodeClient holder, TopologySource store, long lastVersion) {
         List<CopyClaim> candidates = new ArrayList<>();
-        boolean afterHold = false;
+        Revision previous = null;
         for (HistoryEntry entry : store.history(Math.max(0, lastVersion - MAX_VERSIONS), lastVersion)) {
             if (entry.revision().next().isPresent()) {
                 candidates.add(of(entry.revision().topology(), entry.version()));
-            } else if (!afterHold) {
-                candidates.clear(); // an older release cancels a move without revoking the script
+            } else if (previous == null
+                    || previous.deadline().isEmpty()
+                    || entry.revision().completes(previous)) {
+                candidates.clear(); // only an aborted hold ends a move without a cutover or a cleanup
             }
-            afterHold = entry.revision().deadline().isPresent();
+            previous = entry.revision();
         }
         return holder.execute(Fence.readCommand())
                 .thenCompose(value -> value.toString().isEmpty() && !candidates.isEmpty()

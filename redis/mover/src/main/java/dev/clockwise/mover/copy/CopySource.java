@@ -78,7 +78,10 @@ final class CopySource {
                 shared.clientFactory(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
         this.dirtyMembers = new DirtyMemberTracker(shared.clientFactory(), node, shared.memoryPerSet() / 4);
         this.scheduler = BatchSizer.newScheduler(shared.clientFactory(), shared.throttle());
-        this.copyWindow = new CopyWindow(shared.sourceCount(), 2); // one batch is read while another is written
+        this.copyWindow = new CopyWindow(
+                shared.clientFactory()::nanoTime,
+                shared.sourceCount(),
+                2); // one batch is read while another is written
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
         this.reader = new BatchReader(server, dirtyTracker::markClean);
@@ -241,6 +244,9 @@ final class CopySource {
 
     /** Runs a batch with the sizer's current time budget, or with the minimum budget if that is larger. */
     <T> CompletableFuture<T> runBatch(BatchSizer sizer, IntFunction<CompletableFuture<T>> batch) {
+        if (copyWindow.isCongested()) {
+            sizer.shrink();
+        }
         return minBatchMicros > sizer.sizeMicros() ? batch.apply(minBatchMicros) : sizer.runBatch(batch);
     }
 
@@ -296,6 +302,10 @@ final class CopySource {
 
     CopyConnection server() {
         return server;
+    }
+
+    CopyWindow copyWindow() {
+        return copyWindow;
     }
 
     BatchScheduler scheduler() {

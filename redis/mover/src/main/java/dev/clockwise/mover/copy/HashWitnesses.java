@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Proves that a hash was not evicted or expired as a whole since its copy began. If fields expire, lengths cannot show
- * that, because HLEN counts an expired field until the server deletes it. A witness is a field of the first chunk that
+ * Proves that a hash was not evicted or expired as a whole since its copy began. If fields expire, the lengths of an
+ * intact hash and its copy can differ, because HLEN counts an expired field until the server deletes it. A witness is a field of the first chunk that
  * has not been written since, so it exists only if the hash has existed throughout.
  */
 final class HashWitnesses {

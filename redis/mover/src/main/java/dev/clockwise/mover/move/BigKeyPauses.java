@@ -20,6 +20,10 @@ final class BigKeyPauses {
 
     private static final int MAX_PAUSES = 20;
     private static final int MAX_LISTED = 5;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
+
+    /** Routers end any hold after this time. */
+    private static final Duration MAX_HOLD = Duration.ofSeconds(30);
 
     /**
      * Minimum time allowed for the other keys to catch up. If copying the big keys took longer, that time is allowed
@@ -64,12 +68,38 @@ final class BigKeyPauses {
                                         ? "the other keys took too long to catch up; move when clients write less"
                                         : "look for a client that writes it without a router"));
             }
+            boolean firstPause = publisher.pauseLimit().announce(keys);
             pause(keys);
             long start = waiter.nanoTime();
-            waiter.await(copier.copyBig(keys));
+            copyPaused(keys, firstPause && job.options().maxPause().isEmpty());
             reportFullCopies(keys); // a reason can also arise during the pause
             catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.elapsedSince(start))));
         }
+    }
+
+    /** Copies paused keys. Progress may extend the limit, because the estimate does not know the network's bandwidth. */
+    private void copyPaused(List<BigKey> keys, boolean mayExtendLimit) {
+        long start = waiter.nanoTime();
+        long lastProgress = start;
+        long bytes = copier.progress().bytes();
+        CompletableFuture<Void> copy = copier.copyBig(keys);
+        while (mayExtendLimit && !waiter.awaitWithin(copy, PROGRESS_INTERVAL)) {
+            if (copier.progress().bytes() > bytes) {
+                publisher.pauseLimit().extendDefault(waiter.elapsedSince(lastProgress));
+                bytes = copier.progress().bytes();
+                lastProgress = waiter.nanoTime();
+                if (waiter.elapsedSince(start)
+                                .dividedBy(2)
+                                .compareTo(BigKey.totalCopyTime(keys).plus(PROGRESS_INTERVAL))
+                        > 0) {
+                    job.stats()
+                            .reportNotice(
+                                    "copying the big key " + BigKey.names(keys)
+                                            + " is slower than estimated, and its writes keep waiting: --max-pause would limit that");
+                }
+            }
+        }
+        waiter.await(copy);
     }
 
     /** Announces the hashes that the hold must copy, and returns the time to allow for them. */
@@ -78,7 +108,10 @@ final class BigKeyPauses {
         Duration time = BigKey.totalCopyTime(keys);
         String notice = "fields of the big key " + BigKey.names(keys)
                 + " keep expiring, so all moving keys must wait for about " + Formatting.count(time.toMillis()) + " ms";
-        if (time.compareTo(job.options().maxPause().orElse(job.options().maxHold())) > 0) {
+        if (time.compareTo(MAX_HOLD) > 0) {
+            throw new MoveException(notice + ", but routers allow " + MAX_HOLD.toSeconds()
+                    + " s: split the key, or let the mover use MONITOR");
+        } else if (time.compareTo(job.options().maxPause().orElse(job.options().maxHold())) > 0) {
             throw new MoveException(notice + ": allow that with a higher --max-pause");
         } else if (!keys.isEmpty()) {
             job.stats().reportNotice(notice);
@@ -106,7 +139,6 @@ final class BigKeyPauses {
 
     private void pause(List<BigKey> keys) {
         Duration time = BigKey.totalCopyTime(keys);
-        publisher.pauseLimit().announce(keys);
         beforePause.run();
         reportFullCopies(keys);
         job.stats()

@@ -122,10 +122,10 @@ final class ClusterSteps {
         Optional<CopyClaim> earlier = disconnectOldMoversAndReadClaim(revision.version());
         if (earlier.isPresent()) {
             deleteAllKeys();
+            claim(earlier.get(), 0);
+        } else {
+            claim(CopyClaim.of(revision.topology(), revision.version()), countKeys());
         }
-        claim(
-                earlier.orElse(CopyClaim.of(revision.topology(), revision.version())),
-                earlier.isPresent() ? 0 : countKeys());
         writeReplicationBarrier();
     }
 

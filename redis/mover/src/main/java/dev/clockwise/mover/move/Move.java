@@ -139,6 +139,7 @@ final class Move implements Cutover.Copy {
         }
         waiter.await(copier.catchUp());
         pauses.copyDirtyBigKeys(roundTrip);
+        publisher.pauseLimit().extendDefault(copier.finalCopyEstimate());
         return copier.finalCopyEstimate().plus(pauses.announceDeferredKeys(roundTrip));
     }
 

@@ -73,7 +73,7 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
                 : Preflight.of(source, current, after, allKeys, options.nodeOptions());
         return (options.waitsForPersistence() ? preflight : preflight.withoutPersistenceRisks())
                 .withFindings(ColocationCheck.check(current.topology(), after))
-                .withFindings(PauseLimit.check(options, preflight.bigKeys()));
+                .withFindings(PauseLimit.check(options, preflight.bigKeys(), isReplicated()));
     }
 
     /** Reports a risk if the target document predates a topology change. A canceled move is not a change. */

@@ -28,14 +28,30 @@ final class PauseLimit {
     private final Map<Long, BigKey> announced = new LinkedHashMap<>();
     private @Nullable Instant start;
     private long startNanos;
+    private Duration extension = Duration.ZERO;
+    private Runnable release = () -> {};
 
     PauseLimit(MoveOptions options, MoveWaiter waiter) {
         this.options = options;
         this.waiter = waiter;
     }
 
-    /** Warns of big keys whose estimated pause exceeds an explicit limit. The slowest key must come first. */
-    static List<PreflightFinding> check(MoveOptions options, List<BigKey> keys) {
+    /** Checks that an explicit limit can be met. The slowest key must come first. */
+    static List<PreflightFinding> check(MoveOptions options, List<BigKey> keys, boolean replicated) {
+        if (replicated) { // big keys are not paused
+            long minMillis = 2 * ReplicatedMove.DRAIN_TIME.toMillis();
+            return options
+                    .maxPause()
+                    .map(Duration::toMillis)
+                    .filter(millis -> millis < minMillis)
+                    .map(millis -> new PreflightFinding(
+                            PreflightFinding.Level.REFUSED,
+                            "max-pause",
+                            "--max-pause must be at least " + minMillis + "ms for a replicated move (was " + millis
+                                    + "ms): raise it"))
+                    .stream()
+                    .toList();
+        }
         List<BigKey> slow = keys.stream()
                 .filter(big -> options.maxPause()
                         .filter(limit -> big.copyTime().compareTo(limit) > 0)
@@ -51,17 +67,29 @@ final class PauseLimit {
                                 + " ms, so the move can fail if clients write it: raise --max-pause"));
     }
 
-    /** Records the keys that the next pause or hold copies. Each key extends the default limit only once. */
-    void announce(List<BigKey> keys) {
+    /** Records the keys that the next pause or hold copies. Each key extends the default limit only once. Returns
+     * whether any key is new. */
+    boolean announce(List<BigKey> keys) {
+        int before = announced.size();
         keys.forEach(big -> announced.merge(
                 Revision.digest(big.key()), big, BinaryOperator.maxBy(Comparator.comparing(BigKey::copyTime))));
+        return announced.size() > before;
+    }
+
+    /** Raises the default limit for work that the announced keys' estimates do not cover. */
+    void extendDefault(Duration work) {
+        if (start != null) {
+            extension = extension.plus(work.multipliedBy(2));
+            setTimeout();
+        }
     }
 
     /** Empty by default for a hold without big keys, which its deadline limits. */
     private Optional<Duration> limit() {
         Duration byDefault = BigKey.totalCopyTime(announced.values())
                 .multipliedBy(DEFAULT_FACTOR)
-                .plus(options.maxHold());
+                .plus(options.maxHold())
+                .plus(extension);
         return options.maxPause().or(() -> announced.isEmpty() ? Optional.empty() : Optional.of(byDefault));
     }
 
@@ -79,6 +107,11 @@ final class PauseLimit {
             start = waiter.now();
             startNanos = sentAtNanos;
         }
+        this.release = release;
+        setTimeout();
+    }
+
+    private void setTimeout() {
         limit().ifPresent(limit -> waiter.setTimeout(startNanos, limit, () -> {
             String keys = announced.isEmpty() ? "the moving keys" : "the big key " + BigKey.names(announced.values());
             release.run();
@@ -89,6 +122,7 @@ final class PauseLimit {
 
     void reset() {
         start = null;
+        extension = Duration.ZERO;
         announced.clear();
         waiter.clearTimeout();
     }

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 final class ReplicatedMove implements Cutover.Copy {
 
     /** Time allowed for in-flight writes to reach their replicas once all routers have paused new commands. */
-    private static final Duration DRAIN_TIME = Duration.ofMillis(50);
+    static final Duration DRAIN_TIME = Duration.ofMillis(50);
 
     private final MoveJob job;
     private final MovePublisher publisher;

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
  * @param name a stable identifier for scripts, listed in docs/reference/findings.md
  * @param text one line with the problem and its remedy
  * @param nodes the ids of all affected nodes, or their addresses in a slot move; empty if the finding is about the fleet
- * @param problem the part of the text that does not depend on the node
+ * @param problem the part of the text that does not depend on the node; the whole text if the finding is not to be
+ *     merged, or already is
  */
 public record PreflightFinding(Level level, String name, String text, List<String> nodes, String problem) {
     private static final int MAX_LISTED = 3;

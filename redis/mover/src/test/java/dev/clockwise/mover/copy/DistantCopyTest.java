@@ -1,6 +1,7 @@
 package dev.clockwise.mover.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
@@ -90,6 +91,22 @@ class DistantCopyTest extends TwoServers {
                         .mapToLong(stats::number)
                         .sum();
         assertThat(batches).as(phase).isGreaterThan(proxy.requestChunks() - before);
+    }
+
+    /** A longer queue would exceed the reply timeout. */
+    @Test
+    void slowLinkToTheTargetHoldsBackTheReads() throws IOException {
+        times(KEYS, "SETRANGE k# 999 x");
+        toSource.setFault(NetworkFault.NONE);
+        toTarget.setFault(NetworkFault.slow(Duration.ZERO, 500_000));
+        CompletableFuture<?> copying = distant.copy();
+        await().until(() -> {
+            long read = distant.progress().keys();
+            long written = number(atTarget, "DBSIZE");
+            assertThat(read - written).isLessThan(1_000);
+            return written > 1_500 || copying.isDone();
+        });
+        assertThat(copying).isNotDone();
     }
 
     @Test

@@ -45,6 +45,17 @@ class ExpiringFieldsCopyTest extends TwoServers {
     }
 
     @Test
+    void rewritingEveryFieldNeedsNoFullCopy() throws IOException {
+        startMonitoring();
+        run(atSource, "HSET h first 2");
+        times(FIELDS, "HINCRBY h f# 1");
+        copier.catchUp().join();
+        assertThat(copier.fullCopyReason(new BigKey(new byte[] {'h'}, "hash", 0, 0)))
+                .isEmpty();
+        assertEqualServers();
+    }
+
+    @Test
     void writeAfterAReleasedHoldIsCopied() throws IOException {
         startMonitoring();
         assertThat(copier.finish().join()).isTrue();

@@ -1,6 +1,7 @@
 package dev.clockwise.mover.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -25,6 +26,7 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
@@ -237,6 +239,34 @@ class MoverTest {
         assertServes(two);
     }
 
+    /** The copy takes 6 s, whereas the estimate would allow less than 4 s. */
+    @Test
+    void defaultPauseLimitGrowsWhileASlowCopyProgresses() throws IOException {
+        patience = Duration.ofSeconds(1);
+        String big = unusedKey(a, c);
+        ask(a, "SETRANGE " + big + " 6000000 x");
+        try (FaultProxy link = FaultProxy.start(servers.get(2).port())) {
+            Consumer<Mover> change = mover -> ask(a, "APPEND " + big + " x");
+            faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+            faults.put(
+                    Step.PAUSE,
+                    mover -> assertThatCode(() -> link.setFault(NetworkFault.slow(Duration.ZERO, 1_000_000)))
+                            .doesNotThrowAnyException());
+            MoveOutcome outcome = assertEnds(Status.MOVED, move(two.plus(c.withAddress("127.0.0.1:" + link.port()))));
+            assertThat(outcome.notes()).anyMatch(note -> note.contains("slower than estimated"));
+        }
+    }
+
+    @Test
+    void claimOfACompletedMoveProvesNothing() {
+        assertEnds(Status.MOVED, move(three));
+        assertEnds(Status.MOVED, move(two));
+        die(Step.CLEAN, three);
+        evictAllKeysOfTheTarget();
+        ask(c, "SET " + unusedKey(a, c) + " foreign");
+        assertThat(run(source, Mover::cancel).removed()).isZero();
+    }
+
     private void evictAllKeysOfTheTarget() {
         ask(c, "CONFIG SET maxmemory-policy allkeys-lru");
         ask(c, "CONFIG SET maxmemory 1");
@@ -286,6 +316,11 @@ class MoverTest {
     @Test
     void maxPauseLimitsTheHoldOfAReplicatedMove() {
         maxPause = Optional.of(Duration.ofMillis(1));
+        assertThat(new MovePlan(source, source.current(), two.withReplicas(2), true)
+                        .preflight(MoveOptions.of("move").withMaxPause(maxPause), false)
+                        .findings())
+                .anyMatch(finding ->
+                        finding.name().equals("max-pause") && finding.level() == PreflightFinding.Level.REFUSED);
         assertThat(run(source, mover -> mover.replicate(two, two.withReplicas(2)))
                         .problem())
                 .contains("the moving keys were released at the limit of 1 ms");

@@ -85,8 +85,8 @@ public final class BatchScheduler {
     public void pauseUntil(CompletableFuture<?> nextPermit) {
         if (!nextPermit.isDone()) {
             window = 1;
-            permit = nextPermit;
-            addUnfinished(nextPermit);
+            permit = CompletableFuture.allOf(permit, nextPermit);
+            addUnfinished(permit);
         }
     }
 

@@ -26,7 +26,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +101,7 @@ public final class Resync {
         this.pacer = pacer;
     }
 
-    /** Returns the number of keys copied so far. Thread-safe. */
+    /** Returns the number of keys copied so far, including those that a scan repeated. Thread-safe. */
     public long copiedKeys() {
         return keys.get();
     }
@@ -133,8 +132,6 @@ public final class Resync {
 
     /** Runs the resync on its clients' event loop. The future fails on the first error. */
     public CompletableFuture<Void> run(ScheduledExecutorService loop, LongSupplier nanoClock) {
-        Supplier<BatchScheduler> schedulers =
-                () -> new BatchScheduler(loop, nanoClock, pacer.batchSize() * Pacer.MICROS_PER_KEY);
         List<Holder> live =
                 membership.holders().stream().filter(Holder::receivesWrites).toList();
         List<Holder> targets = live.stream()
@@ -151,8 +148,9 @@ public final class Resync {
                                             pendingReport.join().hintsComplete());
                     // Scan the targets' existing keys first; a later scan would also find the newly copied keys.
                     return hinted
-                            ? scanAll(live, false, schedulers)
-                            : scanAll(targets, true, schedulers).thenCompose(done -> scanAll(live, false, schedulers));
+                            ? scanAll(live, false, loop, nanoClock)
+                            : scanAll(targets, true, loop, nanoClock)
+                                    .thenCompose(done -> scanAll(live, false, loop, nanoClock));
                 })
                 .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(null))
                 .thenAccept(result::complete));
@@ -205,9 +203,13 @@ public final class Resync {
     }
 
     private CompletableFuture<Void> scanAll(
-            List<Holder> holders, boolean asTarget, Supplier<BatchScheduler> schedulers) {
+            List<Holder> holders, boolean asTarget, ScheduledExecutorService loop, LongSupplier nanoClock) {
         return Futures.allOf(holders.stream()
-                .map(holder -> new Scan(holder, asTarget, schedulers.get(), new CopyWindow(holders.size(), 1)))
+                .map(holder -> new Scan(
+                        holder,
+                        asTarget,
+                        new BatchScheduler(loop, nanoClock, pacer.batchSize() * Pacer.MICROS_PER_KEY),
+                        new CopyWindow(nanoClock, holders.size(), 1)))
                 .map(scan -> failFast(scan.scheduler.run(scan::startNext)))
                 .toList());
     }

@@ -116,16 +116,17 @@ class BatchSchedulerTest {
 
     @Test
     void copyWindowNarrowsAfterOneLargeBatch() {
-        CopyWindow window = new CopyWindow(4, 2);
+        CopyWindow window = new CopyWindow(() -> 0, 4, 2);
         Queue<CompletableFuture<Long>> batches = new ArrayDeque<>();
         for (int i = 0; i < 50; i++) {
-            assertThat(window.track(CompletableFuture.completedFuture(64L << 10)))
-                    .isCompleted();
-        }
-        while (window.hasRoom()) {
-            CompletableFuture<Long> batch = new CompletableFuture<>();
-            batches.add(batch);
-            assertThat(window.track(batch)).isNotDone();
+            if (i > 0) {
+                batches.remove().complete(64L << 10);
+            }
+            while (window.hasRoom()) {
+                CompletableFuture<Long> batch = new CompletableFuture<>();
+                batches.add(batch);
+                assertThat(window.track(batch)).isNotDone();
+            }
         }
         assertThat(batches).hasSize(32);
         while (!window.hasRoom()) {
