@@ -112,7 +112,8 @@ final class BigKeyPauses {
             throw new MoveException(notice + ", but routers allow " + MAX_HOLD.toSeconds()
                     + " s: split the key, or let the mover use MONITOR");
         } else if (time.compareTo(job.options().maxPause().orElse(job.options().maxHold())) > 0) {
-            throw new MoveException(notice + ": allow that with a higher --max-pause");
+            throw new MoveException(notice + ": let the mover use MONITOR, or accept the wait with --max-pause "
+                    + (4 * time.toSeconds() + 4) + "s");
         } else if (!keys.isEmpty()) {
             job.stats().reportNotice(notice);
         }

@@ -55,7 +55,7 @@ final class Durability {
         report(refusing, REFUSES_SAVE);
         report(
                 unsaved,
-                " shows no persistence, but its keys come from a node with persistence: set appendonly or save on the new node");
+                " shows no persistence, but its keys come from a node that may have it: set appendonly or save on the new node");
     }
 
     private void report(List<String> nodes, String problem) {

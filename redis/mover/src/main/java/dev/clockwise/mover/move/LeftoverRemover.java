@@ -249,10 +249,12 @@ final class LeftoverRemover {
                 if (!afterCutover
                         && fence == Fence.NONE
                         && waiter.await(source.info("stats")).number("evicted_keys") > 0) {
+                    String remedy = DeletionScope.of(current).covers(source)
+                            ? "run clockwise audit --remove"
+                            : "run FLUSHALL there if nothing else uses that server";
                     job.stats()
                             .reportNotice(NodeClientFactory.hostAndPort(source.node())
-                                    + " may have evicted its fence, so any copies there are kept: run clockwise"
-                                    + " audit --remove, or empty the server if no topology uses it");
+                                    + " may have evicted its fence, so any copies there are kept: " + remedy);
                 }
                 return false;
             }

@@ -36,7 +36,7 @@ final class PauseLimit {
         this.waiter = waiter;
     }
 
-    /** Checks that an explicit limit can be met. The slowest key must come first. */
+    /** Checks that an explicit limit can be met. */
     static List<PreflightFinding> check(MoveOptions options, List<BigKey> keys, boolean replicated) {
         if (replicated) { // big keys are not paused
             long minMillis = 2 * ReplicatedMove.DRAIN_TIME.toMillis();
@@ -52,18 +52,14 @@ final class PauseLimit {
                     .stream()
                     .toList();
         }
-        List<BigKey> slow = keys.stream()
-                .filter(big -> options.maxPause()
-                        .filter(limit -> big.copyTime().compareTo(limit) > 0)
-                        .isPresent())
-                .toList();
-        return slow.isEmpty()
+        Duration total = BigKey.totalCopyTime(keys);
+        return total.compareTo(options.maxPause().orElse(total)) <= 0
                 ? List.of()
                 : List.of(new PreflightFinding(
                         PreflightFinding.Level.WARNING,
                         "max-pause",
-                        "the big key " + BigKey.names(slow) + " may need a pause of "
-                                + Formatting.count(slow.get(0).copyTime().toMillis())
+                        "the big key " + BigKey.names(keys) + " may need a pause of "
+                                + Formatting.count(total.toMillis())
                                 + " ms, so the move can fail if clients write it: raise --max-pause"));
     }
 

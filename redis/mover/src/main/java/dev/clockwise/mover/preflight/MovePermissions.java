@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * @param maySave whether {@code BGSAVE} is allowed
  * @param mayAnnounce whether the cutover announcement channel is allowed
  * @param mayUnblock whether {@code CLIENT UNBLOCK} is allowed
+ * @param mayMonitor whether {@code MONITOR} is allowed
  */
 record MovePermissions(
         boolean known,
@@ -27,7 +28,8 @@ record MovePermissions(
         List<String> unsupported,
         boolean maySave,
         boolean mayAnnounce,
-        boolean mayUnblock) {
+        boolean mayUnblock,
+        boolean mayMonitor) {
 
     private static final String COMMON_COMMANDS = """
             CLIENT LIST, CLIENT KILL ID 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
@@ -45,7 +47,7 @@ record MovePermissions(
         try {
             client.call("MULTI");
         } catch (MoveException noTransactions) {
-            return new MovePermissions(false, List.of(), List.of(), true, true, true);
+            return new MovePermissions(false, List.of(), List.of(), true, true, true, true);
         }
         Map<String, CompletableFuture<Value>> replies = new LinkedHashMap<>();
         for (String command :
@@ -54,6 +56,7 @@ record MovePermissions(
         }
         CompletableFuture<Value> save = queue(client, "BGSAVE");
         CompletableFuture<Value> unblock = queue(client, "CLIENT UNBLOCK 0");
+        CompletableFuture<Value> monitor = queue(client, "MONITOR");
         CompletableFuture<Value> announce = queue(client, "PUBLISH " + Notifications.CUTOVER_CHANNEL + " 0");
         CompletableFuture<Value> listen = queue(client, "SUBSCRIBE " + Notifications.CUTOVER_CHANNEL);
         CompletableFuture<Value> state = replicated
@@ -74,7 +77,8 @@ record MovePermissions(
                 unsupported,
                 !isDenied(save.join()),
                 !isDenied(announce.join()) && !isDenied(listen.join()),
-                !isDenied(unblock.join()));
+                !isDenied(unblock.join()),
+                !isDenied(monitor.join()));
     }
 
     private static CompletableFuture<Value> queue(BlockingNodeClient client, String command) {

@@ -267,8 +267,8 @@ public record Preflight(
         }
         Optional<Revision> hold = lastHold(source);
         if (hold.isEmpty() && !wasCopiedTo(targets, source, current, options)) {
-            return Optional.of("no earlier move left them there: check that the routers follow " + source.name()
-                    + ", and the order of BEFORE and AFTER");
+            return Optional.of("no earlier move is known to have left them there: check that the routers follow "
+                    + source.name() + ", and the order of BEFORE and AFTER");
         }
         Set<String> targetServers = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
         return hold.filter(last -> last.nextStoredReplicas() == 1

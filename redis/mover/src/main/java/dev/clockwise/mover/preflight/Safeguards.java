@@ -4,6 +4,7 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.RISK;
 import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 
 import dev.clockwise.inspect.ConnectedRouters;
+import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class Safeguards {
         if (sources.stream().anyMatch(ServerSurvey::mayUsePersistence)) {
             targets.forEach(checks::checkSnapshot);
         }
+        sources.forEach(checks::checkMonitor);
         checks.checkStoreAccess(
                 sources.stream().flatMap(source -> source.routers().stream()).toList());
         return checks.findings;
@@ -78,6 +80,19 @@ final class Safeguards {
                     "rights",
                     " forbids CLIENT UNBLOCK, so a blocking command on a moving key fails and may lose the element"
                             + " that it pops: allow +client|unblock, or stop such clients during the move"));
+        }
+    }
+
+    private void checkMonitor(ServerSurvey source) {
+        if (!source.permissions().mayMonitor()
+                && source.keys().bigKeysToCopy().stream()
+                        .map(BigKey::type)
+                        .anyMatch(List.of("hash", "set", "zset")::contains)) {
+            findings.add(source.finding(
+                    WARNING,
+                    "monitor",
+                    " forbids MONITOR, so writes to its big hashes, sets and sorted sets pause for a full copy, and"
+                            + " expiring fields can pause all moving keys: allow +monitor"));
         }
     }
 

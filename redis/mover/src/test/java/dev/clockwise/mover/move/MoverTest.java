@@ -300,8 +300,7 @@ class MoverTest {
         ask(c, "SCRIPT FLUSH");
         ask(c, "SET " + unusedKey(a, c) + " unproven");
         MoveOutcome outcome = run(source, Mover::cancel);
-        assertThat(outcome.notes())
-                .anyMatch(note -> note.contains("evicted its fence") && note.contains("audit --remove"));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains("evicted its fence") && note.contains("FLUSHALL"));
         assertThat(ask(c, "GET " + unusedKey(a, c))).contains("unproven");
     }
 

@@ -168,6 +168,21 @@ class PreflightTest {
         assertThat(preflight.bigKeys()).extracting(BigKey::name).containsExactly("big");
     }
 
+    @Test
+    void bigHashWithoutMonitorIsAWarning() throws Exception {
+        RedisServer from = server();
+        run(from, "for i = 1, 3000 do redis.call('HSET', 'big', i, i) end");
+        assertThat(check(from, server()).findings())
+                .extracting(PreflightFinding::name)
+                .doesNotContain("monitor");
+        try (TestClient client = from.connect()) {
+            client.call("ACL SETUSER default -monitor");
+        }
+        assertThat(check(from, server()).findings())
+                .extracting(PreflightFinding::name)
+                .contains("monitor");
+    }
+
     @ParameterizedTest
     @CsvSource({"hash, 200, ''", "array, 10, WARNING", "array, 200, REFUSED"})
     void aKeyThatIsCopiedWholeIsAFinding(String type, long mebibytes, String level) {
@@ -414,7 +429,7 @@ class PreflightTest {
                 new InfoReply(fields),
                 new ClientSettings("a", "a", Map.of(), List.of()),
                 format,
-                new MovePermissions(true, List.of(), List.of(), true, true, true),
+                new MovePermissions(true, List.of(), List.of(), true, true, true, true),
                 List.of(),
                 List.of(),
                 List.of(),
