@@ -105,7 +105,10 @@ class SlotMoveFaultsTest {
         run(move.target, "CONFIG SET maxmemory 6mb maxmemory-policy allkeys-lru");
 
         assertThat(move.preflight().keys()).isEqualTo(710);
-        assertThat(move.findings()).singleElement().asString().startsWith("RISK memory");
+        assertThat(move.findings())
+                .satisfiesExactly(
+                        first -> assertThat(first).startsWith("RISK memory"),
+                        second -> assertThat(second).startsWith("WARNING eviction"));
 
         run(move.target, "CONFIG SET maxmemory 0");
         assertThat(move.move().keys()).isEqualTo(710);
@@ -184,11 +187,17 @@ class SlotMoveFaultsTest {
         move.growList("{b}list");
         for (String limit : List.of("proto-max-bulk-len", "client-query-buffer-limit")) {
             run(move.target, "CONFIG SET " + limit + " 1mb");
-            assertThat(move.findings()).singleElement().asString().contains("RISK key-size", "{b}list", limit);
+            assertThat(move.findings())
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("RISK key-size", "{b}list", limit),
+                            second -> assertThat(second).contains("WARNING settings", limit));
             assertThat(move.move().problem()).contains("{b}list", limit);
 
             run(move.target, "ACL SETUSER default -config");
-            assertThat(move.findings()).singleElement().asString().startsWith("WARNING key-size");
+            assertThat(move.findings())
+                    .satisfiesExactly(
+                            first -> assertThat(first).startsWith("WARNING key-size"),
+                            second -> assertThat(second).startsWith("WARNING unchecked"));
             assertThat(move.move().problem()).contains("{b}list", limit);
             run(move.target, "ACL SETUSER default +config", "CONFIG SET " + limit + " 512mb");
         }

@@ -82,6 +82,10 @@ class CopierTest extends TwoServers {
                 "XGROUP DELCONSUMER s g bob",
                 "XSETID s 9999-0")) {
             run(atSource, change);
+            if (entries > BigKey.THRESHOLD_ELEMENTS) { // too slow for the hold, so it needs a pause
+                assertThat(copier.finish().join()).isFalse();
+                copier.copyBig(copier.dirtyBigKeys()).join();
+            }
             assertThat(copier.finish().join()).isTrue();
             assertEqualServers("s");
         }
