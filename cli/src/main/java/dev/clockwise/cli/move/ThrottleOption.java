@@ -31,7 +31,7 @@ final class ThrottleOption {
             Matcher matcher = LIMIT.matcher(limit.strip());
             double number = matcher.matches() ? Double.parseDouble(matcher.group(1)) : 0;
             if (number == 0) {
-                throw new CliException("--throttle must be a positive number with the unit keys/s, MB/s or ms (was "
+                throw new CliException("--throttle must be a positive number with a unit of keys/s, MB/s or ms (was "
                         + Formatting.quoted(limit) + "): for example 5000keys/s, 20MB/s or 0.2ms; nothing was changed");
             }
             switch (matcher.group(2)) {
