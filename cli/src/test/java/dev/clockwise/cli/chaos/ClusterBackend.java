@@ -4,9 +4,12 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.trial.Replies;
 import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -67,6 +70,19 @@ final class ClusterBackend extends Backend {
                     testbed.callServer(server, "CLUSTER MEET " + member.address() + " " + Testbed.REDIS_PORT);
                 }
             }
+            redirectReplica(server);
+        }
+    }
+
+    /** A Redis 7.0 replica that learns its primary's new address by gossip keeps replicating from the old one. */
+    private void redirectReplica(Machine server) throws IOException {
+        String nodes = testbed.callServer(server, "CLUSTER NODES");
+        Matcher primaryId = Pattern.compile("myself,slave (\\w+)").matcher(nodes);
+        String host =
+                InfoReply.parse(testbed.callServer(server, "INFO replication")).text("master_host");
+        if (primaryId.find() && !nodes.contains(primaryId.group(1) + " " + host + ":") && !nodes.contains("noaddr")) {
+            testbed.timeline.add("the operator points " + server + " at its primary's new address");
+            testbed.callServer(server, "CLUSTER REPLICATE " + primaryId.group(1));
         }
     }
 
