@@ -62,6 +62,9 @@ final class ClusterMembership {
             leave(server, snapshot);
             return;
         }
+        if (!meetSentTo.contains(server) && view.self().slotCount() == 0) {
+            persistEmptyDataset(server);
+        }
         meetSentTo.add(server);
         for (ClusterView other : snapshot.views()) {
             ClusterMember member = other.self();
@@ -73,6 +76,18 @@ final class ClusterMembership {
         }
         throw MoveException.retryable(
                 "not all nodes know " + server + " yet, and each must reach its cluster bus port");
+    }
+
+    /**
+     * Makes an empty server's files agree with its memory. CLUSTER RESET discards a replica's keys only from memory, so
+     * a restart would bring them back. A server without slots accepts no keys, so none can arrive after the check.
+     */
+    private void persistEmptyDataset(String server) {
+        if (Database.inUse(cluster, server).isEmpty()
+                && ClusterClient.isDenied(cluster.send(server, ClusterClient.encode("FLUSHALL")))
+                && cluster.info(server, "INFO persistence").number("aof_enabled") == 1) {
+            cluster.send(server, ClusterClient.encode("BGREWRITEAOF"));
+        }
     }
 
     /**

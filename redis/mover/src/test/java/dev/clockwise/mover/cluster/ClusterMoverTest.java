@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The mover's deadline, against a real cluster and on a virtual clock. */
+/** The mover against a real cluster. Its deadline is tested on a virtual clock. */
 @Tag("long")
 class ClusterMoverTest implements ClusterMover.Listener {
 
@@ -41,6 +41,27 @@ class ClusterMoverTest implements ClusterMover.Listener {
             assertThat(result.duration()).isBetween(Duration.ofSeconds(90), Duration.ofSeconds(91));
             assertThat(result.problem()).contains(targetName);
             assertThat(notes).isNotEmpty().allMatch(note -> note.startsWith("waiting: ") && note.contains(targetName));
+        }
+    }
+
+    @Test
+    void formerReplicaReloadsNoKeysOfItsOldPrimary() throws Exception {
+        try (LocalCluster servers = LocalCluster.start(1, 1, "--appendonly", "yes", "--enable-debug-command", "yes")) {
+            LocalRedis primary = servers.primaries().get(0);
+            LocalRedis replica = servers.replicas().get(0);
+            SlotMoveFixture.run(primary, "SET {b}key old");
+            ClusterNodes.until(
+                    "the key is in the replica's file",
+                    () -> SlotMoveFixture.run(replica, "DBSIZE").equals(":1")
+                            && SlotMoveFixture.statistic(replica, "aof_rewrite_in_progress:") == 0);
+            ClusterOperator operator = new ClusterOperator(servers.name());
+            WeightChange add = new WeightChange(
+                    Map.of(ClusterNodes.server(replica), new BigDecimal("0.001")), List.of(), Map.of());
+
+            operator.move(SlotGoal.of(add, operator.snapshot()), Throttle.DEFAULT);
+
+            assertThat(SlotMoveFixture.run(replica, "DEBUG LOADAOF", "DBSIZE")).isEqualTo(":0");
+            assertThat(SlotMoveFixture.run(primary, "GET {b}key")).isEqualTo("old");
         }
     }
 
