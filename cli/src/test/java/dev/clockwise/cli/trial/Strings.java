@@ -45,7 +45,7 @@ record Strings(int count, int bytes) {
         });
     }
 
-    /** Sends so many requests, none of which may fail. */
+    /** Sends {@code count} requests, and throws if any reply is an error. */
     static void send(RedisServer server, int count, IntFunction<byte[]> request) throws IOException {
         try (TestClient talk = server.connect()) {
             ByteArrayOutputStream batch = new ByteArrayOutputStream();
