@@ -12,7 +12,7 @@ import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.dialect.Adoption;
 import dev.clockwise.difference.Difference;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;

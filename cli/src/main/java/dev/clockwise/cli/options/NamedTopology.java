@@ -1,7 +1,7 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.Topology;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;

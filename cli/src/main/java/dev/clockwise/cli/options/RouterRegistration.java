@@ -5,7 +5,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.server.admin.AdminServer;
-import dev.clockwise.server.admin.CommandTarget;
+import dev.clockwise.server.admin.status.CommandTarget;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.net.URLEncoder;

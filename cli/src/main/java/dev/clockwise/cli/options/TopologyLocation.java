@@ -9,7 +9,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.cluster.ClusterView;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;

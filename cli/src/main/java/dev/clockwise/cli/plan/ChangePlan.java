@@ -9,7 +9,7 @@ import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.TrialKeys;
 import dev.clockwise.inspect.StaleValues;
-import dev.clockwise.router.fleet.RecentPlacements;
+import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Change;
 import dev.clockwise.placement.JumpRule;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;

@@ -1,8 +1,8 @@
 package dev.clockwise.cli.status;
 
 import dev.clockwise.cli.load.JsonFields;
-import dev.clockwise.server.admin.HealthHeadlines;
-import dev.clockwise.server.admin.SuggestedCommands;
+import dev.clockwise.server.admin.status.HealthHeadlines;
+import dev.clockwise.server.admin.status.SuggestedCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package dev.clockwise.cli.status;
 import static dev.clockwise.cli.load.JsonFields.items;
 import static dev.clockwise.cli.load.JsonFields.text;
 
-import dev.clockwise.server.admin.RouterView;
-import dev.clockwise.server.admin.RouterViewParser;
+import dev.clockwise.server.admin.status.RouterView;
+import dev.clockwise.server.admin.status.RouterViewParser;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.util.List;
 

@@ -9,7 +9,7 @@ import static dev.clockwise.cli.load.JsonFields.text;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
-import dev.clockwise.server.admin.CommandTarget;
+import dev.clockwise.server.admin.status.CommandTarget;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.HashSet;

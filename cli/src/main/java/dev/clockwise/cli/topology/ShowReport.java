@@ -7,7 +7,7 @@ import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;

@@ -2,7 +2,7 @@ package dev.clockwise.cli.chaos;
 
 import dev.clockwise.Topology;
 import dev.clockwise.cli.trial.Replies;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;

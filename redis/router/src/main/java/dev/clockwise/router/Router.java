@@ -2,16 +2,16 @@ package dev.clockwise.router;
 
 import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
-import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.monitor.HealthMonitor;
-import dev.clockwise.router.node.NettyVersion;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.transport.EventLoops;
+import dev.clockwise.router.transport.NettyVersion;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandSpec;

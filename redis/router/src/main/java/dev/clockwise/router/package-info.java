@@ -14,10 +14,10 @@
  * command.RedisCommands.serve         classifies it, and reserves its position in the ReplyQueue
  * command.CommandExecutor.execute     passes it to the backend of the current routing table
  * backend.Backend.tryExecute          finds the node with route.RoutePlanner.singleKeyOwner
- * node.CallQueue.add                  forwards the same bytes on the shared connection
+ * connection.CallQueue.add            forwards the same bytes on the shared connection
  *
- * node.NodeLink.channelRead           receives the reply
- * node.CallQueue.onReply              matches it with the oldest call
+ * connection.NodeLink.channelRead     receives the reply
+ * connection.CallQueue.onReply        matches it with the oldest call
  * client.ReplyQueue.complete          writes it after all earlier replies
  * </pre>
  *

@@ -6,10 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
-import dev.clockwise.router.fleet.EventLoops;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.fleet.ReplicaSet;
-import dev.clockwise.router.node.LoopClock;
+import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.node.Environment;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.command.CommandKind;
 import io.netty.bootstrap.Bootstrap;
@@ -27,11 +28,16 @@ class ArchitectureTest extends ModuleArchitecture {
                 Router.class,
                 List.of(
                         "dev.clockwise.router.health",
+                        "dev.clockwise.router.io",
                         "dev.clockwise.router.node",
+                        "dev.clockwise.router.connection",
+                        "dev.clockwise.router.transport",
                         "dev.clockwise.router.batch",
                         "dev.clockwise.router.sentinel",
                         "dev.clockwise.router.fence",
                         "dev.clockwise.router.identity",
+                        "dev.clockwise.router.membership",
+                        "dev.clockwise.router.resharding",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.cluster",
                         "dev.clockwise.router.client",
@@ -86,10 +92,27 @@ class ArchitectureTest extends ModuleArchitecture {
                         "org.slf4j"));
     }
 
+    /** Two classes of the connection layer are in {@code node}, because a released signature names them. */
+    @Override
+    protected String layerOf(JavaClass type) {
+        return JavaClass.Predicates.belongToAnyOf(Environment.class, Handshake.class)
+                        .test(type)
+                ? "dev.clockwise.router.connection"
+                : type.getPackageName();
+    }
+
     @Test
     void connectionAndFleetPackagesDoNotDependOnCommandCode() {
         noClasses()
-                .that(resideInAnyPackage("..router.node", "..router.fleet", "..router.client"))
+                .that(resideInAnyPackage(
+                        "..router.io",
+                        "..router.node",
+                        "..router.connection",
+                        "..router.transport",
+                        "..router.membership",
+                        "..router.resharding",
+                        "..router.fleet",
+                        "..router.client"))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("..wire.command")
                         .and(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(CommandKind.class)))
@@ -98,10 +121,10 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void nodePackageDoesNotDependOnFencingOrTheStore() {
+    void connectionPackagesDoNotDependOnFencingOrTheStore() {
         noClasses()
                 .that()
-                .resideInAnyPackage("..router.node")
+                .resideInAnyPackage("..router.io", "..router.node", "..router.connection", "..router.transport")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("..router.fence", "..topology", "..topology.store"))
                 .check(classes);
@@ -113,7 +136,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 .that()
                 .resideOutsideOfPackage("..router.route")
                 .and()
-                .doNotBelongToAnyOf(MovingKeys.class, ReplicaSet.class)
+                .doNotBelongToAnyOf(MovingKeys.class)
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "an owner is asked for",

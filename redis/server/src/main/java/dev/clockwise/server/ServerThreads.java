@@ -1,7 +1,7 @@
 package dev.clockwise.server;
 
-import dev.clockwise.router.fleet.EventLoops;
-import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.transport.EventLoops;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;

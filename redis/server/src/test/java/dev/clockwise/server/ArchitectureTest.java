@@ -21,6 +21,9 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.server.hot",
                         "dev.clockwise.server.document",
                         "dev.clockwise.server",
+                        "dev.clockwise.server.admin.http",
+                        "dev.clockwise.server.admin.status",
+                        "dev.clockwise.server.admin.metrics",
                         "dev.clockwise.server.admin"),
                 List.of(
                         "dev.clockwise",
@@ -67,11 +70,20 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void onlyTheAdminPackageUsesHttpAndMetricsLibraries() {
+    void onlyTheAdminServerAndItsTransportUseHttp() {
         noClasses()
-                .that(not(resideInAnyPackage("dev.clockwise.server.admin")))
+                .that(not(resideInAnyPackage("..admin", "..admin.http")))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage("io.netty.handler.codec.http", "io.prometheus.."))
+                .dependOnClassesThat(resideInAnyPackage("io.netty.handler.codec.http", "..admin.http"))
+                .check(classes);
+    }
+
+    @Test
+    void onlyTheMetricsPackageUsesPrometheus() {
+        noClasses()
+                .that(not(resideInAnyPackage("..admin.metrics")))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.prometheus.."))
                 .check(classes);
     }
 

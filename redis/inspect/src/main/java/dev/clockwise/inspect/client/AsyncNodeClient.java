@@ -1,11 +1,11 @@
 package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.PipelineCall;
 import dev.clockwise.router.fence.Fence;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.PipelineCall;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

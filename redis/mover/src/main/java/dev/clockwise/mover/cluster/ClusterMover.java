@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
-import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.io.Backoff;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;

@@ -2,7 +2,7 @@ package dev.clockwise.mover.cluster;
 
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.router.cluster.ClusterMember;
-import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.io.Backoff;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -5,7 +5,7 @@ import dev.clockwise.mover.preflight.ClusterChecks;
 import dev.clockwise.mover.preflight.ColocationCheck;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
-import dev.clockwise.router.fleet.ClusterReference;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;

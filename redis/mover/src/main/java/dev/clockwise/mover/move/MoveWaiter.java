@@ -1,7 +1,7 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.io.Backoff;
 import dev.clockwise.router.node.Environment;
 import io.netty.channel.EventLoop;
 import java.time.Duration;

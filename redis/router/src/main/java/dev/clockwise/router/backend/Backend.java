@@ -1,7 +1,7 @@
 package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.Call;
+import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;

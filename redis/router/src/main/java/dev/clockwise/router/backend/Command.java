@@ -3,7 +3,7 @@ package dev.clockwise.router.backend;
 import dev.clockwise.Node;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.connection.Failure;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;

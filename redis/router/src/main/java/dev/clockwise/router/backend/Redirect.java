@@ -1,7 +1,7 @@
 package dev.clockwise.router.backend;
 
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.RedisProtocol;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.connection.Failure;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fleet.Futures;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RefusedException;

@@ -1,7 +1,7 @@
 package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.Call;
+import dev.clockwise.router.connection.Call;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Function;

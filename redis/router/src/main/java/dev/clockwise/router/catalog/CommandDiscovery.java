@@ -1,16 +1,16 @@
 package dev.clockwise.router.catalog;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.InternalCall;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
-import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.io.Backoff;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InternalCall;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.reply.InfoReply;

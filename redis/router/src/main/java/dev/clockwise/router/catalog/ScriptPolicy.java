@@ -1,8 +1,8 @@
 package dev.clockwise.router.catalog;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.NodeConnection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 

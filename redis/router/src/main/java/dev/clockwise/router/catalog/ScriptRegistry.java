@@ -1,17 +1,17 @@
 package dev.clockwise.router.catalog;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;

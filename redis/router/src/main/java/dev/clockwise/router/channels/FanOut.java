@@ -1,10 +1,10 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.MemoryBudget;
-import dev.clockwise.router.node.OutputBuffer;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.io.OutputBuffer;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Comparator;

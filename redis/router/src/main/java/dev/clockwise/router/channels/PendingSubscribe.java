@@ -1,8 +1,8 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.fleet.Futures;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.io.Futures;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.clockwise.router.channels;
 
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.connection.RedisProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.io.Futures;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;

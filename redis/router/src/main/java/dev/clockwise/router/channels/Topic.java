@@ -1,7 +1,7 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.backend.Redirect;
-import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.route.Notifications;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

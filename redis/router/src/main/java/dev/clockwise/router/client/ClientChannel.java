@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.OutputBuffer;
+import dev.clockwise.router.io.OutputBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

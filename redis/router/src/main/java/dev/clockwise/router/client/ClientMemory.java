@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.wire.resp.ReadBuffers;
 import java.util.function.LongSupplier;
 

@@ -1,11 +1,11 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Call;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.Call;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;

@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.node.NodeConnection;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.node.Call;
-import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.connection.Call;
+import dev.clockwise.router.connection.Failure;
 import io.netty.buffer.ByteBuf;
 
 /** A call whose reply is relayed to the client unchanged. */

@@ -1,10 +1,10 @@
 package dev.clockwise.router.cluster;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fleet.ClusterReference;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeCredentials;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.secret.ClientTls;
 import dev.clockwise.topology.secret.Credential;
 import dev.clockwise.topology.store.StoreAddress;

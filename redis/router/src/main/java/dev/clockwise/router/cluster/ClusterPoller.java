@@ -1,15 +1,15 @@
 package dev.clockwise.router.cluster;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.node.Environment;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.sentinel.Sentinels;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.SlotTableRule;
-import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.node.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.Sampler;
-import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandKind;

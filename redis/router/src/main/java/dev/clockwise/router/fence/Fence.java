@@ -1,7 +1,7 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;

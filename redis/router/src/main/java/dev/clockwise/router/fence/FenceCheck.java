@@ -1,10 +1,10 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.router.node.ConnectionRole;
-import dev.clockwise.router.node.DisconnectReason;
-import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.connection.ConnectionRole;
+import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.NodeClient;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

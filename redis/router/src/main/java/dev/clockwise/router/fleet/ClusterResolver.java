@@ -3,6 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;

@@ -1,8 +1,8 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.NodeObserver;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.NodeObserver;
 import io.netty.channel.EventLoop;
 
 /**

@@ -1,11 +1,11 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.BackgroundTasks;
-import dev.clockwise.router.node.DescriptorBudget;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.io.BackgroundTasks;
+import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.RedisProtocol;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;

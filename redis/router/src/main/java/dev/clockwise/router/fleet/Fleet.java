@@ -1,15 +1,17 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.InDoubtConnections;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fence.ObservedFences;
-import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.InDoubtConnections;
-import dev.clockwise.router.node.LoopClock;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;

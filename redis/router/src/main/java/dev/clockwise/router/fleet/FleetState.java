@@ -2,9 +2,12 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.node.DisconnectReason;
+import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.connection.NodeObserver;
+import dev.clockwise.router.membership.ReachabilityTracker;
+import dev.clockwise.router.membership.ReadLease;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.NodeObserver;
+import dev.clockwise.router.resharding.CrossSlotCommands;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,7 +65,9 @@ final class FleetState {
         this.options = options;
         this.onRecovering = onRecovering;
         this.table = initial;
-        this.lease = new ReadLease(options.replication());
+        this.lease = new ReadLease(
+                options.replication().refusesStaleReads(),
+                options.replication().lostKeys() == ReplicationOptions.LostKeys.MISS);
         this.leaseCheckNanos = scheduler.nanoTime();
         initial.topology().nodes().forEach(node -> healthById.put(node.id(), newHealth(node)));
     }
@@ -103,16 +108,19 @@ final class FleetState {
     synchronized boolean readLeaseExpiresWithin(long nanos) {
         Membership membership = table.membership();
         return membership != null
-                && !lease.unconfirmedAt(membership, scheduler.nanoTime() + nanos)
-                        .isEmpty();
+                && !unconfirmedAt(membership, scheduler.nanoTime() + nanos).isEmpty();
     }
 
     private synchronized void checkLease() {
         Membership membership = table.membership();
         long nowNanos = scheduler.nanoTime();
-        updateReachability(tracker -> membership != null
-                && !lease.unconfirmedAt(membership, nowNanos).equals(membership.unconfirmedServers()));
+        updateReachability(tracker ->
+                membership != null && !unconfirmedAt(membership, nowNanos).equals(membership.unconfirmedServers()));
         leaseCheckNanos = nowNanos + lease.nanosUntilExpiry(nowNanos);
+    }
+
+    private Set<String> unconfirmedAt(Membership membership, long nanos) {
+        return lease.unconfirmedAt(membership.holders(), membership.replicas, nanos);
     }
 
     private NodeHealth newHealth(Node node) {
@@ -195,8 +203,7 @@ final class FleetState {
         Membership membership = next.membership();
         table = membership == null
                 ? next.withNodeHealth(ejected, recovering)
-                : next.withReachability(
-                        reachability.nextSnapshot(lease.unconfirmedAt(membership, scheduler.nanoTime())));
+                : next.withReachability(reachability.nextSnapshot(unconfirmedAt(membership, scheduler.nanoTime())));
     }
 
     private void startFailoverWait() {

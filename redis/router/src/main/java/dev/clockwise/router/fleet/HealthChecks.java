@@ -1,11 +1,11 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.BackgroundTasks;
-import dev.clockwise.router.node.Call;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.InternalCall;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.connection.Call;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.InternalCall;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.io.BackgroundTasks;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

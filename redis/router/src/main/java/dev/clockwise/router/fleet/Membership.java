@@ -3,6 +3,9 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.membership.ReachabilitySnapshot;
+import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -12,12 +15,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The servers of one version of a replicated topology, with their sync state and their reachability from this router.
- * Each server is represented by a {@link Holder}. {@link ReplicaSet} selects the servers for one key. Immutable and
+ * Each server is represented by a {@link Holder}. {@code ReplicaSet} selects the servers for one key. Immutable and
  * thread-safe.
  *
  * @hidden internal
@@ -25,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class Membership {
 
-    final Placement placement;
-    final @Nullable Placement nextPlacement;
-    final Map<String, Holder> byId;
-    final Map<String, Holder> byNextId;
-    final int replicas;
-    final int nextReplicas;
+    public final Placement placement;
+    public final @Nullable Placement nextPlacement;
+    private final Map<String, Holder> byId;
+    private final Map<String, Holder> byNextId;
+    public final int replicas;
+    public final int nextReplicas;
 
     private final Revision revision;
     private final Replication replicationState;
@@ -143,6 +147,16 @@ public final class Membership {
         return Collections.unmodifiableCollection(byServer.values());
     }
 
+    /** Returns the holder of a node of the current topology. */
+    public Holder holderOf(Node node) {
+        return Objects.requireNonNull(byId.get(node.id()));
+    }
+
+    /** Returns the holder of a node of the topology after the move. */
+    public Holder nextHolderOf(Node node) {
+        return Objects.requireNonNull(byNextId.get(node.id()));
+    }
+
     /** Returns the holder with a {@linkplain MovingKeys#server server address}, or null. */
     public @Nullable Holder holderAt(String server) {
         return byServer.get(server);
@@ -204,7 +218,7 @@ public final class Membership {
         return !reachability.unconfirmed().isEmpty();
     }
 
-    Set<String> unconfirmedServers() {
+    public Set<String> unconfirmedServers() {
         return reachability.unconfirmed();
     }
 

@@ -4,6 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.router.resharding.RecentPlacements;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A topology document together with one view of the Redis Cluster that it refers to, if any.
  *
  * @param document the revision as the source published it
- * @param revision the same revision, with the cluster's primaries in place of a {@link ClusterReference}
+ * @param revision the same revision, with the cluster's primaries in place of a {@code ClusterReference}
  * @param cluster the cluster that serves the keys now or after the move; null if there is none, or if it has not been reached
  * @param viewNumber orders the views of the cluster under one document
  */

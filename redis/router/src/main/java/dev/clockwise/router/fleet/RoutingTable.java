@@ -3,6 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.router.membership.ReachabilitySnapshot;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.DisconnectReason;
+import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.NodeObserver;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.NodeObserver;
 import dev.clockwise.wire.reply.InfoReply;
 import io.netty.channel.EventLoop;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package dev.clockwise.router.hot;
 
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.wire.reply.RespConversions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

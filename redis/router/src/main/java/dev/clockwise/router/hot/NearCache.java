@@ -1,10 +1,10 @@
 package dev.clockwise.router.hot;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RoutePlanner;
 import java.util.ArrayList;

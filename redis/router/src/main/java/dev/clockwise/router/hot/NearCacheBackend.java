@@ -7,7 +7,7 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.node.Call;
+import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.reply.ScanCursor;

@@ -2,13 +2,13 @@ package dev.clockwise.router.hot;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Redirect;
+import dev.clockwise.router.connection.InternalCall;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.PushListener;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.InternalCall;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.PushListener;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;

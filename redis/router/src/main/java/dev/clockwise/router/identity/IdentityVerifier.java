@@ -1,8 +1,8 @@
 package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.identity.Verdict.Status;
-import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;

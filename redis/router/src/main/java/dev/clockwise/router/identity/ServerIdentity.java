@@ -1,8 +1,8 @@
 package dev.clockwise.router.identity;
 
+import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.Handshake;
-import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;

@@ -1,9 +1,9 @@
 package dev.clockwise.router.monitor;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.health.HealthCause;
-import dev.clockwise.router.node.DisconnectReason;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,8 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.router.connection.HostResolver;
+import dev.clockwise.router.io.DescriptorBudget;
+import dev.clockwise.router.io.MemoryBudget;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public interface Environment {
 
     /**
-     * Returns the event loops, which run all tasks and timers. {@link LoopClock} reads their monotonic
+     * Returns the event loops, which run all tasks and timers. {@code LoopClock} reads their monotonic
      * clock.
      */
     List<EventLoop> loops();

@@ -1,6 +1,14 @@
 package dev.clockwise.router.node;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Call;
+import dev.clockwise.router.connection.ConnectionId;
+import dev.clockwise.router.connection.ConnectionName;
+import dev.clockwise.router.connection.ConnectionRole;
+import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
@@ -39,14 +47,14 @@ public final class Handshake {
         }
     }
 
-    sealed interface Result {}
+    public sealed interface Result {}
 
     record Accepted() implements Result {}
 
-    record Rejected(DisconnectReason cause) implements Result {}
+    public record Rejected(DisconnectReason cause) implements Result {}
 
     /** The client name carries a version below the server's minimum, but the router has since caught up. */
-    record Outdated(long minVersion) implements Result {}
+    public record Outdated(long minVersion) implements Result {}
 
     private final Node node;
     private final NodeAddress address;
@@ -60,7 +68,7 @@ public final class Handshake {
     private boolean clusterNode;
     private Supplier<CompletableFuture<?>> beforeAccept = () -> CompletableFuture.completedFuture(null);
 
-    Handshake(
+    public Handshake(
             Node node,
             NodeAddress address,
             NodeCredentials.@Nullable Login login,
@@ -75,7 +83,7 @@ public final class Handshake {
     }
 
     /** Sends the handshake commands as one pipeline, with {@code version} in the client name. */
-    CompletableFuture<Result> run(RedisProtocol protocol, long version, Step lastStep) {
+    public CompletableFuture<Result> run(RedisProtocol protocol, long version, Step lastStep) {
         Runnable next = () -> initialize(protocol, version, lastStep);
         if (login == null) {
             next.run();
@@ -118,7 +126,7 @@ public final class Handshake {
         send(this::rejectIfBusy, "CLIENT", "SETNAME", name.nameFor(version));
         send(this::recordServerInfo, "INFO", "server");
         send(this::recordConnectionId, "CLIENT", "INFO");
-        if (name.role == ConnectionRole.REPLICA_READER) {
+        if (name.role() == ConnectionRole.REPLICA_READER) {
             // Wait for the reply to INFO, which tells whether the server needs READONLY.
             send(reply -> enableReplicaReads(), "PING");
         } else {
@@ -223,11 +231,11 @@ public final class Handshake {
 
     /** Returns whether the channel only tests an address of the node's host name, which may not be the one in use. */
     public boolean isAddressProbe() {
-        return name.addressProbe;
+        return name.isAddressProbe();
     }
 
     public ConnectionRole role() {
-        return name.role;
+        return name.role();
     }
 
     /** Returns the topology version in the channel's client name. */
@@ -250,8 +258,7 @@ public final class Handshake {
         return runId;
     }
 
-    @Nullable
-    ConnectionId id() {
+    public @Nullable ConnectionId id() {
         return id;
     }
 }

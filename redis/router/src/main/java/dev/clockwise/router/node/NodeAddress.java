@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's network address and credentials.
  *
- * @param host an IP address, or a host name that a {@link HostResolver} resolves periodically
+ * @param host an IP address, or a host name that a {@code HostResolver} resolves periodically
  * @param port the port
  * @param tls whether to use TLS ({@code rediss://})
  * @param user the user name, or null for the default user
@@ -192,7 +192,7 @@ public record NodeAddress(
     }
 
     /** Returns a copy with another host and port. */
-    NodeAddress withServer(String otherHost, int otherPort) {
+    public NodeAddress withServer(String otherHost, int otherPort) {
         return new NodeAddress(otherHost, otherPort, tls, user, password);
     }
 

@@ -94,7 +94,7 @@ public record NodeCredentials(
         return Stream.concat(passwords, Stream.ofNullable(tls));
     }
 
-    SslContext contextOf(ClientTls files) {
+    public SslContext contextOf(ClientTls files) {
         return tlsCustomizer.apply(new HostVerifyingSslContext(files.context()));
     }
 }

@@ -23,15 +23,7 @@ public final class NodeMeter {
         /** Not sent: too many calls were queued, or the node was busy. */
         OVERLOADED,
         /** Possibly sent, but not answered. */
-        UNKNOWN;
-
-        private static Outcome of(Failure.Kind kind) {
-            return switch (kind) {
-                case STALE, DOWN, UNREACHED -> DOWN;
-                case OVERLOADED, BUSY -> OVERLOADED;
-                case UNKNOWN -> UNKNOWN;
-            };
-        }
+        UNKNOWN
     }
 
     /** The number of latency buckets, excluding the overflow bucket. */
@@ -59,23 +51,23 @@ public final class NodeMeter {
         numbers.setOpaque(index, numbers.getPlain(index) + delta);
     }
 
-    void recordSent(int bytes) {
+    public void recordSent(int bytes) {
         add(counters, SENT_BYTES_INDEX, bytes);
     }
 
-    void recordReply(CommandKind kind, boolean error, int bytes) {
+    public void recordReply(CommandKind kind, boolean error, int bytes) {
         add(calls, index(kind, error ? Outcome.ERROR : Outcome.ANSWERED), 1);
         add(counters, RECEIVED_BYTES_INDEX, bytes);
     }
 
     /** Records the latency of a non-blocking call. */
-    void recordLatency(long nanos) {
+    public void recordLatency(long nanos) {
         add(counters, bucket(nanos), 1);
         add(counters, TOTAL_NANOS_INDEX, nanos);
     }
 
-    void recordFailure(CommandKind kind, Failure.Kind failure) {
-        add(calls, index(kind, Outcome.of(failure)), 1);
+    public void recordFailure(CommandKind kind, Outcome outcome) {
+        add(calls, index(kind, outcome), 1);
     }
 
     @SuppressWarnings("EnumOrdinal") // the ordinals are only array indexes and are never stored

@@ -11,7 +11,13 @@ public final class NodeMeters {
 
     private final Map<String, NodeMeter> meters = new ConcurrentHashMap<>();
 
-    NodeMeter of(String node) {
+    /**
+     * Returns the metrics of a node, and creates them if needed.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    public NodeMeter of(String node) {
         return meters.computeIfAbsent(node, NodeMeter::new);
     }
 

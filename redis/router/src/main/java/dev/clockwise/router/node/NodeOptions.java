@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -170,11 +169,5 @@ public record NodeOptions(
                 throw new IllegalStateException("TLS is not available in this JVM", e);
             }
         }
-    }
-
-    /** Returns the jittered reconnect delay after the given number of consecutive failures. */
-    long backoffNanos(int failures, RandomGenerator random) {
-        long delayNanos = new Backoff(firstBackoff, longestBackoff).delayNanos(failures);
-        return delayNanos - random.nextLong(delayNanos / 2 + 1);
     }
 }

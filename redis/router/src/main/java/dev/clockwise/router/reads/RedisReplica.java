@@ -1,15 +1,15 @@
 package dev.clockwise.router.reads;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.ArrayDeque;
 import java.util.Deque;

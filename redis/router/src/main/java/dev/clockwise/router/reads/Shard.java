@@ -1,14 +1,14 @@
 package dev.clockwise.router.reads;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;

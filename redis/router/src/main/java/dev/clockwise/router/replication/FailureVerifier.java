@@ -1,11 +1,11 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Futures;
-import dev.clockwise.router.fleet.Holder;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.topology.TopologySource;
 import java.util.HashMap;
 import java.util.HashSet;

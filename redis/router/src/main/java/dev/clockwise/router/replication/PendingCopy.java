@@ -1,8 +1,8 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.membership.Holder;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

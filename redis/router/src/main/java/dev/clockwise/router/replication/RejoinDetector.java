@@ -1,14 +1,14 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.node.Backoff;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.io.Backoff;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.text.Formatting;

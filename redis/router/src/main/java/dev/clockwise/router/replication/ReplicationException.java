@@ -1,8 +1,8 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.fleet.Holder;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;

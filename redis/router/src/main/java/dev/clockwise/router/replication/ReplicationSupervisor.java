@@ -1,15 +1,15 @@
 package dev.clockwise.router.replication;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.topology.TopologySource;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,19 +1,19 @@
 package dev.clockwise.router.replication;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.router.route.ReplicaSet;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;

@@ -1,6 +1,6 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.membership.Holder;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;

@@ -2,11 +2,11 @@ package dev.clockwise.router.replication;
 
 import static dev.clockwise.wire.reply.RespConversions.bytesOf;
 
-import dev.clockwise.router.fleet.Holder;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.fleet.ReplicaSet;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.route.ReplicaSet;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;

@@ -1,8 +1,8 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.health.HealthCause;
-import dev.clockwise.router.node.NodeConnection;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 

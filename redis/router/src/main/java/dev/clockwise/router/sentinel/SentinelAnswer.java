@@ -1,6 +1,6 @@
 package dev.clockwise.router.sentinel;
 
-import dev.clockwise.router.node.PrimaryTracker;
+import dev.clockwise.router.connection.PrimaryTracker;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.clockwise.router.sentinel;
 
-import dev.clockwise.router.node.BackgroundTasks;
-import dev.clockwise.router.node.Dialer;
-import dev.clockwise.router.node.LoopClock;
-import dev.clockwise.router.node.PrimaryTracker;
+import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.PrimaryTracker;
+import dev.clockwise.router.io.BackgroundTasks;
+import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.node.SentinelAddress;
 import io.netty.channel.EventLoop;
 import java.util.LinkedHashMap;

@@ -1,15 +1,15 @@
 package dev.clockwise.router.sentinel;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.ConnectionProbe;
-import dev.clockwise.router.node.Dialer;
-import dev.clockwise.router.node.Failure;
+import dev.clockwise.router.connection.ConnectionProbe;
+import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.PrimaryTracker;
+import dev.clockwise.router.connection.PushListener;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
-import dev.clockwise.router.node.PrimaryTracker;
-import dev.clockwise.router.node.PushListener;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;

@@ -1,12 +1,12 @@
 package dev.clockwise.router.sentinel;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.Dialer;
+import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.PrimaryTracker;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.PrimaryTracker;
 import dev.clockwise.router.node.SentinelAddress;
 import io.netty.channel.EventLoop;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.clockwise.router.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.router.fleet.Futures;
+import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;

@@ -2,8 +2,9 @@ package dev.clockwise.router.fleet;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.router.node.BackgroundTasks;
+import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.transport.EventLoops;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

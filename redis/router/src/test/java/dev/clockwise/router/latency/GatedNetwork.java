@@ -2,8 +2,8 @@ package dev.clockwise.router.latency;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.node.Environment;
-import dev.clockwise.router.node.MemoryBudget;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.wire.Limits;

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.node.NodeMeter.Outcome;
 import dev.clockwise.wire.command.CommandKind;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -34,9 +31,9 @@ class NodeMeterTest {
         meter.recordReply(CommandKind.READ, false, 12);
         meter.recordLatency(40_000);
         meter.recordReply(CommandKind.READ, true, 8);
-        meter.recordFailure(CommandKind.MODIFY, Failure.Kind.UNKNOWN);
-        meter.recordFailure(CommandKind.MODIFY, Failure.Kind.DOWN);
-        meter.recordFailure(CommandKind.MODIFY, Failure.Kind.OVERLOADED);
+        meter.recordFailure(CommandKind.MODIFY, Outcome.UNKNOWN);
+        meter.recordFailure(CommandKind.MODIFY, Outcome.DOWN);
+        meter.recordFailure(CommandKind.MODIFY, Outcome.OVERLOADED);
         for (CommandKind kind : CommandKind.values()) {
             for (Outcome outcome : Outcome.values()) {
                 boolean read = outcome == Outcome.ANSWERED || outcome == Outcome.ERROR;
@@ -48,35 +45,6 @@ class NodeMeterTest {
         assertThat(meter.bucketCount(2)).as("up to 64 microseconds").isEqualTo(1);
         assertThat(meter.sentBytes()).isEqualTo(30);
         assertThat(meter.receivedBytes()).isEqualTo(20);
-    }
-
-    /** What blocks at a node reports nothing of how fast it replies. */
-    @Test
-    void blockingCallsAreCountedButNotTimed() {
-        for (boolean blocks : new boolean[] {true, false}) {
-            NodeMeter meter = new NodeMeter("a");
-            Call call = new Call(Unpooled.copiedBuffer("BLPOP", StandardCharsets.US_ASCII), false) {
-                @Override
-                protected void onReply(ByteBuf reply) {
-                    reply.release();
-                }
-
-                @Override
-                protected void onFailure(Failure failure) {}
-
-                @Override
-                protected long maxBlockNanos() {
-                    return blocks ? Long.MAX_VALUE : 0;
-                }
-            }.countedAs(CommandKind.MODIFY);
-            call.onQueued(meter, 1_000, 0);
-            call.markSent();
-            call.complete(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), 501_000);
-            assertThat(meter.calls(CommandKind.MODIFY, Outcome.ANSWERED)).isEqualTo(1);
-            assertThat(meter.sentBytes()).isEqualTo(5);
-            assertThat(meter.receivedBytes()).isEqualTo(5);
-            assertThat(meter.totalLatencyNanos()).isEqualTo(blocks ? 0 : 500_000);
-        }
     }
 
     @Test

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.difference.Change;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.fleet.Futures;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
+import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.node.RedisProtocol;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;

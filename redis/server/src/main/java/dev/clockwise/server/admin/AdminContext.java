@@ -1,6 +1,10 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.admin.http.BadQueryException;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.CommandTarget;
+import dev.clockwise.server.admin.status.ServedCluster;
 import java.util.List;
 import java.util.Map;
 

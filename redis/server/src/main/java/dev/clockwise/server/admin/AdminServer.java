@@ -1,8 +1,19 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.monitor.HealthMonitor;
-import dev.clockwise.router.node.BackgroundTasks;
 import dev.clockwise.server.OpenFileLimits;
+import dev.clockwise.server.admin.http.AdminAccessControl;
+import dev.clockwise.server.admin.http.AdminEndpoint;
+import dev.clockwise.server.admin.http.AdminOptions;
+import dev.clockwise.server.admin.http.AdminResponse;
+import dev.clockwise.server.admin.http.BadQueryException;
+import dev.clockwise.server.admin.http.HttpListener;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.http.RequestLimiter;
+import dev.clockwise.server.admin.metrics.RouterMetrics;
+import dev.clockwise.server.admin.status.FleetCollector;
+import dev.clockwise.server.admin.status.ServedCluster;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
@@ -94,7 +105,7 @@ public final class AdminServer implements AutoCloseable {
         TlsFiles tls = options.tls();
         scheme = tls == null ? "http" : "https";
         accessControl = new AdminAccessControl(options.token());
-        metrics = new RouterMetrics(context, collectors);
+        metrics = new RouterMetrics(context.version(), context.clusters(), collectors);
         context.clusters().forEach(cluster -> collectors.put(cluster.name(), new FleetCollector(cluster)));
         monitors = context.clusters().stream().map(ServedCluster::monitor).toList();
         tutorialIsHomePage = mayStartRedis;

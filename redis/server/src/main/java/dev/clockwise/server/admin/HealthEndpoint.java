@@ -1,5 +1,10 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.server.admin.http.AdminEndpoint;
+import dev.clockwise.server.admin.http.AdminResponse;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.EventLoopSample;
+import dev.clockwise.server.admin.status.ServedCluster;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,12 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Node;
+import dev.clockwise.server.admin.http.AdminEndpoint;
+import dev.clockwise.server.admin.http.AdminResponse;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.BusyKeySnapshot;
+import dev.clockwise.server.admin.status.NodeCounts;
+import dev.clockwise.server.admin.status.ServedCluster;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.server.hot.KeyLoad;
 import dev.clockwise.topology.json.Json;

@@ -2,6 +2,11 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.admin.http.AdminEndpoint;
+import dev.clockwise.server.admin.http.AdminResponse;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.NodeCounts;
+import dev.clockwise.server.admin.status.ServedCluster;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -4,6 +4,12 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.Health;
+import dev.clockwise.server.admin.http.AdminEndpoint;
+import dev.clockwise.server.admin.http.AdminResponse;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.EventLoopSample;
+import dev.clockwise.server.admin.status.NodeSnapshot;
+import dev.clockwise.server.admin.status.ServedCluster;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,14 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.server.admin.http.AdminEndpoint;
+import dev.clockwise.server.admin.http.AdminResponse;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.FleetCollector;
+import dev.clockwise.server.admin.status.FleetProbe;
+import dev.clockwise.server.admin.status.FleetSnapshot;
+import dev.clockwise.server.admin.status.Headline;
+import dev.clockwise.server.admin.status.ReplicaSnapshot;
+import dev.clockwise.server.admin.status.RouterView;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.json.RedactedAddress;
 import java.util.List;

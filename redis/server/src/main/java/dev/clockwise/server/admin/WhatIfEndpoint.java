@@ -7,6 +7,13 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.server.admin.http.AdminEndpoint;
+import dev.clockwise.server.admin.http.AdminResponse;
+import dev.clockwise.server.admin.http.BadQueryException;
+import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.KeyFlows;
+import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.server.admin.status.SuggestedCommands;
 import dev.clockwise.topology.text.Formatting;
 import java.util.Objects;
 

@@ -1,7 +1,7 @@
 /**
- * The router's admin HTTP API. {@code AdminServer} checks each request with {@code AdminAccessControl} and dispatches
- * it to the {@code AdminEndpoint} for its path. Endpoints read router state through {@code AdminContext}. The
- * Prometheus metrics are defined in {@code MetricsScrape}.
+ * The routes of the router's admin API. {@code AdminServer} dispatches each request to the endpoint for its path, which
+ * selects a fleet through {@code AdminContext} and writes the response. The subpackages are {@code http} (transport and
+ * access control), {@code status} (the state that endpoints report) and {@code metrics} (Prometheus).
  */
 @NullMarked
 package dev.clockwise.server.admin;

@@ -1,6 +1,6 @@
 package dev.clockwise.server.front;
 
-import dev.clockwise.router.node.MemoryBudget;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.wire.Limits;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

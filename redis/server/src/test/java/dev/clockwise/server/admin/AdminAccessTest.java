@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.server.TestServer;
+import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.PemFiles;
 import dev.clockwise.server.front.TlsFiles;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;

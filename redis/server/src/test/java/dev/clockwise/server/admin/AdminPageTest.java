@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.server.TestServer;
+import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.page.PageFiles;
 import io.netty.channel.SingleThreadEventLoop;
 import java.io.IOException;

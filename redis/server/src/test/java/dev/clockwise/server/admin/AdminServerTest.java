@@ -8,6 +8,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.server.TestServer;
+import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;

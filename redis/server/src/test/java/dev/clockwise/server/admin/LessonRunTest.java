@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.server.TestServer;
+import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.text.Formatting;

@@ -3,7 +3,7 @@ package dev.clockwise.router.cluster.routing;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.Backoff;
+import dev.clockwise.router.io.Backoff;
 import dev.clockwise.router.node.Endpoint;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.JoinedReply;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.connection.RedisProtocol;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.clockwise.router.command.aggregate;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.node.InternalCall;
+import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;

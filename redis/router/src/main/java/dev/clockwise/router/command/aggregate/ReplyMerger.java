@@ -1,6 +1,6 @@
 package dev.clockwise.router.command.aggregate;
 
-import static dev.clockwise.router.node.RedisProtocol.isError;
+import static dev.clockwise.router.connection.RedisProtocol.isError;
 
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.client.PendingReply;

@@ -4,7 +4,7 @@ import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.channels.Subscriptions;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.command.transaction.Transaction;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.wire.resp.RespWriter;
 
 /**

@@ -8,7 +8,7 @@ import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyMerger;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;

@@ -10,7 +10,7 @@ import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.backend.TransactionConnections;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.node.RedisProtocol;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RefusedException;

@@ -1,11 +1,11 @@
 package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.connection.Call;
+import dev.clockwise.router.connection.CallAttempt;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.node.Call;
-import dev.clockwise.router.node.CallAttempt;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.replication.Replicator;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.ReplyGate;
+import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.router.node.Failure;
 import dev.clockwise.router.replication.Replicator;
 import java.util.Collections;
 import java.util.Iterator;

@@ -2,15 +2,15 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.router.route.ReplicaSet;
 import dev.clockwise.router.route.Route;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;

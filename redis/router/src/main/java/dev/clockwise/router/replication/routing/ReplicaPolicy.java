@@ -1,13 +1,13 @@
 package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.fleet.ReplicaSet;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.ReplicaSet;
 import dev.clockwise.router.route.Route;
 
 /**

@@ -2,14 +2,14 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.ReservedKeys;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
-import dev.clockwise.router.node.Failure;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;

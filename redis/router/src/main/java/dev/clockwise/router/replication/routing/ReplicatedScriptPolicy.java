@@ -2,9 +2,9 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.catalog.ScriptPolicy;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.node.NodeConnection;
 import dev.clockwise.router.replication.ReplicationScript;
 import dev.clockwise.router.replication.ScriptCatalog;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.fleet.Holder;
 import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.replication.LargeKeyGuard;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.RefusedException;

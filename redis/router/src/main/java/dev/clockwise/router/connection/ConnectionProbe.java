@@ -1,0 +1,82 @@
+package dev.clockwise.router.connection;
+
+import dev.clockwise.router.io.BackgroundTasks;
+import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.node.NodeOptions;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that a server rejects new connections, which established ones do not reveal. Its connections are exclusive,
+ * so their failures neither mark a node as down nor appear in the log. Confined to one event loop unless noted.
+ */
+public final class ConnectionProbe {
+
+    /** Slightly under ten seconds, because {@link #runIfDue} is called only about once a second. */
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(9500);
+
+    private static final Pattern REJECTION_REPLY = Pattern.compile("WRONGPASS |NOAUTH |ERR max number of clients");
+
+    private final EventLoop loop;
+    private final String clientName;
+    private final Supplier<NodeConnection> connector;
+    private final int delayMillis;
+    private long dueNanos;
+    private boolean running;
+    private volatile @Nullable String rejection;
+
+    /** Creates a probe. {@code connector} opens an exclusive connection to the server. */
+    public ConnectionProbe(String server, EventLoop loop, NodeOptions options, Supplier<NodeConnection> connector) {
+        this.loop = loop;
+        this.clientName = options.name() + ",probe";
+        this.connector = connector;
+        // Fibonacci hashing spreads similar names over ten seconds, and within each second.
+        int offsetMillis = Math.floorMod(server.hashCode() * 6181L, 10_000);
+        delayMillis = offsetMillis % 1000;
+        dueNanos = LoopClock.nanoTime(loop) + TimeUnit.SECONDS.toNanos(4 + offsetMillis / 1000);
+    }
+
+    /** Returns why the server rejects new connections, or null. Thread-safe. */
+    public @Nullable String rejection() {
+        return rejection;
+    }
+
+    /** Opens and closes a connection, about once in ten seconds. */
+    public void runIfDue() {
+        if (running || LoopClock.nanoTime(loop) - dueNanos < 0) {
+            return;
+        }
+        running = true;
+        dueNanos = LoopClock.nanoTime(loop) + INTERVAL_NANOS;
+        var unused = loop.schedule(() -> BackgroundTasks.runGuarded(this::run), delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void run() {
+        NodeConnection connection = connector.get();
+        CompletableFuture<?> unused = NodeClient.over(connection)
+                .execute("CLIENT", "SETNAME", clientName)
+                .whenComplete((reply, failure) -> {
+                    running = false;
+                    DisconnectReason reason = connection.lastDisconnect();
+                    connection.close();
+                    NodeClient.CommandFailure failed = failure == null ? null : NodeClient.CommandFailure.of(failure);
+                    // A server that rejects a connection may reset it before its reason is read.
+                    boolean inconclusive = reason.kind() == DisconnectReason.Kind.CLOSED_BY_PEER
+                            || reason.equals(DisconnectReason.TLS_CLOSED);
+                    if (failed != null
+                            && REJECTION_REPLY.matcher(failed.error()).lookingAt()) {
+                        rejection = "new connections fail: " + Failure.sanitize(failed.error());
+                    } else if (reason.kind() == DisconnectReason.Kind.REFUSED) {
+                        rejection = "new connections fail: " + Failure.sanitize(reason.text());
+                    } else if (!inconclusive) {
+                        rejection = null;
+                    } else if (rejection == null) {
+                        dueNanos = LoopClock.nanoTime(loop) + INTERVAL_NANOS / 10;
+                    }
+                });
+    }
+}

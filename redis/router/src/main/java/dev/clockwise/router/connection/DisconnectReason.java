@@ -1,0 +1,27 @@
+package dev.clockwise.router.connection;
+
+/** Why a channel was closed or could not be opened. {@code text} is a human-readable line. */
+public record DisconnectReason(Kind kind, String text) {
+    static final DisconnectReason TLS_CLOSED = of("the server closed the connection during the TLS handshake");
+    public static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "the server is busy running a script");
+    static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
+
+    /** The categories that the router handles differently. */
+    public enum Kind {
+        /** The node is alive but is running a script. */
+        BUSY,
+        TIMEOUT,
+        /** The node closed an established connection. */
+        CLOSED_BY_PEER,
+        /** The server is running, but sent an error reply or has the wrong role, credentials or certificate. */
+        REFUSED,
+        FENCED,
+        DATA_LOST,
+        WRONG_SERVER,
+        OTHER
+    }
+
+    static DisconnectReason of(String text) {
+        return new DisconnectReason(Kind.OTHER, text);
+    }
+}

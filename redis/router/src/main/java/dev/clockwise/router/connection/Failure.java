@@ -1,0 +1,64 @@
+package dev.clockwise.router.connection;
+
+import dev.clockwise.router.node.NodeMeter.Outcome;
+
+/**
+ * The reason that a call has no reply.
+ *
+ * @param kind what is known about the call's effect
+ * @param text a human-readable line with the node, its address, the cause and the remedy
+ * @param isTimeout whether the call was sent and then timed out
+ */
+public record Failure(Kind kind, String text, boolean isTimeout) {
+
+    public enum Kind {
+        /** Not sent: the node is unreachable. */
+        DOWN("NODEDOWN"),
+        /** Not sent: the call timed out while waiting for a connection. */
+        UNREACHED("NODEDOWN"),
+        /** Not sent: the node is running a script. */
+        BUSY("BUSY"),
+        /** Not sent: too many calls are queued. */
+        OVERLOADED("OVERLOADED"),
+        /** Not executed: the call's keys started moving while it was queued. */
+        STALE("TRYAGAIN"),
+        /** The request may have reached the node, so its outcome is unknown. It is never resent. */
+        UNKNOWN("OUTCOMEUNKNOWN");
+
+        private final String code;
+
+        Kind(String code) {
+            this.code = code;
+        }
+
+        /** Returns the error prefix that the client receives. */
+        public String code() {
+            return code;
+        }
+
+        Outcome outcome() {
+            return switch (this) {
+                case STALE, DOWN, UNREACHED -> Outcome.DOWN;
+                case OVERLOADED, BUSY -> Outcome.OVERLOADED;
+                case UNKNOWN -> Outcome.UNKNOWN;
+            };
+        }
+    }
+
+    public Failure(Kind kind, String text) {
+        this(kind, text, false);
+    }
+
+    /** Returns the complete error for the client. */
+    public String error() {
+        return kind.code() + " " + text;
+    }
+
+    private static final int MAX_DISPLAY_CHARS = 200;
+
+    /** Converts text from a node to a single line of limited length, for use in messages. */
+    public static String sanitize(String text) {
+        String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
+        return line.length() > MAX_DISPLAY_CHARS ? line.substring(0, MAX_DISPLAY_CHARS) + "…" : line;
+    }
+}

@@ -1,0 +1,311 @@
+package dev.clockwise.router.connection;
+
+import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.io.OutputBuffer;
+import dev.clockwise.router.io.WriteBatcher;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.ProtocolException;
+import dev.clockwise.wire.resp.ReadBuffers;
+import dev.clockwise.wire.resp.ReplyReader;
+import dev.clockwise.wire.resp.ScriptReplyGuard;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Netty handler for one channel to a node. Writes calls, and splits incoming data into replies and push messages.
+ * Confined to the channel's event loop.
+ */
+final class NodeLink extends ChannelInboundHandlerAdapter {
+
+    private static final String JAVA_TLS_REMEDY = " (in a Java application, NodeOptions.withSslContext)";
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLink.class);
+
+    /** Receives the channel's events. */
+    interface Listener {
+
+        /** Passes the address to dial for a server to {@code connect}, in the link's event loop, or fails the link. */
+        default void resolve(NodeLink link, NodeAddress server, Consumer<NodeAddress> connect) {
+            connect.accept(server);
+        }
+
+        void onConnected(NodeLink link);
+
+        /** Called for each reply. The listener takes ownership of the buffer. */
+        void onReply(NodeLink link, ByteBuf reply);
+
+        /** Called for each push message. The listener takes ownership of the buffer. */
+        void onPush(NodeLink link, ByteBuf message);
+
+        void onWritable();
+
+        /** Called at most once, when the channel breaks or cannot be opened. Not called after {@link #close}. */
+        void onLost(NodeLink link, DisconnectReason reason);
+    }
+
+    private static final String CONNECTION_REFUSED = "Connection refused";
+
+    /** The number of leading bytes that are kept when a message is dropped, to identify its Pub/Sub channel. */
+    private static final int DROPPED_PREFIX_BYTES = 1 << 10;
+
+    private final Listener listener;
+    private final WriteBatcher writeBatcher;
+    private final RedisProtocol protocol;
+    private final ReplyReader reader;
+    private final ScriptReplyGuard replyGuard;
+
+    private final int maxReplyBytes;
+    private @Nullable Channel channel;
+    private @Nullable OutputBuffer outgoing;
+    private ByteBuf unread = Unpooled.EMPTY_BUFFER;
+    private final MemoryBudget memory;
+    private final MemoryBudget.Account account;
+
+    /** The first bytes of the reply that is being dropped for lack of memory; otherwise null. */
+    private byte @Nullable [] droppedPrefix;
+
+    private boolean closed;
+
+    private long lastReadNanos;
+    private long callCount;
+
+    NodeLink(Listener listener, WriteBatcher writeBatcher, RedisProtocol protocol, Limits limits, MemoryBudget memory) {
+        this.memory = memory;
+        this.listener = listener;
+        this.writeBatcher = writeBatcher;
+        this.protocol = protocol;
+        this.reader = new ReplyReader(limits.withFrameBytes(Integer.MAX_VALUE));
+        this.replyGuard = new ScriptReplyGuard(reader);
+        this.account = memory.openAccount(writeBatcher.loop(), this::dropReply);
+
+        this.maxReplyBytes = Math.min(limits.frameBytes(), memory.maxReplyBytes());
+        this.lastReadNanos = LoopClock.nanoTime(writeBatcher.loop());
+    }
+
+    /** Lets the listener choose the IP address at which this link reaches a server. */
+    void resolve(NodeAddress server, Consumer<NodeAddress> connect) {
+        listener.resolve(this, server, connect);
+    }
+
+    /** Writes a call, followed by an end marker if it needs one. */
+    void send(Call call) {
+        call.markSent();
+        if (outgoing != null && !closed) {
+            callCount += 1 + call.repliesBeforeResult();
+            outgoing.write(call.frame());
+            if (call.needsEndMarker()) {
+                outgoing.add(replyGuard.createMarker(callCount));
+            } else if (call instanceof PipelineCall pipeline) {
+                replyGuard.expectPipeline(callCount, pipeline.commandCount());
+            }
+        }
+    }
+
+    /** Returns the time of the last socket read, or the creation time if nothing has been read. */
+    long lastReadNanos() {
+        return lastReadNanos;
+    }
+
+    boolean isWritable() {
+        return outgoing == null || outgoing.isWritable();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Closes the channel without notifying the listener. */
+    void close() {
+        closed = true;
+        if (outgoing != null) {
+            outgoing.clear();
+        }
+        if (channel != null) {
+            Future<?> unused = channel.close();
+        }
+    }
+
+    /** Closes the channel and notifies the listener, unless it is already closed. */
+    void fail(DisconnectReason reason) {
+        if (!closed) {
+            close();
+            listener.onLost(this, reason);
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        channel = context.channel();
+        outgoing = new OutputBuffer(context.channel(), writeBatcher);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        start();
+    }
+
+    /** Called when the channel is connected and any TLS handshake is complete. */
+    void start() {
+        if (closed) {
+            close();
+        } else {
+            listener.onConnected(this);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        lastReadNanos = LoopClock.nanoTime(writeBatcher.loop());
+        memory.runPendingEvictions();
+        ByteBuf arrived = (ByteBuf) message;
+        long growth = ReadBuffers.allocationSize(unread, arrived, targetCapacity());
+        if (growth > 0 && !account.trySetUsage(unread.capacity() + growth)) {
+            dropReply();
+        }
+        unread = ReadBuffers.join(context.alloc(), unread, arrived, targetCapacity());
+        try {
+            for (ByteBuf frame = replyGuard.readReply(unread); frame != null; frame = replyGuard.readReply(unread)) {
+                account.setUsage(0); // from now on, the reply is charged to its client
+                if (closed) {
+                    frame.release();
+                } else if (droppedPrefix != null) {
+                    frame.release();
+                    onReplyDropped(droppedPrefix);
+                } else if (reader.isPush()) {
+                    listener.onPush(this, frame);
+                } else {
+                    listener.onReply(this, frame);
+                }
+            }
+        } catch (ProtocolException e) {
+            fail(DisconnectReason.of("the server violated the protocol: " + e.getMessage()));
+        }
+        unread = ReadBuffers.keepUnread(unread);
+        if (droppedPrefix != null || reader.minFrameBytes() > maxReplyBytes) {
+            dropReply();
+        }
+        account.setUsage(unread.capacity());
+    }
+
+    private int targetCapacity() {
+        return droppedPrefix != null || unread.readableBytes() < DROPPED_PREFIX_BYTES
+                ? 0
+                : ReadBuffers.targetCapacity(unread, reader.minFrameBytes(), maxReplyBytes);
+    }
+
+    /** Discards the partial reply, and the rest of it as it arrives. */
+    private void dropReply() {
+        if (!closed && unread.readableBytes() >= (droppedPrefix == null ? DROPPED_PREFIX_BYTES : 1)) {
+            if (droppedPrefix == null) {
+                droppedPrefix = ByteBufUtil.getBytes(unread, unread.readerIndex(), DROPPED_PREFIX_BYTES);
+            }
+            reader.discardPartialFrame(unread);
+            unread = ReadBuffers.keepUnread(unread);
+            account.setUsage(unread.capacity());
+        }
+    }
+
+    private void onReplyDropped(byte[] head) {
+        droppedPrefix = null;
+        if (reader.isPush()) {
+            listener.onPush(
+                    this,
+                    protocol.encode(
+                            out -> out.push(2).bulkString(RedisProtocol.DROPPED).bulkString(head)));
+        } else {
+            listener.onReply(this, protocol.encode(out -> out.error(memory.replyTooLargeError())));
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (context.channel().isWritable() && !closed) {
+            listener.onWritable();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        fail(new DisconnectReason(DisconnectReason.Kind.CLOSED_BY_PEER, "the server closed the connection"));
+        unread.release();
+        unread = Unpooled.EMPTY_BUFFER;
+        account.setUsage(0);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
+        failWithException(error);
+    }
+
+    @Nullable
+    Void failWithException(Throwable error) {
+        if (error instanceof SSLException || error.getCause() instanceof SSLException) {
+            // In TLS 1.3 the node may refuse the router's certificate, or the lack of it, after the handshake.
+            fail(tlsFailure(error instanceof SSLException ? error : error.getCause()));
+        } else {
+            if (error instanceof RuntimeException) {
+                LOG.error("unexpected router error on a node connection", error);
+            }
+            fail(new DisconnectReason(
+                    error instanceof IOException ? DisconnectReason.Kind.CLOSED_BY_PEER : DisconnectReason.Kind.OTHER,
+                    describe(error)));
+        }
+        return null;
+    }
+
+    static DisconnectReason tlsFailure(@Nullable Throwable cause) {
+        String reason = describe(cause);
+        return new DisconnectReason(
+                cause instanceof SslHandshakeTimeoutException
+                        ? DisconnectReason.Kind.OTHER
+                        : DisconnectReason.Kind.REFUSED,
+                "TLS connection failed: " + reason + tlsRemedy(reason));
+    }
+
+    boolean isControl() {
+        return protocol == RedisProtocol.CONTROL;
+    }
+
+    private static String tlsRemedy(String reason) {
+        if (reason.contains("validity check failed")) {
+            return "; the server's certificate has expired or is not valid yet";
+        }
+        if (reason.matches(".*alert: (certificate_required|bad_certificate|unknown_ca).*")) {
+            return "; the server requires a trusted client certificate: set nodes.tls.certificate or --nodes-certificate"
+                    + JAVA_TLS_REMEDY;
+        }
+        if (reason.contains("PKIX path building failed")) {
+            return "; to trust the server's CA, set nodes.tls.ca or --nodes-ca" + JAVA_TLS_REMEDY;
+        }
+        return reason.startsWith("No subject alternative")
+                ? "; use an address that is in the certificate"
+                        + "; if the cluster's certificate has only the host name in cluster://, add verify=seed"
+                        + "; for a replica, set replica-announce-ip"
+                : "";
+    }
+
+    /** Returns a one-line description of an exception. */
+    static String describe(@Nullable Throwable cause) {
+        String message = cause == null
+                ? "closed"
+                : Objects.requireNonNullElse(
+                        cause.getMessage(), cause.getClass().getSimpleName());
+        // Each Netty transport wraps this operating system message differently.
+        String normalized = message.contains(CONNECTION_REFUSED) ? CONNECTION_REFUSED : message;
+        return Failure.sanitize(normalized);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.clockwise.router.connection;
+
+import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds the current primary of a node, and notifies its connections of failovers. Thread-safe. */
+public interface PrimaryTracker {
+
+    /** A connection to the primary. Its methods are called in its own event loop. */
+    interface FailoverListener {
+        /** Pauses or resumes sending during a failover. */
+        void setPaused(boolean paused);
+
+        /** Called when another server has become the primary. This also ends a pause. */
+        void onPrimaryChanged();
+    }
+
+    /** The address of a primary. */
+    record Server(String host, int port) {
+        @Override
+        public String toString() {
+            return host + ":" + port;
+        }
+    }
+
+    /** Returns the server that a new channel should connect to. */
+    CompletableFuture<Server> primary();
+
+    /** Registers a connection and its event loop. Returns whether its calls must wait for a failover. */
+    boolean register(FailoverListener listener, EventLoop loop);
+
+    /** Unregisters a connection. */
+    void unregister(FailoverListener listener);
+}

@@ -1,0 +1,157 @@
+package dev.clockwise.router.io;
+
+import dev.clockwise.wire.resp.ReadBuffers;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.unix.Buffer;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Buffers the output of a channel until the end of the event loop iteration, so that many commands share one system
+ * call. Small buffers are copied into a batch; large ones are passed on without copying. Confined to one event loop.
+ *
+ * <p>A batch is written directly to a non-TLS socket if nothing is queued for it. Netty's outbound queue handles
+ * everything else: TLS, large buffers, partial writes and failed writes.
+ */
+public final class OutputBuffer {
+    public static final int MAX_COPY_BYTES = 2 << 10;
+
+    private static final int MAX_RETAINED_ENTRIES = 128;
+    private static final int BATCH_BYTES = 64 << 10;
+    private static final FastThreadLocal<ByteBuffer> BUFFER = new FastThreadLocal<>() {
+        @Override
+        protected ByteBuffer initialValue() {
+            return ByteBuffer.allocateDirect(BATCH_BYTES);
+        }
+    };
+
+    private final Channel channel;
+    private final @Nullable Socket socket;
+    private final WriteBatcher batcher;
+    private List<byte[]> chunks = new ArrayList<>();
+    private int batchedBytes;
+    private boolean dirty;
+    /** Whether Netty's queue may be non-empty. Checking the queue itself costs more than a small write. */
+    private boolean queued;
+
+    /**
+     * Creates the buffer, which must be the channel's only writer. Any TLS handler must already be installed. Also
+     * installs the {@link SharedReadBuffer} on a non-TLS socket.
+     */
+    public OutputBuffer(Channel channel, WriteBatcher batcher) {
+        this.channel = channel;
+        this.batcher = batcher;
+        boolean plaintext = channel.pipeline().get(SslHandler.class) == null;
+        this.socket = plaintext && channel instanceof UnixChannel unix && unix.fd() instanceof Socket nativeSocket
+                ? nativeSocket
+                : null;
+        this.queued = socket == null;
+        if (socket != null) {
+            channel.config().setRecvByteBufAllocator(SharedReadBuffer.ALLOCATOR);
+        }
+    }
+
+    /** Writes a buffer, taking ownership of it. */
+    public void add(ByteBuf bytes) {
+        write(bytes);
+        bytes.release();
+    }
+
+    /** Writes a buffer. The caller retains ownership and must not modify the content. */
+    public void write(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        if (length > MAX_COPY_BYTES) {
+            writeBatch(false);
+            enqueue(ReadBuffers.compact(bytes.retainedDuplicate()));
+        } else {
+            if (batchedBytes + length > BATCH_BYTES) {
+                writeBatch(true);
+            }
+            chunks.add(ByteBufUtil.getBytes(bytes, bytes.readerIndex(), length, false));
+            batchedBytes += length;
+        }
+        markDirty();
+    }
+
+    /** Returns the approximate number of bytes that the socket has not accepted yet. */
+    public long pendingBytes() {
+        ChannelOutboundBuffer buffer = queued ? channel.unsafe().outboundBuffer() : null;
+        return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    }
+
+    public boolean isWritable() {
+        return !queued || channel.isWritable();
+    }
+
+    /** Runs a callback when all bytes so far are written or the channel is closed. */
+    public void whenWritten(Runnable callback) {
+        writeBatch(false);
+        queued = true;
+        channel.write(Unpooled.EMPTY_BUFFER).addListener(done -> callback.run());
+        markDirty();
+    }
+
+    private void markDirty() {
+        if (!dirty) {
+            dirty = true;
+            batcher.add(this);
+        }
+    }
+
+    private void enqueue(ByteBuf bytes) {
+        queued = true;
+        Future<?> unused = channel.write(bytes, channel.voidPromise());
+    }
+
+    private void writeBatch(boolean direct) {
+        if (chunks.isEmpty()) {
+            return;
+        }
+        ByteBuffer batch = BUFFER.get().clear();
+        for (int i = 0; i < chunks.size(); i++) {
+            batch.put(chunks.get(i));
+        }
+        batch.flip();
+        clear();
+        if (direct && socket != null && socket.isOpen() && pendingBytes() == 0) {
+            try {
+                batch.position(socket.sendAddress(Buffer.memoryAddress(batch), 0, batch.limit()));
+            } catch (IOException ignored) {
+                // Netty's own write fails too, and reports it.
+            }
+        }
+        if (batch.hasRemaining()) {
+            enqueue(channel.alloc().ioBuffer(batch.remaining()).writeBytes(batch));
+        }
+    }
+
+    void flush() {
+        dirty = false;
+        writeBatch(true);
+        if (queued) {
+            channel.flush();
+            queued = socket == null || pendingBytes() > 0 || !channel.isWritable();
+        }
+    }
+
+    /** Discards the unwritten batch. */
+    public void clear() {
+        chunks = chunks.size() > MAX_RETAINED_ENTRIES
+                ? new ArrayList<>()
+                : chunks; // avoids retaining a large list on an idle connection
+        chunks.clear();
+        batchedBytes = 0;
+    }
+}

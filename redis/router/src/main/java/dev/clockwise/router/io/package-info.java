@@ -1,0 +1,9 @@
+/**
+ * Building blocks for code that runs in an event loop. {@code OutputBuffer} and {@code WriteBatcher} batch socket
+ * writes, and {@code MemoryBudget} and {@code DescriptorBudget} limit client resources. {@code LoopClock},
+ * {@code BackgroundTasks} and {@code Backoff} support timers and retries.
+ */
+@NullMarked
+package dev.clockwise.router.io;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,129 @@
+package dev.clockwise.server.admin.status;
+
+import dev.clockwise.Method;
+import dev.clockwise.Placement;
+import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.HistoryEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Collects {@link FleetSnapshot} data for the web UI and {@code /status}. Thread-safe. */
+public final class FleetCollector implements AutoCloseable {
+
+    private static final int MAX_HOT_KEYS = 5;
+    private static final long SLOT_MOVE_TIMEOUT_MILLIS = 250;
+
+    private final ServedCluster cluster;
+    private final NodeHistory nodeHistory;
+    private final FleetProbe probe;
+    private final StoredShares storedShares = new StoredShares(FleetProbe::runOnNewThread);
+    private @Nullable Placement targetPlacement;
+    private @Nullable KeyFlows flows;
+
+    public FleetCollector(ServedCluster cluster) {
+        this.cluster = cluster;
+        nodeHistory = new NodeHistory(cluster.fleet());
+        probe = new FleetProbe(cluster);
+    }
+
+    /** Samples the traffic counters and closes idle probe connections. Must be called once per second. */
+    public void tick() {
+        nodeHistory.sample(System.nanoTime());
+        probe.closeIfIdle();
+    }
+
+    /**
+     * Starts refreshing the nodes' key counts, memory use, client list and stored shares, if they are out of date. The
+     * returned future completes when that has finished.
+     */
+    public CompletableFuture<?> refresh() {
+        RoutingTable table = cluster.fleet().table();
+        probe.refresh(table, NodeSnapshot.fromHealthChecks(cluster, table));
+        return table.revision().storedReplicas() > 1
+                ? CompletableFuture.allOf(probe.pendingRefresh(), storedShares(table))
+                : probe.pendingRefresh();
+    }
+
+    /** Returns the current state, using the most recent responses from the nodes. */
+    public FleetSnapshot snapshot() {
+        RoutingTable table = cluster.fleet().table();
+        Map<String, Double> shares = new HashMap<>();
+        // For Redis Cluster, count the assigned slots: the placement would attribute unassigned slots to nodes that do
+        // not serve them.
+        cluster.shares(table)
+                .nodes()
+                .forEach(nodeShare -> shares.put(
+                        nodeShare.node().id(),
+                        table.isCluster()
+                                ? (double) nodeShare.node().points().size() / ClusterView.SLOTS
+                                : nodeShare.share().toDouble()));
+        Map<String, Double> stored =
+                table.revision().storedReplicas() > 1 ? storedShares(table).getNow(Map.of()) : shares;
+        List<FleetSnapshot.NodeRow> rows = NodeSnapshot.fromHealthChecks(cluster, table).stream()
+                .map(node -> new FleetSnapshot.NodeRow(
+                        node,
+                        shares.getOrDefault(node.node().id(), 0.0),
+                        stored.isEmpty()
+                                ? null
+                                : stored.getOrDefault(node.node().id(), 0.0),
+                        nodeHistory.statsOf(node.status()),
+                        probe.usageOf(node.node())))
+                .toList();
+        FleetProbe.Peers peers = probe.peers();
+        return new FleetSnapshot(
+                cluster,
+                table,
+                rows,
+                cluster.monitor().health(),
+                flows(table, peers.move()),
+                peers,
+                BusyKeySnapshot.of(cluster, MAX_HOT_KEYS));
+    }
+
+    private CompletableFuture<Map<String, Double>> storedShares(RoutingTable table) {
+        return storedShares.of(table.placement(), table.revision().storedReplicas());
+    }
+
+    /** Returns the most recent topology versions, oldest first. */
+    public List<HistoryEntry> history() {
+        return probe.history();
+    }
+
+    /** Returns the progress of a running slot move. Waits briefly for a cluster node, and otherwise uses its previous reply. */
+    public Optional<MoveReport> slotMove(RoutingTable table) {
+        if (!table.isCluster()) {
+            return Optional.empty();
+        }
+        refresh()
+                .orTimeout(SLOT_MOVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failedOrLate -> null)
+                .join();
+        return probe.peers().move();
+    }
+
+    private synchronized @Nullable KeyFlows flows(RoutingTable table, Optional<MoveReport> report) {
+        if (!table.isMoving()) {
+            return table.isCluster() ? report.map(KeyFlows::of).orElse(null) : null;
+        }
+        Placement after = table.afterMove().placement();
+        if (after != targetPlacement) {
+            targetPlacement = after;
+            flows = table.afterMove().isCluster()
+                    ? new KeyFlows(1, Method.EXACT, List.of())
+                    : KeyFlows.between(table.placement(), after);
+        }
+        return flows;
+    }
+
+    @Override
+    public void close() {
+        probe.close();
+    }
+}

@@ -1,0 +1,117 @@
+package dev.clockwise.server.admin.status;
+
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.topology.json.RedactedAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one router reports about a fleet in {@code /status}. Headlines depend only on these facts, so that
+ * {@code clockwise status} can derive them from the responses of several routers.
+ *
+ * @param router the name of the router in messages
+ * @param backend {@code standalone}, {@code replicated} or {@code cluster}
+ * @param connectedRouters the number of routers in one node's client list; 0 if that is unknown
+ * @param storeAway whether the router cannot read the topology store
+ * @param replicationProblem why a failover or resync is blocked, or null
+ */
+public record RouterView(
+        String router,
+        String backend,
+        long version,
+        Health health,
+        List<NodeView> nodes,
+        int connectedRouters,
+        boolean moving,
+        boolean storeAway,
+        @Nullable String replicationProblem,
+        CommandTarget target) {
+
+    private static final Set<String> REACHABLE_STATES = Set.of("up", "flushed", "refusing", "returning");
+
+    /**
+     * One node, as the router sees it.
+     *
+     * @param address the address without credentials, or the id if the node has none
+     * @param sync the replication state, or null without replication
+     */
+    public record NodeView(
+            String id,
+            String address,
+            String state,
+            @Nullable String sync,
+            double share) {
+
+        boolean isUp() {
+            return state.equals("up") || state.equals("drained");
+        }
+
+        boolean isInSync() {
+            return sync == null || sync.equals("in-sync");
+        }
+
+        boolean isFailedOver() {
+            return "out-of-sync".equals(sync);
+        }
+
+        boolean isFlushed() {
+            return state.equals("flushed");
+        }
+    }
+
+    public static RouterView of(FleetSnapshot fleet) {
+        return new RouterView(
+                "this router",
+                fleet.table().isCluster()
+                                || ClusterReference.isCluster(
+                                        fleet.table().document().topology())
+                        ? "cluster"
+                        : fleet.table().revision().storedReplicas() > 1 ? "replicated" : "standalone",
+                fleet.table().version(),
+                fleet.health(),
+                fleet.rows().stream().map(row -> nodeOf(fleet, row)).toList(),
+                fleet.peers().routers().size(),
+                fleet.isMoving(),
+                fleet.cluster().fleet().storeAway() != null,
+                fleet.cluster().router().replicationMeter().problem(),
+                fleet.cluster().target());
+    }
+
+    private static NodeView nodeOf(FleetSnapshot fleet, FleetSnapshot.NodeRow row) {
+        ReplicaSnapshot replica = row.snapshot().replica();
+        return new NodeView(
+                row.node().id(),
+                Objects.requireNonNullElse(
+                        RedactedAddress.of(row.node()), row.node().id()),
+                fleet.stateOf(row),
+                replica == null ? null : replica.member().state().word(),
+                row.share());
+    }
+
+    /** Returns whether two views describe one fleet. Routers may use different names and store addresses for it. */
+    public boolean sharesNodeWith(RouterView other) {
+        return nodes.stream()
+                .anyMatch(node -> other.nodes.stream()
+                        .anyMatch(otherNode -> node.id.equals(otherNode.id) && node.address.equals(otherNode.address)));
+    }
+
+    boolean isCluster() {
+        return backend.equals("cluster");
+    }
+
+    boolean has(HealthCause cause) {
+        return !health.problems(cause).isEmpty();
+    }
+
+    boolean reaches(String nodeId) {
+        return nodes.stream().anyMatch(node -> node.id.equals(nodeId) && REACHABLE_STATES.contains(node.state));
+    }
+
+    boolean canUseStore() {
+        return !has(HealthCause.STALE_TOPOLOGY) && !has(HealthCause.STORE_UNWRITABLE) && !has(HealthCause.ISOLATED);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.clockwise.server.admin.status;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.health.Health;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.topology.document.Value;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.document.Value.Scalar;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the entries that {@code StatusEndpoint} writes under {@code clusters}. Throws {@code DocumentException} or
+ * {@code NumberFormatException} if an entry is malformed.
+ */
+public final class RouterViewParser {
+
+    private static final String ERROR_CONTEXT = "the response";
+
+    private RouterViewParser() {}
+
+    /** Parses an entry. Routers of earlier releases report no topology, so no command is built from their reports. */
+    public static RouterView parse(String adminUrl, Mapping fields) {
+        Mapping health = fields.require(ERROR_CONTEXT, "health").mapping("health");
+        List<HealthProblem> problems = items(health, "problems").stream()
+                .flatMap(RouterViewParser::parseProblem)
+                .toList();
+        boolean storeAway = fields.find("storeAway") != null
+                ? !isNull(fields, "storeAway")
+                : items(fields, "headlines").stream()
+                        .anyMatch(headline ->
+                                text(headline, "title").matches(".*(store is unreachable|cannot be read)\\."));
+        return new RouterView(
+                adminUrl,
+                text(fields, "backend"),
+                (long) number(fields, "version"),
+                new Health(text(health, "method"), problems),
+                items(fields, "nodes").stream().map(RouterViewParser::parseNode).toList(),
+                items(fields, "routers").size(),
+                !isNull(fields, "move"),
+                storeAway,
+                textOrNull(fields, "replicationProblem"),
+                new CommandTarget(textOr(fields, "topology", ""), textOr(fields, "nodeOptions", "")));
+    }
+
+    /** Returns the problem, or nothing if its cause was added in a later release. */
+    private static Stream<HealthProblem> parseProblem(Mapping problem) {
+        return Stream.of(HealthCause.values())
+                .filter(cause -> cause.label().equals(text(problem, "cause")))
+                .map(cause -> new HealthProblem(
+                        cause,
+                        isNull(problem, "node") ? Node.NONE : Node.of(text(problem, "node")),
+                        text(problem, "detail"),
+                        number(problem, "unreadableShare"),
+                        number(problem, "unwritableShare")));
+    }
+
+    private static NodeView parseNode(Mapping node) {
+        String id = text(node, "id");
+        return new NodeView(
+                id, textOr(node, "address", id), text(node, "state"), textOrNull(node, "sync"), number(node, "share"));
+    }
+
+    private static @Nullable String textOrNull(Mapping fields, String name) {
+        return fields.find(name) == null || isNull(fields, name) ? null : text(fields, name);
+    }
+
+    private static String textOr(Mapping fields, String name, String fallback) {
+        return Objects.requireNonNullElse(textOrNull(fields, name), fallback);
+    }
+
+    private static boolean isNull(Mapping fields, String name) {
+        return fields.require(ERROR_CONTEXT, name) instanceof Scalar scalar
+                && !scalar.quoted()
+                && scalar.text().equals("null");
+    }
+
+    private static String text(Mapping fields, String name) {
+        Value value = fields.require(ERROR_CONTEXT, name);
+        return value instanceof Scalar scalar ? scalar.text() : value.text(name);
+    }
+
+    private static double number(Mapping fields, String name) {
+        return Double.parseDouble(text(fields, name));
+    }
+
+    private static List<Mapping> items(Mapping fields, String name) {
+        return fields.require(ERROR_CONTEXT, name).sequence(name).items().stream()
+                .map(item -> item.mapping(name))
+                .toList();
+    }
+}

@@ -1,0 +1,69 @@
+package dev.clockwise.server.admin.status;
+
+import dev.clockwise.Balance;
+import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.monitor.HealthMonitor;
+import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.server.RedisListener;
+import dev.clockwise.topology.TopologySource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The admin server's view of one fleet (an entry under {@code clusters}): its listener, health monitor and node shares.
+ * Thread-safe.
+ */
+public final class ServedCluster {
+    private final RedisListener listener;
+    private final CommandTarget target;
+    private final HealthMonitor monitor;
+    private @Nullable RoutingTable cachedTable;
+    private @Nullable Balance cachedBalance;
+
+    public ServedCluster(RedisListener listener, CommandTarget target) {
+        this.target = target;
+        this.listener = listener;
+        monitor = new HealthMonitor(listener.router(), listener.source(), this::shares);
+        listener.secretFiles().forEach(monitor::addSecretFile);
+    }
+
+    /**
+     * Returns the node shares for a routing table. The last result is cached, because it is expensive to compute for a
+     * large ring.
+     */
+    public synchronized Balance shares(RoutingTable table) {
+        if (cachedBalance == null || cachedTable != table) {
+            cachedBalance = Balance.of(table.placement());
+            cachedTable = table;
+        }
+        return cachedBalance;
+    }
+
+    public RedisListener listener() {
+        return listener;
+    }
+
+    public CommandTarget target() {
+        return target;
+    }
+
+    public HealthMonitor monitor() {
+        return monitor;
+    }
+
+    public String name() {
+        return listener.clusterName();
+    }
+
+    public TopologySource source() {
+        return listener.source();
+    }
+
+    public RedisRouter router() {
+        return listener.router();
+    }
+
+    public Fleet fleet() {
+        return listener.fleet();
+    }
+}
