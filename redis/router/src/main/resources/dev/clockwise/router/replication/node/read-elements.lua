@@ -1,8 +1,8 @@
--- Copies a collection between servers whose DUMP formats differ. node.lua calls these functions.
+-- Reads a collection for a replica whose DUMP format differs. writeElements in write-record.lua rebuilds it.
 
 -- Returns the packed commands that build a key, each without the key's name. Returns nothing for other types.
 local function readElements(key)
-  local call, commands = redis.call, {}
+  local commands = {}
   local function add(...) commands[#commands + 1] = {...} end
   local function addAll(name, words)
     for i = 1, #words, 1000 do add(name, unpack(words, i, math.min(i + 999, #words))) end
@@ -26,8 +26,8 @@ local function readElements(key)
       local names = {}
       for i = from, math.min(from + 999, #flat), 2 do names[#names + 1] = flat[i] end
       -- A server without field expiry answers with an error, which has no elements.
-      for i, left in ipairs(redis.pcall('HPTTL', key, 'FIELDS', #names, unpack(names))) do
-        if left >= 0 then add('HPEXPIRE', left, 'FIELDS', 1, names[i]) end
+      for i, ttl in ipairs(redis.pcall('HPTTL', key, 'FIELDS', #names, unpack(names))) do
+        if ttl >= 0 then add('HPEXPIRE', ttl, 'FIELDS', 1, names[i]) end
       end
     end
   elseif kind == 'stream' then
@@ -37,8 +37,8 @@ local function readElements(key)
     -- A pending entry may have been deleted. It can only be claimed while a placeholder exists.
     for _, group in ipairs(stream.groups) do
       for _, pending in ipairs(fields(group).pending) do
-        local id = pending[1]
-        if not pending[2] or pending[2] == '' then return end
+        local id, consumer = unpack(pending)
+        if not consumer or consumer == '' then return end
         if not entries[id] then entries[id], ids[#ids + 1], deleted[#deleted + 1] = {'', ''}, id, id end
       end
     end
@@ -52,8 +52,9 @@ local function readElements(key)
       local group = fields(flat)
       add('XGROUP', 'CREATE', group.name, group['last-delivered-id'])
       for _, consumer in ipairs(group.consumers) do add('XGROUP', 'CREATECONSUMER', group.name, fields(consumer).name) end
-      for _, p in ipairs(group.pending) do
-        add('XCLAIM', group.name, p[2], 0, p[1], 'TIME', p[3], 'RETRYCOUNT', p[4], 'FORCE', 'JUSTID')
+      for _, pending in ipairs(group.pending) do
+        local id, consumer, deliveredAt, deliveries = unpack(pending)
+        add('XCLAIM', group.name, consumer, 0, id, 'TIME', deliveredAt, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID')
       end
     end
     addAll('XDEL', deleted)
@@ -69,27 +70,4 @@ local function readElements(key)
     end
   else return end
   return cmsgpack.pack(commands)
-end
-
-local function printable(key) return (key:sub(1, 60):gsub('[^ -~]', '?')) end
-
--- Builds the value under a scratch key first, so that a refusal leaves the old value. Returns an error reply, if any.
-local function writeElements(key, scratch, left, packed)
-  for _, words in ipairs(cmsgpack.unpack(packed)) do
-    local optional, name = words[1]:match('^(%??)(.*)$')
-    words[1] = name
-    table.insert(words, name == 'XGROUP' and 3 or 2, scratch)
-    local reply = redis.pcall(unpack(words))
-    if optional == '' and type(reply) == 'table' and reply.err then
-      redis.call('UNLINK', scratch)
-      return {err = 'ERR it cannot store key ' .. printable(key) .. ', which needs ' .. name .. ': upgrade it, or delete the key'}
-    end
-  end
-  -- All fields of a hash may have expired.
-  if redis.call('EXISTS', scratch) == 0 then
-    redis.call('UNLINK', key)
-  else
-    redis.call('RENAME', scratch, key)
-    if left ~= '-1' then redis.call('PEXPIRE', key, left) end
-  end
 end
