@@ -42,7 +42,7 @@ public final class ReplicationScript {
 
     /** Returns the text of the script. Its first line identifies the script in a server's slow log. */
     public static String source() {
-        return "-- clockwise:replication\n" + LuaSource.load("elements.lua") + LuaSource.load("node.lua");
+        return "-- clockwise:replication\n" + LuaSource.load("node.lua");
     }
 
     /**
@@ -72,8 +72,8 @@ public final class ReplicationScript {
     }
 
     /**
-     * Maps a client script's SHA to the SHA of its replication wrapper, so that other routers can look it up. Runs in order with other calls on the
-     * connection.
+     * Maps a client script's SHA to the SHA of its replication wrapper, so that other routers can look it up. Runs in
+     * order with other calls on the connection.
      */
     public static CompletableFuture<Value> registerScript(NodeClient client, String sha, String wrappedSha) {
         return evalUnversioned(client, "script", sha, wrappedSha);

@@ -190,8 +190,8 @@ public final class Replicator implements TableWatcher {
             NodeConnection connection, Membership membership, byte[] key, KnownValue value, Callback callback) {
         Batch batch = batchFor(connection, membership);
         BatchEntry entry = add(batch, newCopy(batch.context(), key, callback));
-        // Only the first take of a batch can vouch for known values, and a take records hints only for the keys that it
-        // reads.
+        // A known value saves reading the key from the primary (rule K18). Only the first read of a batch can confirm
+        // that the value is current. While a replica is out of sync, the key must be read, which records its hint.
         if (batch.entries().size() <= ReplicationScript.MAX_BATCH_KEYS && membership.hintsSinceVersion() == 0) {
             batch.transfer().readSequenceOnce(connection);
             entry.knownValue = value;
