@@ -10,6 +10,7 @@ import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.admin.status.FleetCollector;
+import dev.clockwise.server.admin.status.FleetKind;
 import dev.clockwise.server.admin.status.FleetProbe;
 import dev.clockwise.server.admin.status.FleetSnapshot;
 import dev.clockwise.server.admin.status.FleetSnapshot.NodeRow;
@@ -62,17 +63,14 @@ final class FleetEndpoint implements AdminEndpoint {
         FleetSnapshot fleet = collector.snapshot();
         RoutingTable table = fleet.table();
         Balance balance = cluster.shares(table);
+        String backend = FleetKind.of(table).backendName(table);
         return AdminResponse.json(200, json -> {
             json.text("cluster", cluster.name())
                     .objects(
                             "clusters",
                             context.clusters(),
                             item -> json.text("name", item.name()).number("down", countDownNodes(item)))
-                    .text(
-                            "engine",
-                            table.isCluster()
-                                    ? "cluster"
-                                    : table.revision().storedReplicas() > 1 ? "replicated" : "plain")
+                    .text("engine", backend.equals("standalone") ? "plain" : backend)
                     .number("port", cluster.listener().address().getPort())
                     .number("version", table.version())
                     .text("method", balance.method().toString())

@@ -11,9 +11,9 @@ import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.BadQueryException;
 import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.FleetKind;
 import dev.clockwise.server.admin.status.KeyFlows;
 import dev.clockwise.server.admin.status.ServedCluster;
-import dev.clockwise.server.admin.status.SuggestedCommands;
 import dev.clockwise.topology.text.Formatting;
 import java.util.Objects;
 
@@ -82,12 +82,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
                 .sum();
         String option =
                 change.equals("remove") || (change.equals("add") && weight.equals("1")) ? id : id + "=" + weight;
-        String address = change.equals("add") && !embedded && !table.isCluster()
-                ? " --address "
-                        + Formatting.shellQuote(id + "="
-                                + SuggestedCommands.addressLike(
-                                        String.valueOf(before.nodes().get(0).address())))
-                : "";
+        String address = change.equals("add") && !embedded ? FleetKind.of(table).addressOption(before, id) : "";
         boolean zoned = before.replicas() > 1 && before.nodes().stream().anyMatch(node -> node.zone() != null);
         String zone = change.equals("add") && zoned ? " --zone " + Formatting.shellQuote(id + "=ZONE") : "";
         return AdminResponse.json(
@@ -106,18 +101,14 @@ final class WhatIfEndpoint implements AdminEndpoint {
     private static Topology applyChange(RoutingTable table, String change, String id, String weight) {
         Topology topology = table.topology();
         if (change.equals("add")) {
+            FleetKind kind = FleetKind.of(table);
             if (topology.node(id)
-                    .filter(existing -> existing.isActive() || !table.isCluster())
+                    .filter(existing -> !kind.canAddExisting(existing))
                     .isPresent()) {
                 throw new IllegalArgumentException(
                         "node " + Formatting.quoted(id) + " is already in the fleet: choose another id");
             }
-            if (!id.matches(table.isCluster() ? "[^,=\\s]+:[0-9]+" : "[^,=;|'\"\\[\\]\\s\\p{Z}]+")) {
-                throw new IllegalArgumentException(
-                        table.isCluster()
-                                ? "enter the new node as HOST:PORT"
-                                : "enter a node id without whitespace, quotes, brackets or any of , = ; |");
-            }
+            kind.requireValidId(id);
             Node newNode = Node.of(id).withWeight(weight);
             return topology.node(id).isPresent()
                     ? topology.with(newNode)

@@ -1,9 +1,7 @@
 package dev.clockwise.server.admin.status;
 
-import dev.clockwise.Method;
 import dev.clockwise.Placement;
 import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.HistoryEntry;
 import java.util.HashMap;
@@ -55,15 +53,12 @@ public final class FleetCollector implements AutoCloseable {
     public FleetSnapshot snapshot() {
         RoutingTable table = cluster.fleet().table();
         Map<String, Double> shares = new HashMap<>();
-        // For Redis Cluster, count the assigned slots: the placement would attribute unassigned slots to nodes that do
-        // not serve them.
+        FleetKind kind = FleetKind.of(table);
         cluster.shares(table)
                 .nodes()
                 .forEach(nodeShare -> shares.put(
                         nodeShare.node().id(),
-                        table.isCluster()
-                                ? (double) nodeShare.node().points().size() / ClusterView.SLOTS
-                                : nodeShare.share().toDouble()));
+                        kind.servedShare(nodeShare.node(), nodeShare.share().toDouble())));
         Map<String, Double> stored =
                 table.revision().storedReplicas() > 1 ? storedShares(table).getNow(Map.of()) : shares;
         List<FleetSnapshot.NodeRow> rows = NodeSnapshot.fromHealthChecks(cluster, table).stream()
@@ -98,26 +93,23 @@ public final class FleetCollector implements AutoCloseable {
 
     /** Returns the progress of a running slot move. Waits briefly for a cluster node, and otherwise uses its previous reply. */
     public Optional<MoveReport> slotMove(RoutingTable table) {
-        if (!table.isCluster()) {
-            return Optional.empty();
-        }
-        refresh()
-                .orTimeout(SLOT_MOVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .exceptionally(failedOrLate -> null)
-                .join();
-        return probe.peers().move();
+        return FleetKind.of(table).slotMove(() -> {
+            refresh()
+                    .orTimeout(SLOT_MOVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .exceptionally(failedOrLate -> null)
+                    .join();
+            return probe.peers().move();
+        });
     }
 
     private synchronized @Nullable KeyFlows flows(RoutingTable table, Optional<MoveReport> report) {
         if (!table.isMoving()) {
-            return table.isCluster() ? report.map(KeyFlows::of).orElse(null) : null;
+            return FleetKind.of(table).slotMove(() -> report).map(KeyFlows::of).orElse(null);
         }
         Placement after = table.afterMove().placement();
         if (after != targetPlacement) {
             targetPlacement = after;
-            flows = table.afterMove().isCluster()
-                    ? new KeyFlows(1, Method.EXACT, List.of())
-                    : KeyFlows.between(table.placement(), after);
+            flows = FleetKind.of(table.afterMove()).incomingFlows(table.placement(), after);
         }
         return flows;
     }

@@ -6,12 +6,10 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.inspect.client.ProbeConnections;
 import dev.clockwise.router.connection.NodeClient;
-import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
-import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,10 +131,7 @@ public final class FleetProbe implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
         NodeClient client = connections.clientFor(node);
-        CompletableFuture<Long> reserved = table.isCluster()
-                ? CompletableFuture.completedFuture(0L)
-                : client.execute("EXISTS", ReservedKeys.ALL)
-                        .thenApply(reply -> reply instanceof Value.Number found ? found.number() : 0L);
+        CompletableFuture<Long> reserved = FleetKind.of(table).countReservedKeys(client);
         return client.info("keyspace")
                 .thenCombine(reserved, (info, reservedKeys) -> Math.max(0, info.number("db0") - reservedKeys))
                 .thenCombine(

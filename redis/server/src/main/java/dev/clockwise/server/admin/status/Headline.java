@@ -3,6 +3,7 @@ package dev.clockwise.server.admin.status;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.server.admin.status.FleetSnapshot.NodeRow;
 import dev.clockwise.server.hot.KeyLoad;
 import dev.clockwise.topology.text.Formatting;
@@ -99,18 +100,12 @@ public record Headline(
         }
         KeyFlows flows = fleet.flows();
         String step = fleet.moveReport().map(MoveReport::step).orElse("");
-        String title = fleet.table().isMoving() && fleet.table().afterMove().isCluster()
-                ? "All keys are moving into a Redis Cluster."
-                : flows != null && flows.moved() > 0
-                        ? Formatting.percent(flows.moved()) + " of keys are moving."
-                        : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
-        String text = fleet.table().isCluster()
-                ? "Slots stay available while they are migrated."
-                : fleet.table().isMoving()
-                        ? "Old owners serve the keys until cutover."
-                        : step.equals("remove")
-                                ? "All keys are served by their owners. Leftover copies are being deleted."
-                                : "All keys are served.";
+        String progress = flows != null && flows.moved() > 0
+                ? Formatting.percent(flows.moved()) + " of keys are moving."
+                : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
+        RoutingTable table = fleet.table();
+        String title = table.isMoving() ? FleetKind.of(table.afterMove()).incomingMoveTitle(progress) : progress;
+        String text = FleetKind.of(table).describeMove(table, step);
         return Optional.of(new Headline(
                 Level.WORKING,
                 "move",

@@ -6,6 +6,7 @@ import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.text.Formatting;
@@ -298,20 +299,12 @@ public final class HealthHeadlines {
                     describeNodes("is coming back.", "are coming back."),
                     "The node will serve again once its stale values are deleted.",
                     "");
-        } else if (view.isCluster()) {
-            return headline(
-                    "down",
-                    title,
-                    describeCause() + "Wait for the cluster to promote its replica, because a primary that returns"
-                            + " empty erases its replicas. If it has no replica: " + remedy,
-                    commands.checkCluster());
-        } else if (affectedNodes().anyMatch(node -> node.address().matches("(?i)rediss?-sentinel://.*"))) {
-            return headline(
-                    "down",
-                    title,
-                    describeCause() + "Wait for its Sentinels to promote a replica, because a primary that returns"
-                            + " empty erases its replicas. If they do not, see their logs.",
-                    "");
+        }
+        Advice failover = view.kind()
+                .failoverAdvice(affectedNodes().toList(), remedy, commands)
+                .orElse(null);
+        if (failover != null) {
+            return headline("down", title, describeCause() + failover.text(), failover.command());
         } else if (worst.unwritable() == 0 && !view.moving() && affectedNodes().anyMatch(node -> node.share() > 0)) {
             return headline(
                     "down",
@@ -335,14 +328,13 @@ public final class HealthHeadlines {
     }
 
     private Headline outOfSync() {
-        if (view.isCluster()) {
+        Advice advice = view.kind().outOfSyncAdvice(commands).orElse(null);
+        if (advice != null) {
             return headline(
                     "out-of-sync",
                     describeNodes("has failed.", "have failed."),
-                    describeCause() + "The node owns no slots, but a primary might now lack a replica. Start the server"
-                            + " if it has stopped, with its nodes.conf. If it is permanently lost, remove it with"
-                            + " CLUSTER FORGET.",
-                    commands.checkCluster());
+                    describeCause() + advice.text(),
+                    advice.command());
         }
         List<NodeView> resyncing = affectedNodes()
                 .filter(node -> !node.isInSync() && !node.isFailedOver())
@@ -414,17 +406,14 @@ public final class HealthHeadlines {
 
     private String describeImpact() {
         String where = commands.views().size() > 1 ? " at " + view.router() : "";
-        if (health.readableShare() == 0 && view.isCluster()) {
-            return "All keys fail" + where + ".";
-        }
         String writes = percent(1 - health.writableShare());
         return health.readableShare() == 1
                 ? "Writes fail for " + writes + " of keys" + where + "."
-                : percent(1 - health.readableShare()) + " of keys fail" + where
+                : view.kind().describeUnreadableKeys(health.readableShare()) + " fail" + where
                         + (health.writableShare() < health.readableShare() ? "; writes fail for " + writes + "." : ".");
     }
 
-    private static String percent(double share) {
+    static String percent(double share) {
         return share < 0.001 ? "< 0.1 %" : Formatting.percent(share);
     }
 

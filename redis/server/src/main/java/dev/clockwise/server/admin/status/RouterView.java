@@ -2,7 +2,6 @@ package dev.clockwise.server.admin.status;
 
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
-import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.json.RedactedAddress;
 import java.util.List;
 import java.util.Objects;
@@ -66,11 +65,7 @@ public record RouterView(
     public static RouterView of(FleetSnapshot fleet) {
         return new RouterView(
                 "this router",
-                fleet.table().isCluster()
-                                || ClusterReference.isCluster(
-                                        fleet.table().document().topology())
-                        ? "cluster"
-                        : fleet.table().revision().storedReplicas() > 1 ? "replicated" : "standalone",
+                FleetKind.configuredIn(fleet.table()).backendName(fleet.table()),
                 fleet.table().version(),
                 fleet.health(),
                 fleet.rows().stream().map(row -> nodeOf(fleet, row)).toList(),
@@ -99,8 +94,8 @@ public record RouterView(
                         .anyMatch(otherNode -> node.id.equals(otherNode.id) && node.address.equals(otherNode.address)));
     }
 
-    boolean isCluster() {
-        return backend.equals("cluster");
+    FleetKind kind() {
+        return FleetKind.parse(backend);
     }
 
     boolean has(HealthCause cause) {

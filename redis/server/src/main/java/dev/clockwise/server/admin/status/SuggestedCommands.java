@@ -24,7 +24,7 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
     }
 
     /** Returns the placeholder for a new server's address, with TLS if the given address has it. */
-    public static String addressLike(String address) {
+    static String addressLike(String address) {
         return address.regionMatches(true, 0, "rediss://", 0, 9) ? "rediss://HOST:PORT" : "redis://HOST:PORT";
     }
 
