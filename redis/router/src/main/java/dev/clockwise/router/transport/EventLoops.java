@@ -20,6 +20,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -66,7 +67,9 @@ public final class EventLoops implements Environment, AutoCloseable {
     private EventLoops(String name, int threads, DescriptorBudget descriptors, MemoryBudget memory) {
         this.memory = memory;
         this.descriptors = descriptors;
-        IoHandlerFactory factory = epoll ? HalfOpenEpoll.factory() : NioIoHandler.newFactory();
+        IoHandlerFactory factory = epoll
+                ? BatchingIoHandler.factory(EpollIoHandler.newFactory(), HalfOpenEpoll::new)
+                : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), loop -> {
             IoHandler handler = factory.newHandler(loop);
             handlers.put((SingleThreadEventExecutor) loop, handler);
