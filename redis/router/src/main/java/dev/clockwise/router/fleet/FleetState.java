@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class FleetState {
 
     private final FleetOptions options;
-    private final Consumer<Node> onRecovering;
+    private final Consumer<Node> onReturning;
     private final Map<String, NodeHealth> healthById = new HashMap<>();
     /** The last reported connection failure of each joining node, by node id. */
     private final Map<String, String> reportedJoinFailures = new HashMap<>();
@@ -58,12 +58,12 @@ final class FleetState {
     /**
      * Creates the state.
      *
-     * @param onRecovering called with the lock held when a node enters {@link NodeState#RETURNING}
+     * @param onReturning called with the lock held when a node enters {@link NodeState#RETURNING}
      */
-    FleetState(RoutingTable initial, FleetOptions options, Consumer<Node> onRecovering, Scheduler scheduler) {
+    FleetState(RoutingTable initial, FleetOptions options, Consumer<Node> onReturning, Scheduler scheduler) {
         this.scheduler = scheduler;
         this.options = options;
-        this.onRecovering = onRecovering;
+        this.onReturning = onReturning;
         this.table = initial;
         this.lease = new ReadLease(
                 options.replication().refusesStaleReads(),
@@ -190,19 +190,19 @@ final class FleetState {
      */
     private void updateTable(RoutingTable next) {
         Set<String> ejected = new HashSet<>();
-        Set<String> recovering = new HashSet<>();
+        Set<String> returning = new HashSet<>();
         if (options.policy() == FailurePolicy.REROUTE) {
             healthById.forEach((id, health) -> {
                 switch (health.state()) {
                     case DOWN -> ejected.add(id);
-                    case RETURNING -> recovering.add(id);
+                    case RETURNING -> returning.add(id);
                     default -> {}
                 }
             });
         }
         Membership membership = next.membership();
         table = membership == null
-                ? next.withNodeHealth(ejected, recovering)
+                ? next.withNodeHealth(ejected, returning)
                 : next.withReachability(reachability.nextSnapshot(unconfirmedAt(membership, scheduler.nanoTime())));
     }
 
@@ -269,7 +269,7 @@ final class FleetState {
         }
         options.events().forEach(events -> events.onNode(node, before, after, reason));
         if (after == NodeState.RETURNING) {
-            onRecovering.accept(node);
+            onReturning.accept(node);
         }
     }
 

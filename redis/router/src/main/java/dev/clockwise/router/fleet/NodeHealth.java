@@ -107,7 +107,7 @@ final class NodeHealth {
         }
     }
 
-    /** Marks a recovering node as up, or as down if readmission failed. */
+    /** Marks a returning node as up, or as down if readmission failed. */
     void onReadmissionDone(boolean up, String cause) {
         if (state == NodeState.RETURNING) {
             transitionTo(up ? NodeState.UP : NodeState.DOWN, cause);

@@ -140,7 +140,7 @@ public final class RoutingTable {
         return first.withEpoch(second.epoch()).equals(second);
     }
 
-    /** Returns a copy with the given ejected and recovering nodes. */
+    /** Returns a copy with the given ejected and returning nodes. */
     RoutingTable withNodeHealth(Set<String> ejectedIds, Set<String> returningIds) {
         return new RoutingTable(
                 resolved, placement, movingKeys, membership, Set.copyOf(ejectedIds), Set.copyOf(returningIds), overdue);
@@ -330,7 +330,7 @@ public final class RoutingTable {
         return active;
     }
 
-    /** Returns whether any node is ejected or recovering under {@link FailurePolicy#REROUTE}. */
+    /** Returns whether any node is ejected or returning under {@link FailurePolicy#REROUTE}. */
     public boolean isRerouting() {
         return !ejected.isEmpty() || !returning.isEmpty();
     }
@@ -340,7 +340,7 @@ public final class RoutingTable {
         return ejected.contains(node.id());
     }
 
-    /** Returns whether a node is recovering, during which its keys are briefly not served. */
+    /** Returns whether a node is returning, during which its keys are briefly not served. */
     public boolean isReturning(Node node) {
         return returning.contains(node.id());
     }

@@ -83,7 +83,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     @Override
     public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
         if (!table.isOut(owner)) {
-            return table.isReturning(owner) ? recovering(owner) : new Route.To(owner, null);
+            return table.isReturning(owner) ? returning(owner) : new Route.To(owner, null);
         }
         if (use == Use.PINNED) {
             return refused(owner, "is down, and a transaction or blocking command is not rerouted: nothing was sent");
@@ -102,7 +102,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         for (Node next :
                 table.placement().owners(key, 0, key.length, table.active().size())) {
             if (table.isReturning(next)) {
-                return recovering(next);
+                return returning(next);
             }
             if (!table.isOut(next)) {
                 return new Route.To(next, use == Use.READ ? null : fallback -> recordWrite(owner, fallback, key));
@@ -111,7 +111,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         return refused(owner, "is down, and so is every other node: nothing was sent");
     }
 
-    private static Route recovering(Node node) {
+    private static Route returning(Node node) {
         return refused(node, "is recovering: nothing was sent; try again in a moment");
     }
 

@@ -202,7 +202,7 @@ final class ReroutedWrites {
         }
     }
 
-    /** Deletes all rerouted keys on the recovering node, or flushes it after an overflow. */
+    /** Deletes all rerouted keys on the returning node, or flushes it after an overflow. */
     CompletableFuture<Void> deleteOnOwner(Fleet fleet, Node returning) {
         FleetLoop loop = fleet.controlLoop();
         if (loop.table().isSwitching()) {
