@@ -30,13 +30,17 @@ public final class Handshake {
     /** The run id of a server that does not report it. */
     public static final String UNKNOWN_RUN_ID = "unknown";
 
-    /** Decides whether a channel may be used. Its commands are sent after authentication. */
+    /**
+     * Decides whether a channel may be used. Its commands are sent after authentication.
+     *
+     * @hidden internal
+     */
     public interface Step {
         /** Accepts any channel that has authenticated. */
         Step NONE = handshake -> handshake.send(reply -> handshake.accept(), "PING");
 
         /**
-         * Runs the step, which must eventually call {@link Handshake#accept}, {@link Handshake#reject} or another
+         * Runs the step, which must eventually call {@code Handshake.accept}, {@code Handshake.reject} or another
          * completing method.
          */
         void run(Handshake handshake);
@@ -47,13 +51,27 @@ public final class Handshake {
         }
     }
 
+    /**
+     * The outcome of a handshake.
+     *
+     * @hidden internal
+     */
     public sealed interface Result {}
 
     record Accepted() implements Result {}
 
+    /**
+     * The channel must not be used.
+     *
+     * @hidden internal
+     */
     public record Rejected(DisconnectReason cause) implements Result {}
 
-    /** The client name carries a version below the server's minimum, but the router has since caught up. */
+    /**
+     * The client name carries a version below the server's minimum, but the router has since caught up.
+     *
+     * @hidden internal
+     */
     public record Outdated(long minVersion) implements Result {}
 
     private final Node node;
