@@ -5,21 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The words of one request to a server. */
-record Command(List<String> words) {
+/** A Redis command sent to a simulated server. Argument 0 is the command name. */
+record Command(List<String> args) {
     static final String RAISE_FENCE = "-- clockwise:fence";
     static final String READ_KEYS = "-- clockwise:read";
     static final String NODE_SCRIPT = "-- clockwise:replication";
 
-    private static final Set<String> WRITES = Set.of("SET", "MSET", "APPEND", "RPUSH", "RESTORE", "DEL", "UNLINK");
+    private static final Set<String> WRITE_COMMANDS =
+            Set.of("SET", "MSET", "APPEND", "RPUSH", "RESTORE", "DEL", "UNLINK");
 
-    /** Its name, with the subcommand. The name of a script is its first line. */
+    /** Returns the command name, including a CLIENT subcommand. A Lua script is named by its first line. */
     String name() {
-        return switch (word(0)) {
-            case "EVAL" -> word(1).substring(0, word(1).indexOf('\n'));
+        return switch (arg(0)) {
+            case "EVAL" -> arg(1).substring(0, arg(1).indexOf('\n'));
             case "EVALSHA" -> NODE_SCRIPT;
-            case "CLIENT" -> "CLIENT " + word(1);
-            default -> word(0);
+            case "CLIENT" -> "CLIENT " + arg(1);
+            default -> arg(0);
         };
     }
 
@@ -27,47 +28,47 @@ record Command(List<String> words) {
         return name().equals(name);
     }
 
-    /** Whether it is this step of {@link ModelScript}. */
-    boolean isStep(String step) {
-        return is(NODE_SCRIPT) && word(ModelScript.STEP).equals(step);
+    /** Returns whether this calls the given operation of the replication script; see {@link ModelScript}. */
+    boolean isOperation(String operation) {
+        return is(NODE_SCRIPT) && arg(ModelScript.OPERATION_ARG).equals(operation);
     }
 
-    /** The same command with one other word. */
-    Command with(int index, String word) {
-        List<String> changed = new ArrayList<>(words);
-        changed.set(index, word);
+    /** Returns a copy with one argument replaced. */
+    Command withArg(int index, String arg) {
+        List<String> changed = new ArrayList<>(args);
+        changed.set(index, arg);
         return new Command(changed);
     }
 
     boolean isWrite() {
-        return WRITES.contains(word(0));
+        return WRITE_COMMANDS.contains(arg(0));
     }
 
     boolean readsFence() {
-        return is("GETRANGE") && word(1).equals(Fence.KEY);
+        return is("GETRANGE") && arg(1).equals(Fence.KEY);
     }
 
-    String word(int index) {
-        return words.get(index);
+    String arg(int index) {
+        return args.get(index);
     }
 
-    long number(int index) {
-        return Long.parseLong(word(index));
+    long longArg(int index) {
+        return Long.parseLong(arg(index));
     }
 
-    List<String> from(int index) {
-        return words.subList(index, words.size());
+    List<String> argsFrom(int index) {
+        return args.subList(index, args.size());
     }
 
     List<String> scriptKeys() {
-        return words.subList(3, 3 + (int) number(2));
+        return args.subList(3, 3 + (int) longArg(2));
     }
 
     @Override
     public String toString() {
         if (is(NODE_SCRIPT)) {
-            return String.join(" ", from(ModelScript.STEP)).replaceFirst(" 0+(?=\\d)", " version ");
+            return String.join(" ", argsFrom(ModelScript.OPERATION_ARG)).replaceFirst(" 0+(?=\\d)", " version ");
         }
-        return word(0).equals("EVAL") ? "EVAL " + name() + " " + String.join(" ", from(3)) : String.join(" ", words);
+        return arg(0).equals("EVAL") ? "EVAL " + name() + " " + String.join(" ", argsFrom(3)) : String.join(" ", args);
     }
 }

@@ -3,12 +3,12 @@ package dev.clockwise.mover.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps work waiting until it opens. It opens once, and lets the work go in its order. */
+/** A one-shot latch in simulated time, typically the end of a fault. Opening it runs its callbacks in order. */
 final class Gate {
-    private final List<Runnable> waiting = new ArrayList<>();
+    private final List<Runnable> callbacks = new ArrayList<>();
     private boolean open;
 
-    static Gate opened() {
+    static Gate alreadyOpen() {
         Gate gate = new Gate();
         gate.open();
         return gate;
@@ -21,24 +21,24 @@ final class Gate {
     void open() {
         if (!open) {
             open = true;
-            waiting.forEach(Runnable::run);
+            callbacks.forEach(Runnable::run);
         }
     }
 
-    /** Lets sequential code wait until it opens. Returns false if the time was over first. */
-    boolean await(World world, long nanos) {
-        Gate either = new Gate();
-        then(either::open);
-        world.after(nanos, either::open);
-        world.await(wake -> either.then(() -> world.after(0, wake)));
+    /** Blocks the calling simulated thread until the gate opens. Returns false on timeout. */
+    boolean await(Simulator simulator, long timeoutNanos) {
+        Gate openedOrTimedOut = new Gate();
+        whenOpen(openedOrTimedOut::open);
+        simulator.schedule(timeoutNanos, openedOrTimedOut::open);
+        simulator.await(wake -> openedOrTimedOut.whenOpen(() -> simulator.schedule(0, wake)));
         return open;
     }
 
-    void then(Runnable work) {
+    void whenOpen(Runnable action) {
         if (open) {
-            work.run();
+            action.run();
         } else {
-            waiting.add(work);
+            callbacks.add(action);
         }
     }
 }

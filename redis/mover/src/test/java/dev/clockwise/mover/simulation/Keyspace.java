@@ -13,87 +13,92 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a server: strings, lists of tokens, and the hashes of the script. A key expires only when somebody looks at it. */
+/**
+ * The data and data commands of a {@link ModelServer}: strings, lists, and the replication script's hashes. A list is
+ * stored as its concatenated tokens, such as {@code (7)(12)}, and an empty value means that the key is absent. Keys
+ * expire lazily, on access.
+ */
 final class Keyspace {
-    /** A list of this name claims to be big, so it is copied in pieces and its writes are paused. */
-    static final String BIG = "list-big";
+    /** This list reports a large size, so it is copied in chunks and its writes are paused. */
+    static final String BIG_LIST_KEY = "list-big";
 
-    private static final long BIG_BYTES = 4_000_000;
-    private static final long NEVER = -1;
-    private static final int PAGE = 5;
-    private static final Pattern BETWEEN_TOKENS = Pattern.compile("(?<=\\))");
-    private static final Stored ABSENT = new Stored("none", "", -2);
+    private static final long BIG_LIST_BYTES = 4_000_000;
+    private static final long NO_EXPIRY = -1;
+    private static final int PAGE_SIZE = 5;
+    private static final Pattern TOKEN_BOUNDARY = Pattern.compile("(?<=\\))");
+    private static final StoredValue ABSENT = new StoredValue("none", "", -2);
 
-    /** The version of the format and the checksum, which end the reply of DUMP. */
+    /** The RDB version and checksum at the end of a DUMP payload. */
     private static final String DUMP_FOOTER = "\13\0checksum";
 
-    record Stored(String type, String value, long expiry, Map<String, String> fields) {
-        Stored(String type, String value, long expiry) {
+    record StoredValue(String type, String value, long expiry, Map<String, String> fields) {
+        StoredValue(String type, String value, long expiry) {
             this(type, value, expiry, Map.of());
         }
     }
 
-    private final World world;
-    private final Consumer<@Nullable String> changed;
-    private final NavigableMap<String, Stored> keys = new TreeMap<>();
+    private final Simulator simulator;
+    private final Consumer<@Nullable String> onKeyChanged;
+    private final NavigableMap<String, StoredValue> entries = new TreeMap<>();
 
-    Keyspace(World world, Consumer<@Nullable String> changed) {
-        this.world = world;
-        this.changed = changed;
+    Keyspace(Simulator simulator, Consumer<@Nullable String> onKeyChanged) {
+        this.simulator = simulator;
+        this.onKeyChanged = onKeyChanged;
     }
 
-    /** The reply; null for nil. */
+    /** Executes a data command and returns its RESP reply, or null for nil. */
     @Nullable
-    String run(Command command) {
-        String key = command.words().size() > 1 ? command.word(1) : "";
+    String execute(Command command) {
+        String key = command.args().size() > 1 ? command.arg(1) : "";
         return switch (command.name()) {
-            case "GET" -> has(key) ? Resp.text(valueOf(key)) : null;
+            case "GET" -> exists(key) ? Resp.bulkString(valueOf(key)) : null;
             case "MGET" ->
-                Resp.array(command.from(1).stream()
-                        .map(each -> has(each) ? Resp.text(valueOf(each)) : "$-1\r\n")
+                Resp.array(command.argsFrom(1).stream()
+                        .map(name -> exists(name) ? Resp.bulkString(valueOf(name)) : "$-1\r\n")
                         .toList());
-            case "GETRANGE" -> find(key).type().equals("list") ? Resp.error("WRONGTYPE") : Resp.text(valueOf(key));
-            case "PEXPIRETIME" -> Resp.number(find(key).expiry());
+            case "GETRANGE" ->
+                find(key).type().equals("list") ? Resp.error("WRONGTYPE") : Resp.bulkString(valueOf(key));
+            case "PEXPIRETIME" -> Resp.integer(find(key).expiry());
             case "LRANGE" ->
-                Resp.texts(elements(key)
-                        .limit(command.number(3) + 1)
-                        .skip(command.number(2))
+                Resp.bulkStringArray(elements(key)
+                        .limit(command.longArg(3) + 1)
+                        .skip(command.longArg(2))
                         .toList());
             case "SET" ->
-                put(key, "string", command.word(2), command.words().contains("PXAT") ? command.number(4) : NEVER);
-            case "MSET" -> setAll(command.from(1));
+                put(key, "string", command.arg(2), command.args().contains("PXAT") ? command.longArg(4) : NO_EXPIRY);
+            case "MSET" -> setAll(command.argsFrom(1));
             case "RESTORE" -> restore(command);
-            case "APPEND" -> append(key, "string", command.word(2));
-            case "RPUSH" -> append(key, "list", String.join("", command.from(2)));
+            case "APPEND" -> append(key, "string", command.arg(2));
+            case "RPUSH" -> append(key, "list", String.join("", command.argsFrom(2)));
             case "BLPOP" -> pop(key);
             case "DEL", "UNLINK" ->
-                Resp.number(command.from(1).stream().filter(this::remove).count());
+                Resp.integer(command.argsFrom(1).stream().filter(this::remove).count());
             case "FLUSHALL" -> flush();
-            case "DBSIZE" -> Resp.number(keys.size());
-            case "SCAN" -> scan(keys.navigableKeySet(), key);
-            case "SSCAN" -> scan(new TreeSet<>(fields(key).keySet()), command.word(2));
-            case "DUMP" -> has(key) ? Resp.text(valueOf(key) + DUMP_FOOTER) : null;
+            case "DBSIZE" -> Resp.integer(entries.size());
+            case "SCAN" -> scan(entries.navigableKeySet(), key);
+            case "SSCAN" -> scan(new TreeSet<>(fields(key).keySet()), command.arg(2));
+            case "DUMP" -> exists(key) ? Resp.bulkString(valueOf(key) + DUMP_FOOTER) : null;
             case "HGET" ->
-                Optional.ofNullable(fields(key).get(command.word(2)))
-                        .map(Resp::text)
+                Optional.ofNullable(fields(key).get(command.arg(2)))
+                        .map(Resp::bulkString)
                         .orElse(null);
             case "EXISTS" ->
-                Resp.number(command.from(1).stream().filter(this::has).count());
+                Resp.integer(command.argsFrom(1).stream().filter(this::exists).count());
             case "HGETALL" ->
-                Resp.texts(fields(key).entrySet().stream()
+                Resp.bulkStringArray(fields(key).entrySet().stream()
                         .flatMap(field -> Stream.of(field.getKey(), field.getValue()))
                         .toList());
             case "HMGET" ->
-                Resp.array(command.from(2).stream()
+                Resp.array(command.argsFrom(2).stream()
                         .map(fields(key)::get)
-                        .map(value -> value == null ? "$-1\r\n" : Resp.text(value))
+                        .map(value -> value == null ? "$-1\r\n" : Resp.bulkString(value))
                         .toList());
-            case "HSET" -> setFields(key, command.from(2));
-            case "HDEL" -> removeFields(key, command.from(2));
+            case "HSET" -> setFields(key, command.argsFrom(2));
+            case "HDEL" -> removeFields(key, command.argsFrom(2));
             case Command.READ_KEYS ->
                 Resp.array(command.scriptKeys().stream()
-                        .limit(PAGE)
-                        .map(each -> read(each, command))
+                        .limit(PAGE_SIZE)
+                        .map(name -> readForCopy(name, command))
                         .toList());
             default ->
                 throw new UnsupportedOperationException("the model server lacks the command " + command + ": add it");
@@ -101,23 +106,23 @@ final class Keyspace {
     }
 
     void expireIfDue(String key) {
-        long expiry = keys.getOrDefault(key, ABSENT).expiry();
-        if (expiry >= 0 && expiry <= world.millis()) {
-            keys.remove(key);
-            changed.accept(key);
+        long expiry = entries.getOrDefault(key, ABSENT).expiry();
+        if (expiry >= 0 && expiry <= simulator.currentTimeMillis()) {
+            entries.remove(key);
+            onKeyChanged.accept(key);
         }
     }
 
-    long seconds() {
-        return world.nanoTime() / World.SECONDS;
+    long nowSeconds() {
+        return simulator.nanoTime() / Simulator.SECONDS;
     }
 
-    private Stored find(String key) {
+    private StoredValue find(String key) {
         expireIfDue(key);
-        return keys.getOrDefault(key, ABSENT);
+        return entries.getOrDefault(key, ABSENT);
     }
 
-    boolean has(String key) {
+    boolean exists(String key) {
         return !valueOf(key).isEmpty();
     }
 
@@ -126,90 +131,97 @@ final class Keyspace {
     }
 
     private Stream<String> elements(String key) {
-        return has(key) ? BETWEEN_TOKENS.splitAsStream(valueOf(key)) : Stream.empty();
+        return exists(key) ? TOKEN_BOUNDARY.splitAsStream(valueOf(key)) : Stream.empty();
     }
 
     void set(String key, String value) {
-        put(key, "string", value, NEVER);
+        put(key, "string", value, NO_EXPIRY);
     }
 
     boolean remove(String key) {
-        boolean present = has(key);
-        if (present) {
+        boolean existed = exists(key);
+        if (existed) {
             set(key, "");
         }
-        return present;
+        return existed;
     }
 
-    /** The fields of a hash, in their order. A set is a hash without values. */
+    /** Returns a hash's fields, sorted by name. A set is stored as a hash with empty values. */
     Map<String, String> fields(String key) {
         return find(key).fields();
     }
 
-    void setFields(String key, Map<String, String> more) {
+    void setFields(String key, Map<String, String> updates) {
         Map<String, String> fields = new TreeMap<>(fields(key));
-        fields.putAll(more);
-        keys.put(key, new Stored("hash", "hash", NEVER, Collections.unmodifiableMap(fields)));
+        fields.putAll(updates);
+        entries.put(key, new StoredValue("hash", "hash", NO_EXPIRY, Collections.unmodifiableMap(fields)));
     }
 
     private String setFields(String key, List<String> pairs) {
-        int before = fields(key).size();
+        int sizeBefore = fields(key).size();
         for (int i = 0; i < pairs.size(); i += 2) {
             setField(key, pairs.get(i), pairs.get(i + 1));
         }
-        return Resp.number(fields(key).size() - (long) before);
+        return Resp.integer(fields(key).size() - (long) sizeBefore);
     }
 
     private String removeFields(String key, List<String> names) {
         Map<String, String> remaining = new TreeMap<>(fields(key));
         long removed =
                 names.stream().filter(name -> remaining.remove(name) != null).count();
-        keys.remove(key);
+        entries.remove(key);
         if (!remaining.isEmpty()) {
             setFields(key, remaining);
         }
-        return Resp.number(removed);
+        return Resp.integer(removed);
     }
 
     int size() {
-        return keys.size();
+        return entries.size();
     }
 
     void setField(String key, String field, String value) {
         setFields(key, Map.of(field, value));
     }
 
-    /** What the step take answers for one key. */
+    /** Returns one key's part of the reply to the replication script's {@code take} operation. */
     List<String> take(String key) {
-        Stored found = find(key);
-        boolean string = found.type().equals("string");
-        long left = found.expiry() < 0 ? found.expiry() : found.expiry() - world.millis();
-        return string && left == NEVER
-                ? List.of(Resp.text(found.value()))
-                : List.of(Resp.number(left), Resp.text(string ? "string" : "dump"), Resp.text(found.value()));
+        StoredValue entry = find(key);
+        boolean isString = entry.type().equals("string");
+        long ttlMillis = entry.expiry() < 0 ? entry.expiry() : entry.expiry() - simulator.currentTimeMillis();
+        return isString && ttlMillis == NO_EXPIRY
+                ? List.of(Resp.bulkString(entry.value()))
+                : List.of(
+                        Resp.integer(ttlMillis),
+                        Resp.bulkString(isString ? "string" : "dump"),
+                        Resp.bulkString(entry.value()));
     }
 
-    /** Stores what was taken with so many milliseconds left. */
-    void put(String key, boolean string, long left, String value) {
-        if (left == 0 || left == ABSENT.expiry()) {
+    /** Stores a value read by {@link #take}, or deletes the key if the TTL shows that it was absent or expired. */
+    void put(String key, boolean isString, long ttlMillis, String value) {
+        if (ttlMillis == 0 || ttlMillis == ABSENT.expiry()) {
             remove(key);
         } else {
-            put(key, string ? "string" : "list", value, left == NEVER ? NEVER : world.millis() + left);
+            put(
+                    key,
+                    isString ? "string" : "list",
+                    value,
+                    ttlMillis == NO_EXPIRY ? NO_EXPIRY : simulator.currentTimeMillis() + ttlMillis);
         }
     }
 
-    Map<String, Stored> snapshot() {
-        return new TreeMap<>(keys);
+    Map<String, StoredValue> snapshot() {
+        return new TreeMap<>(entries);
     }
 
-    void load(Map<String, Stored> snapshot) {
-        keys.clear();
-        keys.putAll(snapshot);
+    void load(Map<String, StoredValue> snapshot) {
+        entries.clear();
+        entries.putAll(snapshot);
     }
 
     private String put(String key, String type, String value, long expiry) {
-        keys.compute(key, (same, old) -> value.isEmpty() ? null : new Stored(type, value, expiry));
-        changed.accept(key);
+        entries.compute(key, (unused, old) -> value.isEmpty() ? null : new StoredValue(type, value, expiry));
+        onKeyChanged.accept(key);
         return Resp.OK;
     }
 
@@ -221,49 +233,51 @@ final class Keyspace {
     }
 
     private String restore(Command command) {
-        if (has(command.word(1)) && !command.words().contains("REPLACE")) {
+        if (exists(command.arg(1)) && !command.args().contains("REPLACE")) {
             return Resp.error("BUSYKEY Target key name already exists.");
         }
-        return put(command.word(1), "list", command.word(3), NEVER);
+        return put(command.arg(1), "list", command.arg(3), NO_EXPIRY);
     }
 
-    private String append(String key, String type, String more) {
-        put(key, type, valueOf(key) + more, Math.max(NEVER, find(key).expiry()));
-        return Resp.number(
+    private String append(String key, String type, String suffix) {
+        put(key, type, valueOf(key) + suffix, Math.max(NO_EXPIRY, find(key).expiry()));
+        return Resp.integer(
                 type.equals("list") ? elements(key).count() : valueOf(key).length());
     }
 
     private String pop(String key) {
         String first = elements(key).findFirst().orElseThrow();
-        put(key, "list", valueOf(key).substring(first.length()), NEVER);
-        return Resp.texts(List.of(key, first));
+        put(key, "list", valueOf(key).substring(first.length()), NO_EXPIRY);
+        return Resp.bulkStringArray(List.of(key, first));
     }
 
     private String flush() {
-        keys.clear();
-        changed.accept(null);
+        entries.clear();
+        onKeyChanged.accept(null);
         return Resp.OK;
     }
 
-    /** The cursor is the last key of a page. */
+    /** Returns one page of a scan. The cursor is the last name of the previous page. */
     private static String scan(NavigableSet<String> names, String cursor) {
-        List<String> page = names.tailSet(cursor, false).stream().limit(PAGE).toList();
-        return Resp.array(Resp.text(page.size() < PAGE ? "0" : page.get(PAGE - 1)), Resp.texts(page));
+        List<String> page =
+                names.tailSet(cursor, false).stream().limit(PAGE_SIZE).toList();
+        return Resp.array(
+                Resp.bulkString(page.size() < PAGE_SIZE ? "0" : page.get(PAGE_SIZE - 1)), Resp.bulkStringArray(page));
     }
 
-    /** What the copier's script answers for one key. */
-    String read(String key, Command script) {
-        Stored found = find(key);
-        String type = Resp.text(found.type());
-        String expiry = Resp.number(found.expiry());
-        boolean string = found.type().equals("string");
-        long bytes = key.equals(BIG) ? BIG_BYTES : found.value().length();
-        if (has(key) && bytes > script.number(script.words().size() - 1)) {
+    /** Returns one key's part of the reply to the mover's read script. */
+    String readForCopy(String key, Command script) {
+        StoredValue entry = find(key);
+        String type = Resp.bulkString(entry.type());
+        String expiry = Resp.integer(entry.expiry());
+        boolean isString = entry.type().equals("string");
+        long bytes = key.equals(BIG_LIST_KEY) ? BIG_LIST_BYTES : entry.value().length();
+        if (exists(key) && bytes > script.longArg(script.args().size() - 1)) {
             return Resp.array(
-                    type, expiry, Resp.number(string ? 0 : elements(key).count()), Resp.number(bytes));
+                    type, expiry, Resp.integer(isString ? 0 : elements(key).count()), Resp.integer(bytes));
         }
-        return string && found.expiry() == NEVER
-                ? Resp.text(found.value())
-                : Resp.array(type, expiry, Resp.text(found.value()));
+        return isString && entry.expiry() == NO_EXPIRY
+                ? Resp.bulkString(entry.value())
+                : Resp.array(type, expiry, Resp.bulkString(entry.value()));
     }
 }

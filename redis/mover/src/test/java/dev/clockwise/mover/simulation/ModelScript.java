@@ -7,115 +7,127 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of {@code node.lua} at one server. Its state is in the keyspace, so a flush or a snapshot affects it too. */
+/**
+ * A Java model of the replication script ({@code node.lua}) on one server. Like the script, it keeps its state in the
+ * keyspace, so flushes, evictions and snapshots affect it. {@link ModelScriptTest} compares the two.
+ *
+ * <p>A <i>take</i> reads keys and a sequence number from the primary, and a <i>put</i> writes them to a replica. A
+ * <i>guard</i> is the sequence number of a key's last put. A replica that has dropped its guards rejects all sequence
+ * numbers up to its <i>floor</i>. See {@code docs/design/replication.md}.
+ */
 final class ModelScript {
     static final String STATE = ReservedKeys.REPLICATION;
     static final String HINTS = STATE + ":hints";
     static final String GUARDS = STATE + ":guards";
     static final String FLOORS = STATE + ":floors";
 
-    /** The places of the arguments in a {@link Command}. */
-    static final int STEP = 3;
+    /** This and the following constants are argument indexes in an EVALSHA {@link Command}. */
+    static final int OPERATION_ARG = 3;
 
-    static final int INCARNATION = 4;
-    static final int VERSION = 5;
-    static final int SINCE = 6;
-    static final int OWN = 7;
+    static final int INCARNATION_ARG = 4;
+    static final int VERSION_ARG = 5;
+    static final int SINCE_ARG = 6;
+    static final int FIRST_OPERAND_ARG = 7;
 
-    private static final int MARK = 8;
+    private static final int RUN_ID_PREFIX_LENGTH = 8;
 
-    private final Keyspace keys;
+    private final Keyspace keyspace;
     private boolean hasEvicted;
     private long flushes;
 
-    ModelScript(Keyspace keys) {
-        this.keys = keys;
+    ModelScript(Keyspace keyspace) {
+        this.keyspace = keyspace;
     }
 
-    /** Empty if it has none. */
+    /** Returns the server's incarnation, or an empty string if it has none. */
     String incarnation() {
-        return keys.fields(STATE).getOrDefault("incarnation", "");
+        return keyspace.fields(STATE).getOrDefault("incarnation", "");
     }
 
-    /** The highest version that it has seen, as the script spells it. */
+    /** Returns the highest topology version that the server has seen, zero-padded so that it compares as a string. */
     String version() {
-        return keys.fields(STATE).getOrDefault("version", "0");
+        return keyspace.fields(STATE).getOrDefault("version", "0");
     }
 
-    String run(Command call) {
-        if (call.isStep("routers")) {
-            return routers();
+    String execute(Command call) {
+        if (call.isOperation("routers")) {
+            return listRouters();
         }
         restoreFromBackup();
-        if (call.isStep("claim")) {
-            return claim(call.word(INCARNATION), call.word(VERSION), call.word(SINCE));
+        if (call.isOperation("claim")) {
+            return claim(call.arg(INCARNATION_ARG), call.arg(VERSION_ARG), call.arg(SINCE_ARG));
         }
-        if (!incarnation().equals(call.word(INCARNATION))) {
-            String refusal = isEvicted(call.word(INCARNATION)) ? restore(call) : Resp.error("LOST incarnation");
-            if (refusal != null) {
-                return refusal;
+        if (!incarnation().equals(call.arg(INCARNATION_ARG))) {
+            String error = isEvicted(call.arg(INCARNATION_ARG)) ? restore(call) : Resp.error("LOST incarnation");
+            if (error != null) {
+                return error;
             }
         }
-        if (call.isStep("poll")) {
-            keys.setField(STATE, "router " + call.word(OWN), keys.seconds() + " " + call.word(OWN + 1));
+        if (call.isOperation("poll")) {
+            keyspace.setField(
+                    STATE,
+                    "router " + call.arg(FIRST_OPERAND_ARG),
+                    keyspace.nowSeconds() + " " + call.arg(FIRST_OPERAND_ARG + 1));
             backUp();
         }
-        int order = version().compareTo(call.word(VERSION));
-        if (order > 0) {
+        int versionComparison = version().compareTo(call.arg(VERSION_ARG));
+        if (versionComparison > 0) {
             return Resp.error("NEWER " + version());
         }
-        if (order < 0) {
-            raise(call.word(VERSION), call.word(SINCE));
+        if (versionComparison < 0) {
+            raiseVersion(call.arg(VERSION_ARG), call.arg(SINCE_ARG));
         }
-        if (call.isStep("report")) {
-            keys.setField(STATE, "refilled", call.word(OWN));
-            add("reports", 1);
-        } else if (call.isStep("drop")) {
-            return Resp.number(call.from(OWN).stream().filter(keys::remove).count());
+        if (call.isOperation("report")) {
+            keyspace.setField(STATE, "refilled", call.arg(FIRST_OPERAND_ARG));
+            increment("reports", 1);
+        } else if (call.isOperation("drop")) {
+            return Resp.integer(call.argsFrom(FIRST_OPERAND_ARG).stream()
+                    .filter(keyspace::remove)
+                    .count());
         }
-        return call.isStep("take") ? take(call) : call.isStep("put") ? put(call) : counts();
+        return call.isOperation("take") ? take(call) : call.isOperation("put") ? put(call) : countersReply();
     }
 
-    /** The server evicts a key, which may be one of the script's. */
+    /** Evicts a key, which may be one of the script's own. */
     void evict(String key) {
-        hasEvicted |= keys.remove(key);
+        hasEvicted |= keyspace.remove(key);
     }
 
-    /** The server's counters start from 0. */
-    void restarted() {
+    /** Resets the eviction and flush statistics, as a restart does. */
+    void onRestart() {
         hasEvicted = false;
         flushes = 0;
     }
 
-    void flushed() {
+    void onFlush() {
         flushes++;
     }
 
-    private String routers() {
+    private String listRouters() {
         List<String> recent = new ArrayList<>();
-        eachField(STATE, "router ", (field, value) -> {
+        forEachField(STATE, "router ", (field, value) -> {
             String[] parts = value.split(" ", 2);
-            if (keys.seconds() - Long.parseLong(parts[0]) <= 5) {
-                recent.add(Resp.texts(List.of(field.substring("router ".length()), parts[1])));
+            if (keyspace.nowSeconds() - Long.parseLong(parts[0]) <= 5) {
+                recent.add(Resp.bulkStringArray(List.of(field.substring("router ".length()), parts[1])));
             }
         });
         return Resp.array(recent);
     }
 
-    private void eachField(String key, String prefix, BiConsumer<String, String> action) {
-        keys.fields(key).forEach((field, value) -> {
+    private void forEachField(String key, String prefix, BiConsumer<String, String> action) {
+        keyspace.fields(key).forEach((field, value) -> {
             if (field.startsWith(prefix)) {
                 action.accept(field, value);
             }
         });
     }
 
-    private String field(String key, String name, String otherwise) {
-        return keys.fields(key).getOrDefault(name, otherwise);
+    private String field(String key, String name, String defaultValue) {
+        return keyspace.fields(key).getOrDefault(name, defaultValue);
     }
 
     private void backUp() {
-        keys.setFields(
+        keyspace.setFields(
                 FLOORS,
                 Map.of(
                         "incarnation", incarnation(),
@@ -126,18 +138,18 @@ final class ModelScript {
     }
 
     private void restoreFromBackup() {
-        boolean hasBackup = keys.fields(FLOORS).containsKey("incarnation");
+        boolean hasBackup = keyspace.fields(FLOORS).containsKey("incarnation");
         if (incarnation().isEmpty() && hasBackup) {
             restoreState(
                     field(FLOORS, "incarnation", ""),
                     field(FLOORS, "version", ""),
-                    number(FLOORS, "number") + 1_000_000,
+                    longField(FLOORS, "number") + 1_000_000,
                     field(FLOORS, "since", ""),
                     field(FLOORS, "previous", ""));
         } else if (!incarnation().isEmpty() && !hasBackup) {
-            eachField(STATE, "high ", (field, value) -> {
+            forEachField(STATE, "high ", (field, value) -> {
                 if (value.startsWith(version())) {
-                    keys.setField(FLOORS, field, value.substring(version().length()));
+                    keyspace.setField(FLOORS, field, value.substring(version().length()));
                 }
             });
             dropGuards();
@@ -145,12 +157,13 @@ final class ModelScript {
         }
     }
 
-    private void restoreState(String incarnation, String version, long number, String since, String previous) {
-        keys.remove(HINTS);
-        keys.setFields(STATE, Map.of("incarnation", incarnation, "version", version, "number", Long.toString(number)));
-        keys.setFields(
+    private void restoreState(String incarnation, String version, long sequence, String since, String previous) {
+        keyspace.remove(HINTS);
+        keyspace.setFields(
+                STATE, Map.of("incarnation", incarnation, "version", version, "number", Long.toString(sequence)));
+        keyspace.setFields(
                 STATE, Map.of("since", since, "previous", previous, "hints", "1", "refilled", "0", "reports", "0"));
-        eachField(FLOORS, "high ", (field, high) -> keys.setField(STATE, field, version + high));
+        forEachField(FLOORS, "high ", (field, high) -> keyspace.setField(STATE, field, version + high));
         backUp();
     }
 
@@ -159,146 +172,149 @@ final class ModelScript {
         return incarnation().isEmpty() && hasEvicted && flushes == (parts.length == 3 ? Long.parseLong(parts[2]) : 0);
     }
 
-    /** Handles a step at a server that has evicted its state and the backup. Returns null if the state is back. */
+    /**
+     * Handles an operation after both the state and its backup were evicted. Returns the reply, or null if the state
+     * has been restored.
+     */
     private @Nullable String restore(Command call) {
         String marker = field(STATE, "marker", "");
-        int order = field(STATE, "refused", "").compareTo(call.word(VERSION));
-        if (call.isStep("mark")) {
-            keys.setField(STATE, "marker", marker.isEmpty() ? call.word(OWN) : marker);
-            return Resp.text(field(STATE, "marker", ""));
+        int versionComparison = field(STATE, "refused", "").compareTo(call.arg(VERSION_ARG));
+        if (call.isOperation("mark")) {
+            keyspace.setField(STATE, "marker", marker.isEmpty() ? call.arg(FIRST_OPERAND_ARG) : marker);
+            return Resp.bulkString(field(STATE, "marker", ""));
         }
-        if (!call.isStep("restore") || !marker.equals(call.word(OWN)) || order > 0) {
-            if (!marker.isEmpty() && order < 0) {
-                keys.setField(STATE, "refused", call.word(VERSION));
+        if (!call.isOperation("restore") || !marker.equals(call.arg(FIRST_OPERAND_ARG)) || versionComparison > 0) {
+            if (!marker.isEmpty() && versionComparison < 0) {
+                keyspace.setField(STATE, "refused", call.arg(VERSION_ARG));
             }
             return Resp.error("EVICTED state");
         }
-        List.of(STATE, GUARDS, FLOORS).forEach(keys::remove);
-        restoreState(call.word(INCARNATION), call.word(VERSION), 0, call.word(SINCE), "");
+        List.of(STATE, GUARDS, FLOORS).forEach(keyspace::remove);
+        restoreState(call.arg(INCARNATION_ARG), call.arg(VERSION_ARG), 0, call.arg(SINCE_ARG), "");
         return null;
     }
 
-    private String claim(String wanted, String published, String obsoleteState) {
-        String run = wanted.substring(0, MARK);
-        if (published.startsWith(run) && isEvicted(published)) {
+    private String claim(String proposed, String published, String obsoleteState) {
+        String runIdPrefix = proposed.substring(0, RUN_ID_PREFIX_LENGTH);
+        if (published.startsWith(runIdPrefix) && isEvicted(published)) {
             return Resp.error("EVICTED state");
         }
         if (obsoleteState.equals(incarnation() + " " + version())) {
-            keys.remove(STATE);
+            keyspace.remove(STATE);
         }
-        String found = incarnation();
-        String previous = field(STATE, "version", "").equals("0") ? field(STATE, "previous", "") : found;
-        if (!found.startsWith(run)) {
-            List.of(STATE, HINTS, GUARDS, FLOORS).forEach(keys::remove);
-            keys.setFields(
+        String current = incarnation();
+        String previous = field(STATE, "version", "").equals("0") ? field(STATE, "previous", "") : current;
+        if (!current.startsWith(runIdPrefix)) {
+            List.of(STATE, HINTS, GUARDS, FLOORS).forEach(keyspace::remove);
+            keyspace.setFields(
                     STATE,
                     Map.of(
                             "incarnation",
-                            flushes == 0 ? wanted : wanted + "-" + flushes,
+                            flushes == 0 ? proposed : proposed + "-" + flushes,
                             "version",
                             "0",
                             "previous",
                             previous));
             backUp();
         }
-        return Resp.texts(List.of(incarnation(), field(STATE, "previous", "")));
+        return Resp.bulkStringArray(List.of(incarnation(), field(STATE, "previous", "")));
     }
 
-    private void raise(String version, String since) {
-        keys.remove(GUARDS);
-        keys.remove(FLOORS);
-        if (!since.equals(keys.fields(STATE).get("since"))) {
-            keys.remove(HINTS);
-            keys.setFields(STATE, Map.of("since", since, "hints", "0"));
+    private void raiseVersion(String version, String since) {
+        keyspace.remove(GUARDS);
+        keyspace.remove(FLOORS);
+        if (!since.equals(keyspace.fields(STATE).get("since"))) {
+            keyspace.remove(HINTS);
+            keyspace.setFields(STATE, Map.of("since", since, "hints", "0"));
         }
-        keys.setFields(STATE, Map.of("version", version, "refilled", "0", "reports", "0"));
+        keyspace.setFields(STATE, Map.of("version", version, "refilled", "0", "reports", "0"));
         backUp();
     }
 
     private String take(Command call) {
-        List<String> names = call.from(OWN + 1);
-        for (String name : names.subList(0, (int) call.number(OWN))) {
-            if (!keys.fields(HINTS).containsKey(name)) {
-                keys.setField(HINTS, name, "");
-                add("hints", 1);
+        List<String> names = call.argsFrom(FIRST_OPERAND_ARG + 1);
+        for (String name : names.subList(0, (int) call.longArg(FIRST_OPERAND_ARG))) {
+            if (!keyspace.fields(HINTS).containsKey(name)) {
+                keyspace.setField(HINTS, name, "");
+                increment("hints", 1);
             }
         }
         List<String> values = new ArrayList<>();
         for (String name : names) {
-            values.addAll(keys.take(name));
-            if (name.equals(Keyspace.BIG)) {
-                break; // the reply is full
+            values.addAll(keyspace.take(name));
+            if (name.equals(Keyspace.BIG_LIST_KEY)) {
+                break; // the reply has reached its size limit
             }
         }
-        return Resp.array(Resp.number(add("number", 1)), Resp.array(values));
+        return Resp.array(Resp.integer(increment("number", 1)), Resp.array(values));
     }
 
     private String put(Command call) {
-        String primary = call.word(OWN);
-        long number = call.number(OWN + 1);
-        if (number <= number(FLOORS, "floor " + primary)) {
+        String primary = call.arg(FIRST_OPERAND_ARG);
+        long sequence = call.longArg(FIRST_OPERAND_ARG + 1);
+        if (sequence <= longField(FLOORS, "floor " + primary)) {
             return Resp.error("AGAIN floor");
         }
-        boolean newest = number > number(FLOORS, "high " + primary);
-        if (!newest && !keys.fields(GUARDS).containsKey("complete")) {
+        boolean isNewest = sequence > longField(FLOORS, "high " + primary);
+        if (!isNewest && !keyspace.fields(GUARDS).containsKey("complete")) {
             dropGuards();
             return Resp.error("AGAIN floor");
         }
-        long guarded = number(FLOORS, "guarded");
-        if (guarded == 0) {
-            keys.setField(GUARDS, "complete", "1");
+        long guardCount = longField(FLOORS, "guarded");
+        if (guardCount == 0) {
+            keyspace.setField(GUARDS, "complete", "1");
         }
-        int others = OWN + 3 + 2 * (int) call.number(OWN + 2);
-        for (int i = OWN + 3; i < call.words().size(); i += i < others ? 2 : 4) {
-            String key = call.word(i);
-            if (!newest && number <= number(GUARDS, primary + " " + key)) {
+        int plainStringsEnd = FIRST_OPERAND_ARG + 3 + 2 * (int) call.longArg(FIRST_OPERAND_ARG + 2);
+        for (int i = FIRST_OPERAND_ARG + 3; i < call.args().size(); i += i < plainStringsEnd ? 2 : 4) {
+            String key = call.arg(i);
+            if (!isNewest && sequence <= longField(GUARDS, primary + " " + key)) {
                 continue;
             }
-            if (i < others) {
-                keys.set(key, call.word(i + 1));
+            if (i < plainStringsEnd) {
+                keyspace.set(key, call.arg(i + 1));
             } else {
-                keys.put(key, call.word(i + 1).equals("string"), call.number(i + 2), call.word(i + 3));
+                keyspace.put(key, call.arg(i + 1).equals("string"), call.longArg(i + 2), call.arg(i + 3));
             }
-            keys.setField(GUARDS, primary + " " + key, Long.toString(number));
-            keys.setField(FLOORS, "guarded", Long.toString(++guarded));
+            keyspace.setField(GUARDS, primary + " " + key, Long.toString(sequence));
+            keyspace.setField(FLOORS, "guarded", Long.toString(++guardCount));
         }
-        if (newest) {
-            keys.setField(STATE, "high " + primary, version() + number);
-            keys.setField(FLOORS, "high " + primary, Long.toString(number));
+        if (isNewest) {
+            keyspace.setField(STATE, "high " + primary, version() + sequence);
+            keyspace.setField(FLOORS, "high " + primary, Long.toString(sequence));
         }
-        return Resp.number(0);
+        return Resp.integer(0);
     }
 
-    /** What the script does when it has too many guards. */
+    /** Replaces the per-key guards with one floor per primary, as the script does when it has too many guards. */
     void dropGuards() {
-        keys.fields(FLOORS).forEach((field, number) -> {
+        keyspace.fields(FLOORS).forEach((field, sequence) -> {
             if (field.startsWith("high ")) {
-                keys.setField(FLOORS, field.replace("high ", "floor "), number);
+                keyspace.setField(FLOORS, field.replace("high ", "floor "), sequence);
             }
         });
-        if (keys.has(FLOORS)) {
-            keys.setField(FLOORS, "guarded", "0");
+        if (keyspace.exists(FLOORS)) {
+            keyspace.setField(FLOORS, "guarded", "0");
         }
-        keys.remove(GUARDS);
+        keyspace.remove(GUARDS);
     }
 
-    /** The reply of enter and report. */
-    String counts() {
+    /** Returns the hint and resync counters, which are the reply to {@code enter}, {@code poll} and {@code report}. */
+    String countersReply() {
         return Resp.array(
-                Resp.number(keys.fields(HINTS).size()),
-                Resp.number(number(STATE, "hints")),
-                Resp.number(number(STATE, "refilled")),
-                Resp.number(number(STATE, "reports")),
-                Resp.number(0));
+                Resp.integer(keyspace.fields(HINTS).size()),
+                Resp.integer(longField(STATE, "hints")),
+                Resp.integer(longField(STATE, "refilled")),
+                Resp.integer(longField(STATE, "reports")),
+                Resp.integer(0));
     }
 
-    private long number(String key, String field) {
-        return Long.parseLong(keys.fields(key).getOrDefault(field, "0"));
+    private long longField(String key, String field) {
+        return Long.parseLong(keyspace.fields(key).getOrDefault(field, "0"));
     }
 
-    private long add(String field, long more) {
-        long sum = number(STATE, field) + more;
-        keys.setField(STATE, field, Long.toString(sum));
+    private long increment(String field, long delta) {
+        long sum = longField(STATE, field) + delta;
+        keyspace.setField(STATE, field, Long.toString(sum));
         return sum;
     }
 }

@@ -14,26 +14,29 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The model answers as {@code node.lua} does on a real server. It uses strings without expiry, and deletes. */
+/**
+ * Checks that {@link ModelScript} replies exactly as {@code node.lua} does on a real server. Covers deletes and strings
+ * without an expiry.
+ */
 class ModelScriptTest {
     private static final int CALLS = 2000;
     private static final List<String> KEYS = List.of("k1", "k2", "k3");
 
-    private final World world = new World(1, null);
-    private final Keyspace keys = new Keyspace(world, key -> {});
-    private final ModelScript model = new ModelScript(keys);
+    private final Simulator simulator = new Simulator(1, null);
+    private final Keyspace keyspace = new Keyspace(simulator, key -> {});
+    private final ModelScript model = new ModelScript(keyspace);
     private String incarnation = "";
     private int version = 1;
     private int since;
-    private int number;
+    private int sequence;
 
     @Test
-    void randomStepsGetTheSameReplies() throws Exception {
-        Set<String> errors = new TreeSet<>();
+    void modelAndRealScriptReplyIdenticallyToRandomOperations() throws Exception {
+        Set<String> errorCodes = new TreeSet<>();
         try (RedisServer server = RedisServer.start(0);
                 TestClient client = server.connect()) {
             client.send("SCRIPT", "LOAD", ReplicationScript.source());
-            // The script takes a missing key for an evicted one only if the server has evicted something.
+            // Force one eviction: the script treats a missing key as evicted only if the server has evicted something.
             for (String line : List.of(
                     "SET x y",
                     "CONFIG SET maxmemory-policy allkeys-random",
@@ -42,72 +45,75 @@ class ModelScriptTest {
                     "CONFIG SET maxmemory 0")) {
                 client.send(line.split(" ", -1));
             }
-            keys.set("x", "y");
+            keyspace.set("x", "y");
             model.evict("x");
             String sha = read(client).lines().toList().get(1);
             for (int i = 0; i < 5; i++) {
                 read(client);
             }
             for (int i = 0; i < CALLS; i++) {
-                List<String> words = new ArrayList<>(List.of("EVALSHA", sha, "0"));
-                words.addAll(i == 0 || world.chance(2) ? claim() : anyStep());
-                Command call = new Command(words);
-                client.send(words.toArray(String[]::new));
+                List<String> args = new ArrayList<>(List.of("EVALSHA", sha, "0"));
+                args.addAll(i == 0 || simulator.chance(2) ? randomClaim() : randomOperation());
+                Command call = new Command(args);
+                client.send(args.toArray(String[]::new));
                 String reply = read(client);
-                assertThat(model.run(call)).as("call %d: %s", i, call).isEqualTo(reply);
+                assertThat(model.execute(call)).as("call %d: %s", i, call).isEqualTo(reply);
                 if (reply.startsWith("-")) {
-                    errors.add(reply.split(" ", 2)[0]);
+                    errorCodes.add(reply.split(" ", 2)[0]);
                 }
-                while (world.chance(15)) {
-                    String lost = world.oneOf(
+                while (simulator.chance(15)) {
+                    String evictedKey = simulator.oneOf(
                             List.of(ModelScript.STATE, ModelScript.FLOORS, ModelScript.HINTS, ModelScript.GUARDS));
-                    client.call("DEL " + lost);
-                    model.evict(lost);
+                    client.call("DEL " + evictedKey);
+                    model.evict(evictedKey);
                 }
-                if (i > CALLS / 2 && world.below(200) == 0) {
+                if (i > CALLS / 2 && simulator.nextInt(200) == 0) {
                     client.call("FLUSHALL");
-                    keys.run(new Command(List.of("FLUSHALL")));
-                    model.flushed();
+                    keyspace.execute(new Command(List.of("FLUSHALL")));
+                    model.onFlush();
                 }
                 incarnation = model.incarnation().isEmpty() ? incarnation : model.incarnation();
             }
         }
-        assertThat(errors).contains("-LOST", "-NEWER", "-EVICTED", "-AGAIN");
+        assertThat(errorCodes).contains("-LOST", "-NEWER", "-EVICTED", "-AGAIN");
     }
 
     private static String read(TestClient client) throws IOException {
         return new String(client.read(), ISO_8859_1);
     }
 
-    private List<String> claim() {
-        String obsoleteState = world.chance(30) ? incarnation + " " + model.version() : "";
-        return List.of("claim", "0000000" + world.below(2) + "-" + world.below(100), incarnation, obsoleteState);
+    private List<String> randomClaim() {
+        String obsoleteState = simulator.chance(30) ? incarnation + " " + model.version() : "";
+        return List.of(
+                "claim", "0000000" + simulator.nextInt(2) + "-" + simulator.nextInt(100), incarnation, obsoleteState);
     }
 
-    private List<String> anyStep() {
-        if (world.chance(5)) {
+    private List<String> randomOperation() {
+        if (simulator.chance(5)) {
             version++;
-            since = world.chance(50) ? since : version;
+            since = simulator.chance(50) ? since : version;
         }
-        String step =
-                world.oneOf(List.of("enter", "report", "take", "take", "put", "put", "put", "mark", "restore", "drop"));
-        List<String> words = new ArrayList<>(List.of(
-                step,
-                world.chance(3) ? "another" : incarnation,
-                String.format(Locale.ROOT, "%019d", world.chance(5) ? version - 1 : version),
+        String operation = simulator.oneOf(
+                List.of("enter", "report", "take", "take", "put", "put", "put", "mark", "restore", "drop"));
+        List<String> args = new ArrayList<>(List.of(
+                operation,
+                simulator.chance(3) ? "another" : incarnation,
+                String.format(Locale.ROOT, "%019d", simulator.chance(5) ? version - 1 : version),
                 Integer.toString(since)));
-        List<String> some = KEYS.subList(world.below(KEYS.size()), KEYS.size());
-        int first = world.below(some.size() + 1);
-        if (step.equals("put")) {
-            words.addAll(List.of("p" + world.below(2), "" + (++number + world.below(8)), "" + first));
-            some.subList(0, first).forEach(key -> words.addAll(List.of(key, "(" + number + ")")));
-            some.subList(first, some.size()).forEach(key -> words.addAll(List.of(key, "dump", "-2", "")));
-        } else if (step.equals("drop")) {
-            words.addAll(some);
-        } else if (!step.equals("enter")) {
-            words.add("" + first);
-            words.addAll(step.equals("take") ? some : List.of());
+        List<String> chosenKeys = KEYS.subList(simulator.nextInt(KEYS.size()), KEYS.size());
+        int splitIndex = simulator.nextInt(chosenKeys.size() + 1);
+        if (operation.equals("put")) {
+            args.addAll(List.of("p" + simulator.nextInt(2), "" + (++sequence + simulator.nextInt(8)), "" + splitIndex));
+            chosenKeys.subList(0, splitIndex).forEach(key -> args.addAll(List.of(key, "(" + sequence + ")")));
+            chosenKeys
+                    .subList(splitIndex, chosenKeys.size())
+                    .forEach(key -> args.addAll(List.of(key, "dump", "-2", "")));
+        } else if (operation.equals("drop")) {
+            args.addAll(chosenKeys);
+        } else if (!operation.equals("enter")) {
+            args.add("" + splitIndex);
+            args.addAll(operation.equals("take") ? chosenKeys : List.of());
         }
-        return words;
+        return args;
     }
 }

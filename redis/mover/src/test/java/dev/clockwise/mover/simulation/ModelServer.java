@@ -6,56 +6,59 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** As much of a Redis server as routers and movers need. An unknown command ends the run. */
+/**
+ * An in-memory model of the parts of a Redis server that routers and movers use. {@link ServerSession} implements the
+ * connection commands and {@link Keyspace} the data commands. An unsupported command fails the run.
+ */
 final class ModelServer {
-    final List<Session> sessions = new ArrayList<>();
-    final Keyspace keys;
+    final List<ServerSession> sessions = new ArrayList<>();
+    final Keyspace keyspace;
     final ModelScript script;
 
-    /** It reads from new connections only when this is open. */
-    Gate awake = Gate.opened();
+    /** Closed while the server is paused, which delays new connections. */
+    Gate resumed = Gate.alreadyOpen();
 
-    /** Whether it has lost writes, and has not been refilled since. */
+    /** Whether the server has lost writes and has not been resynced since. */
     boolean lostData;
 
-    boolean hasScript;
+    boolean scriptLoaded;
 
-    private final World world;
+    private final Simulator simulator;
     private final String name;
-    private final List<String> fences = new ArrayList<>();
-    private int starts = 1;
-    private long lastId;
+    private final List<String> fenceHistory = new ArrayList<>();
+    private int startCount = 1;
+    private long lastClientId;
     private boolean running = true;
 
-    /** The incarnation that it has got in its present run. */
-    private String claimed = "";
+    /** The incarnation assigned since the last start or flush, or an empty string. */
+    private String claimedIncarnation = "";
 
-    private String flushed = "";
+    private String flushedIncarnation = "";
 
-    ModelServer(World world, String name) {
-        this.world = world;
+    ModelServer(Simulator simulator, String name) {
+        this.simulator = simulator;
         this.name = name;
-        this.keys = new Keyspace(world, key -> sessions.forEach(session -> session.changed(key)));
-        this.script = new ModelScript(keys);
+        this.keyspace = new Keyspace(simulator, key -> sessions.forEach(session -> session.onKeyChanged(key)));
+        this.script = new ModelScript(keyspace);
     }
 
-    long accept(Session session) {
+    long accept(ServerSession session) {
         sessions.add(session);
-        return ++lastId;
+        return ++lastClientId;
     }
 
     String runId() {
-        return name + starts;
+        return name + startCount;
     }
 
-    /** It keeps the keys of clients, but may come back with an old fence. Ids of connections are used again. */
+    /** Restarts instantly. Client data survives, the fence may revert to an older value, and client IDs are reused. */
     void restart() {
-        world.report("!", this, "restarts");
-        List.copyOf(sessions).forEach(Session::end);
-        starts++;
-        lastId = 0;
-        if (!fences.isEmpty()) {
-            keys.set(Fence.KEY, world.oneOf(fences));
+        simulator.trace("!", this, "restarts");
+        List.copyOf(sessions).forEach(ServerSession::close);
+        startCount++;
+        lastClientId = 0;
+        if (!fenceHistory.isEmpty()) {
+            keyspace.set(Fence.KEY, simulator.oneOf(fenceHistory));
         }
     }
 
@@ -63,107 +66,110 @@ final class ModelServer {
         return running;
     }
 
-    /** Whether it has run without a loss since it got this incarnation. */
-    boolean hasKept(String incarnation) {
-        return running && claimed.equals(incarnation);
+    /** Returns whether the server has neither crashed nor been flushed since it was assigned this incarnation. */
+    boolean isIntactSince(String incarnation) {
+        return running && claimedIncarnation.equals(incarnation);
     }
 
     boolean wasFlushedIn(String incarnation) {
-        return flushed.equals(incarnation);
+        return flushedIncarnation.equals(incarnation);
     }
 
     void kill() {
-        world.report("!", this, "is killed");
+        simulator.trace("!", this, "is killed");
         running = false;
-        List.copyOf(sessions).forEach(Session::end);
+        List.copyOf(sessions).forEach(ServerSession::close);
     }
 
-    /** Starts it after a kill, with all its data or with what a snapshot has. */
-    void start(@Nullable Map<String, Keyspace.Stored> snapshot) {
-        world.report("!", this, "starts with", snapshot == null ? "all its data" : snapshot.keySet());
+    /** Starts a killed server from the snapshot, or with all its data if the snapshot is null. */
+    void start(@Nullable Map<String, Keyspace.StoredValue> snapshot) {
+        simulator.trace("!", this, "starts with", snapshot == null ? "all its data" : snapshot.keySet());
         running = true;
-        starts++;
-        lastId = 0;
-        hasScript = false;
-        script.restarted();
-        claimed = "";
+        startCount++;
+        lastClientId = 0;
+        scriptLoaded = false;
+        script.onRestart();
+        claimedIncarnation = "";
         if (snapshot != null) {
-            keys.load(snapshot);
+            keyspace.load(snapshot);
             lostData = true;
         }
     }
 
-    /** FLUSHALL behind the routers. */
+    /** Runs FLUSHALL directly on the server, bypassing the routers. */
     void flush() {
-        world.report("!", this, "is flushed");
-        keys.run(new Command(List.of("FLUSHALL")));
-        script.flushed();
-        flushed = claimed.isEmpty() ? flushed : claimed;
-        claimed = "";
+        simulator.trace("!", this, "is flushed");
+        keyspace.execute(new Command(List.of("FLUSHALL")));
+        script.onFlush();
+        flushedIncarnation = claimedIncarnation.isEmpty() ? flushedIncarnation : claimedIncarnation;
+        claimedIncarnation = "";
         lostData = true;
     }
 
     void loseFence() {
-        world.report("!", this, "loses its fence");
-        keys.remove(Fence.KEY);
+        simulator.trace("!", this, "loses its fence");
+        keyspace.remove(Fence.KEY);
     }
 
-    /** The reply; null for nil. */
+    /** Executes a command and returns its RESP reply, or null for nil. */
     @Nullable
-    String run(Command command) {
+    String execute(Command command) {
         return switch (command.name()) {
             case "PING" -> Resp.PONG;
             case "SCRIPT" -> Resp.error("NOPERM the model keeps no claims in its script cache");
             case "INFO" ->
-                Resp.text("run_id:" + runId() + "\r\nrole:master\r\ntracking_clients:"
+                Resp.bulkString("run_id:" + runId() + "\r\nrole:master\r\ntracking_clients:"
                         + sessions.stream()
-                                .filter(each -> each.tracking != Session.Tracking.OFF)
-                                .count() + (command.words().contains("keyspace") ? "\r\ndb0:keys=" + keys.size() : "")
+                                .filter(session -> session.tracking != ServerSession.Tracking.OFF)
+                                .count()
+                        + (command.args().contains("keyspace") ? "\r\ndb0:keys=" + keyspace.size() : "")
                         + "\r\n");
-            case "CONFIG" -> Resp.texts(List.of("save", ""));
-            case "PUBLISH" -> Resp.number(0);
+            case "CONFIG" -> Resp.bulkStringArray(List.of("save", ""));
+            case "PUBLISH" -> Resp.integer(0);
             case "TIME" ->
-                Resp.texts(List.of(
-                        Long.toString(world.nanoTime() / World.SECONDS),
-                        Long.toString(world.nanoTime() % World.SECONDS / World.MICROS)));
+                Resp.bulkStringArray(List.of(
+                        Long.toString(simulator.nanoTime() / Simulator.SECONDS),
+                        Long.toString(simulator.nanoTime() % Simulator.SECONDS / Simulator.MICROS)));
             case "COMMAND", "FUNCTION" -> Resp.error("ERR unknown command");
-            case Command.RAISE_FENCE -> Resp.text(raiseFence(command.word(4), command.word(5)));
+            case Command.RAISE_FENCE -> Resp.bulkString(raiseFence(command.arg(4), command.arg(5)));
             case Command.NODE_SCRIPT -> runScript(command);
-            default -> keys.run(command);
+            default -> keyspace.execute(command);
         };
     }
 
     private String runScript(Command command) {
-        hasScript |= command.word(0).equals("EVAL");
-        if (!hasScript) {
+        scriptLoaded |= command.arg(0).equals("EVAL");
+        if (!scriptLoaded) {
             return Resp.error("NOSCRIPT No matching script. Please use EVAL.");
         }
-        String before = script.incarnation();
-        String reply = script.run(command);
-        if (command.isStep("claim")
-                && !script.incarnation().equals(before)
+        String previousIncarnation = script.incarnation();
+        String reply = script.execute(command);
+        if (command.isOperation("claim")
+                && !script.incarnation().equals(previousIncarnation)
                 && !reply.startsWith("-")
                 && script.version().equals("0")) {
-            claimed = script.incarnation();
+            claimedIncarnation = script.incarnation();
         }
         return reply;
     }
 
-    /** The script of {@link Fence}. */
-    private String raiseFence(String wanted, String claim) {
-        String found = keys.valueOf(Fence.KEY);
-        long old = Fence.versionOf(found);
-        if (old > Fence.versionOf(wanted)) {
-            return found;
+    /** Models the Lua script of {@link Fence}, and returns the resulting value of the fence key. */
+    private String raiseFence(String requested, String claim) {
+        String current = keyspace.valueOf(Fence.KEY);
+        long currentVersion = Fence.versionOf(current);
+        if (currentVersion > Fence.versionOf(requested)) {
+            return current;
         }
-        boolean claimed = found.startsWith("claim ");
-        if (claimed ? found.equals(claim) : found.equals(Fence.encode(old, wanted.split(" ", -1)[1]))) {
-            fences.add(wanted);
-            keys.set(Fence.KEY, wanted);
+        boolean claimed = current.startsWith("claim ");
+        if (claimed
+                ? current.equals(claim)
+                : current.equals(Fence.encode(currentVersion, requested.split(" ", -1)[1]))) {
+            fenceHistory.add(requested);
+            keyspace.set(Fence.KEY, requested);
         } else if (!claimed) {
-            keys.set(Fence.KEY, "claim " + world.nanoTime());
+            keyspace.set(Fence.KEY, "claim " + simulator.nanoTime());
         }
-        return keys.valueOf(Fence.KEY);
+        return keyspace.valueOf(Fence.KEY);
     }
 
     @Override

@@ -19,30 +19,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** The store of the topology: one document with compare-and-set. Each program has its own late view of it. */
+/**
+ * A model of the topology store: one versioned document with compare-and-set. Each process accesses it through its own
+ * {@link StoreClient}, which may lag behind.
+ */
 final class ModelStore {
-    private static final long PATIENCE = 2 * World.SECONDS;
+    private static final long TIMEOUT_NANOS = 2 * Simulator.SECONDS;
 
-    /** They hear of each document before any program does. */
+    /** Called with each new revision before any process sees it. */
     final List<Consumer<HistoryEntry>> observers = new ArrayList<>();
 
-    private final World world;
-    private final Tampering sabotage;
+    private final Simulator simulator;
+    private final ProtocolInterceptor interceptor;
     private final List<HistoryEntry> history = new ArrayList<>();
     private final NavigableMap<Long, Long> publishedAtNanos = new TreeMap<>();
-    private final List<View> views = new ArrayList<>();
+    private final List<StoreClient> clients = new ArrayList<>();
 
-    ModelStore(World world, Tampering sabotage, Topology first) {
-        this.world = world;
-        this.sabotage = sabotage;
-        publish("operator", "first", Revision.of(1, first));
+    ModelStore(Simulator simulator, ProtocolInterceptor interceptor, Topology initialTopology) {
+        this.simulator = simulator;
+        this.interceptor = interceptor;
+        publish("operator", "first", Revision.of(1, initialTopology));
     }
 
-    Revision newest() {
+    Revision latest() {
         return history.get(history.size() - 1).revision();
     }
 
-    Revision first() {
+    Revision initial() {
         return history.get(0).revision();
     }
 
@@ -55,147 +58,150 @@ final class ModelStore {
         return history.get(history.size() - 1).who();
     }
 
-    Revision anyRevision() {
-        return world.oneOf(history).revision();
+    Revision randomRevision() {
+        return simulator.oneOf(history).revision();
     }
 
-    /** Like an operator who writes to the store itself, so that nothing is checked. */
+    /** Publishes a revision without validation, like an operator who edits the store directly. */
     void overwrite(Revision next) {
-        publish("operator", "overwrite", next.withVersion(newest().version() + 1));
+        publish("operator", "overwrite", next.withVersion(latest().version() + 1));
     }
 
-    private void publish(String who, String command, Revision next) {
-        world.report(
+    private void publish(String publisher, String command, Revision next) {
+        simulator.trace(
                 "#",
-                who,
+                publisher,
                 "publishes version",
                 next.version(),
                 next.held().isEmpty() ? next.state() : "PAUSING",
-                shown(next.topology()),
-                next.next().map(target -> "-> " + shown(target)).orElse(""));
+                describe(next.topology()),
+                next.next().map(target -> "-> " + describe(target)).orElse(""));
         next.replication()
-                .ifPresent(section ->
-                        world.report("#  ", command, "- replicas", section.replicas(), shown(section.notInSync())));
-        HistoryEntry entry = new HistoryEntry(Optional.empty(), who, command, next);
+                .ifPresent(section -> simulator.trace(
+                        "#  ", command, "- replicas", section.replicas(), describe(section.notInSync())));
+        HistoryEntry entry = new HistoryEntry(Optional.empty(), publisher, command, next);
         history.add(entry);
-        publishedAtNanos.put(next.version(), world.nanoTime());
+        publishedAtNanos.put(next.version(), simulator.nanoTime());
         observers.forEach(observer -> observer.accept(entry));
-        views.forEach(View::notifyLater);
+        clients.forEach(StoreClient::scheduleNotification);
     }
 
-    private static List<String> shown(Topology topology) {
+    private static List<String> describe(Topology topology) {
         return topology.nodes().stream()
                 .map(node -> node.id() + "@" + node.address())
                 .toList();
     }
 
-    private static List<String> shown(List<Member> members) {
+    private static List<String> describe(List<Member> members) {
         return members.stream()
-                .map(each -> each.id() + " " + each.state() + " " + each.missing())
+                .map(member -> member.id() + " " + member.state() + " " + member.missing())
                 .toList();
     }
 
-    private long latency() {
-        return world.between(100 * World.MICROS, 4 * World.MILLIS);
+    private long randomLatency() {
+        return simulator.nextLogUniform(100 * Simulator.MICROS, 4 * Simulator.MILLIS);
     }
 
-    /** The source of one program. Each gate holds back one kind of message. */
-    final class View implements TopologySource {
-        Gate news = Gate.opened();
-        Gate reads = Gate.opened();
-        Gate proposals = Gate.opened();
-        Gate confirmations = Gate.opened();
+    /** One process's connection to the store. Each gate delays one kind of message while it is closed. */
+    final class StoreClient implements TopologySource {
+        Gate notifications = Gate.alreadyOpen();
+        Gate reads = Gate.alreadyOpen();
+        Gate proposals = Gate.alreadyOpen();
+        Gate proposalReplies = Gate.alreadyOpen();
 
-        private final Program program;
+        private final SimulatedProcess process;
         private final TopologyFeed feed;
 
-        View(Program program, Revision known) {
-            this.program = program;
-            this.feed = new TopologyFeed("store", sabotage.shown(program, known));
-            views.add(this);
-            notifyLater();
+        StoreClient(SimulatedProcess process, Revision initialRevision) {
+            this.process = process;
+            this.feed = new TopologyFeed("store", interceptor.visibleRevision(process, initialRevision));
+            clients.add(this);
+            scheduleNotification();
         }
 
-        /** Late news report only the newest version, so others are skipped. */
-        private void notifyLater() {
-            program.after(latency(), () -> {
-                if (news.isOpen()) {
-                    learn(newest());
+        /** A notification carries only the latest revision, so a delayed process skips versions. */
+        private void scheduleNotification() {
+            process.schedule(randomLatency(), () -> {
+                if (notifications.isOpen()) {
+                    adopt(latest());
                 } else {
-                    news.then(this::notifyLater);
+                    notifications.whenOpen(this::scheduleNotification);
                 }
             });
         }
 
-        private void learn(Revision revision) {
+        private void adopt(Revision revision) {
             if (revision.version() > current().version()) {
-                world.report(program, "learns version", revision.version());
-                feed.adopt(sabotage.shown(program, revision));
+                simulator.trace(process, "learns version", revision.version());
+                feed.adopt(interceptor.visibleRevision(process, revision));
                 feed.tell();
             }
         }
 
         @Override
         public CompletionStage<Revision> read() {
-            CompletableFuture<Revision> answer = withTimeout(() -> {});
-            reads.then(() -> world.after(latency(), () -> reply(reads, found -> answer.complete(current()))));
-            return answer;
+            CompletableFuture<Revision> result = withTimeout(() -> {});
+            reads.whenOpen(() ->
+                    simulator.schedule(randomLatency(), () -> reply(reads, revision -> result.complete(current()))));
+            return result;
         }
 
-        /** A proposal may still arrive after its sender has given up. */
+        /** A proposal may still take effect after its sender has timed out. */
         @Override
         public CompletionStage<Revision> propose(
-                long expected, Revision next, String command, NoActiveNode noActiveNode) {
-            CompletableFuture<Revision> answer = withTimeout(() -> sabotage.unclearPublish(program));
-            proposals.then(() -> world.after(latency(), () -> {
-                long version = newest().version();
-                if (version == expected) {
+                long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
+            CompletableFuture<Revision> result = withTimeout(() -> interceptor.onPublishTimeout(process));
+            proposals.whenOpen(() -> simulator.schedule(randomLatency(), () -> {
+                long version = latest().version();
+                if (version == expectedVersion) {
                     next.requireReplicationFits();
-                    next.requireReplicationKept(newest());
+                    next.requireReplicationKept(latest());
                 }
-                if (sabotage.accepts(program, next, version == expected)) {
+                if (interceptor.shouldAccept(process, next, version == expectedVersion)) {
                     publish(
-                            program.toString(),
+                            process.toString(),
                             command,
-                            sabotage.stored(version == expected ? next : next.withVersion(version + 1)));
-                    reply(confirmations, answer::complete);
-                } else if (version == expected) {
+                            interceptor.revisionToStore(
+                                    version == expectedVersion ? next : next.withVersion(version + 1)));
+                    reply(proposalReplies, result::complete);
+                } else if (version == expectedVersion) {
                     reply(
-                            confirmations,
-                            found -> answer.completeExceptionally(new StoreException(name(), "it forbids the write")));
+                            proposalReplies,
+                            revision ->
+                                    result.completeExceptionally(new StoreException(name(), "it forbids the write")));
                 } else {
                     reply(
-                            confirmations,
-                            found -> answer.completeExceptionally(
-                                    new VersionConflictException(name(), expected, found, List.of())));
+                            proposalReplies,
+                            revision -> result.completeExceptionally(
+                                    new VersionConflictException(name(), expectedVersion, revision, List.of())));
                 }
             }));
-            return answer;
+            return result;
         }
 
-        private void reply(Gate gate, Consumer<Revision> arrival) {
-            Revision found = newest();
-            gate.then(() -> program.after(latency(), () -> {
-                learn(found);
-                arrival.accept(found);
+        private void reply(Gate gate, Consumer<Revision> onArrival) {
+            Revision revision = latest();
+            gate.whenOpen(() -> process.schedule(randomLatency(), () -> {
+                adopt(revision);
+                onArrival.accept(revision);
             }));
         }
 
-        private CompletableFuture<Revision> withTimeout(Runnable unanswered) {
-            CompletableFuture<Revision> answer = new CompletableFuture<>();
-            program.after(PATIENCE, () -> {
-                if (answer.completeExceptionally(new StoreException(name(), "it did not answer in time"))) {
-                    world.report(program, "gets no answer from the store");
-                    unanswered.run();
+        private CompletableFuture<Revision> withTimeout(Runnable onTimeout) {
+            CompletableFuture<Revision> result = new CompletableFuture<>();
+            process.schedule(TIMEOUT_NANOS, () -> {
+                if (result.completeExceptionally(new StoreException(name(), "it did not answer in time"))) {
+                    simulator.trace(process, "gets no answer from the store");
+                    onTimeout.run();
                 }
             });
-            return answer;
+            return result;
         }
 
         @Override
         public List<HistoryEntry> history(long first, long last) {
             if (!reads.isOpen()) {
-                throw new StoreException(name(), "it is away");
+                throw new StoreException(name(), "it is unreachable");
             }
             return history.stream()
                     .filter(entry -> entry.version() >= first && entry.version() <= last)

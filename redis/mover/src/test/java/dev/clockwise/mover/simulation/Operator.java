@@ -8,94 +8,99 @@ import dev.clockwise.placement.RingRule;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Chooses changes of a replicated topology, and starts the movers. */
+/** Simulates the operator of a replicated fleet: picks random topology changes, and starts moves and recoveries. */
 final class Operator {
-    private static final int FEWEST_NODES = 3;
+    private static final int MIN_NODES = 3;
 
-    private final Cast cast;
-    private final World world;
+    private final Deployment deployment;
+    private final Simulator simulator;
 
-    Operator(Cast cast) {
-        this.cast = cast;
-        this.world = cast.world;
+    Operator(Deployment deployment) {
+        this.deployment = deployment;
+        this.simulator = deployment.simulator;
     }
 
-    static Topology first(int nodes) {
+    static Topology initialTopology(int nodeCount) {
         return Topology.of(
                 RingRule.ofPoints(8),
-                IntStream.range(0, nodes)
-                        .mapToObj(i -> Node.of("n" + i).withAddress(Cast.HOSTS.get(i) + ":1"))
+                IntStream.range(0, nodeCount)
+                        .mapToObj(i -> Node.of("n" + i).withAddress(Deployment.HOSTS.get(i) + ":1"))
                         .toList());
     }
 
     /** Six nodes in three zones. */
-    static Topology inZones() {
-        Topology topology = first(6);
+    static Topology zonedTopology() {
+        Topology topology = initialTopology(6);
         for (int i = 0; i < 6; i++) {
             topology = topology.with(topology.nodes().get(i).withZone("zone" + i % 3));
         }
         return topology;
     }
 
-    Topology present() {
-        return cast.store.newest().topology();
+    Topology currentTopology() {
+        return deployment.store.latest().topology();
     }
 
-    /** Keys have replicas before the move to it, or after. */
-    Topology anyTarget() {
-        Topology present = present();
-        Topology target = present;
-        while (target.withEpoch(present.epoch()).equals(present)) {
-            target = anyChange(world.chance(25) ? anyChange(present) : present);
+    /** Returns a random topology that differs from the current one. At least one of the two is replicated. */
+    Topology randomTarget() {
+        Topology current = currentTopology();
+        Topology target = current;
+        while (target.withEpoch(current.epoch()).equals(current)) {
+            target = withRandomChange(simulator.chance(25) ? withRandomChange(current) : current);
         }
-        return present.replicas() == 1 ? target.withReplicas(2 + world.below(2)) : target;
+        return current.replicas() == 1 ? target.withReplicas(2 + simulator.nextInt(2)) : target;
     }
 
-    private Topology anyChange(Topology from) {
-        Node node = world.oneOf(from.nodes());
-        return switch (world.below(7)) {
-            case 0, 1 -> plusOne(from);
-            case 2 -> from.nodes().size() > FEWEST_NODES ? from.minus(node.id()) : from;
-            case 3 -> replaced(from, node);
-            case 4 -> exchanged(from, node, world.oneOf(from.nodes()));
-            default -> from.withReplicas(1 + world.below(3));
+    private Topology withRandomChange(Topology topology) {
+        Node node = simulator.oneOf(topology.nodes());
+        return switch (simulator.nextInt(7)) {
+            case 0, 1 -> withAddedNode(topology);
+            case 2 -> topology.nodes().size() > MIN_NODES ? topology.minus(node.id()) : topology;
+            case 3 -> withReplacedServer(topology, node);
+            case 4 -> withSwappedServers(topology, node, simulator.oneOf(topology.nodes()));
+            default -> topology.withReplicas(1 + simulator.nextInt(3));
         };
     }
 
-    private Topology plusOne(Topology from) {
-        List<String> ids = IntStream.range(0, Cast.HOSTS.size())
+    private Topology withAddedNode(Topology topology) {
+        List<String> unusedIds = IntStream.range(0, Deployment.HOSTS.size())
                 .mapToObj(i -> "n" + i)
-                .filter(id -> from.node(id).isEmpty())
+                .filter(id -> topology.node(id).isEmpty())
                 .toList();
-        return ids.isEmpty() ? from : from.plus(Node.of(world.oneOf(ids)).withAddress(world.oneOf(spare(from))));
+        return unusedIds.isEmpty()
+                ? topology
+                : topology.plus(
+                        Node.of(simulator.oneOf(unusedIds)).withAddress(simulator.oneOf(spareAddresses(topology))));
     }
 
-    /** The node gets a spare server, if there is one. */
-    Topology replaced(Topology from, Node node) {
-        return spare(from).isEmpty() ? from : from.with(node.withAddress(world.oneOf(spare(from))));
+    /** Assigns the node to a spare server, or returns the topology unchanged if there is none. */
+    Topology withReplacedServer(Topology topology, Node node) {
+        return spareAddresses(topology).isEmpty()
+                ? topology
+                : topology.with(node.withAddress(simulator.oneOf(spareAddresses(topology))));
     }
 
-    private static Topology exchanged(Topology from, Node one, Node other) {
-        return from.with(one.withAddress(other.address())).with(other.withAddress(one.address()));
+    private static Topology withSwappedServers(Topology topology, Node one, Node other) {
+        return topology.with(one.withAddress(other.address())).with(other.withAddress(one.address()));
     }
 
-    private static List<String> spare(Topology topology) {
-        return Cast.HOSTS.stream()
+    private static List<String> spareAddresses(Topology topology) {
+        return Deployment.HOSTS.stream()
                 .map(host -> host + ":1")
                 .filter(address -> topology.nodes().stream().noneMatch(node -> address.equals(node.address())))
                 .toList();
     }
 
-    void move(Topology target) {
-        Topology before = present();
+    void startMove(Topology target) {
+        Topology before = currentTopology();
         if (before.replicas() > 1 || target.replicas() > 1) {
-            cast.startMover("mover", mover -> mover.replicate(before, target));
+            deployment.startMover("mover", mover -> mover.replicate(before, target));
         }
     }
 
-    /** Accepts the loss that the survey finds. If that fails, the recovery reports why. */
-    void recover() {
-        cast.startMover("recovery", mover -> {
+    /** Starts a recovery that accepts the assessed data loss. If the assessment fails, the recovery reports why. */
+    void startRecovery() {
+        deployment.startMover("recovery", mover -> {
             RecoveryLoss accepted;
             try {
                 accepted = mover.assessLoss();

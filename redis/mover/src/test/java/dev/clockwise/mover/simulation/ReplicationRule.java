@@ -1,56 +1,59 @@
 package dev.clockwise.mover.simulation;
 
 /**
- * The rules of replication that can be taken away from outside, by their names in the model checker. That lacks HINT_COUNT
- * and EXPIRY. Each has the plot in which it is needed most.
+ * The replication rules that {@link ReplicationRuleDisabler} can disable, each with the scenario most likely to fail
+ * without it. The names match the model checker's, which lacks HINT_COUNT and EXPIRY.
+ *
+ * <p>A <i>take</i> reads written keys from the primary, and a <i>put</i> writes them to a replica. The rule numbers
+ * refer to {@code docs/design/replication.md}.
  */
 enum ReplicationRule {
-    /** A server that has restarted or was flushed counts as down. */
-    INCARNATION(ReplicationPlot.CRASH),
-    /** A router raises the primary's version before its first command. */
-    ENTER(ReplicationPlot.DEPOSED_PRIMARY),
-    /** A take under a lower version is refused. */
-    PRIMARY_VERSION(ReplicationPlot.MISSED_RETURN),
-    /** So is a put. */
-    REPLICA_VERSION(ReplicationPlot.DEPOSED_PRIMARY),
-    /** A put does not overwrite a later one. */
-    GUARD(ReplicationPlot.OVERTAKEN_PUT),
-    /** A replica that has dropped its guards refuses old numbers. */
-    FLOOR(ReplicationPlot.OVERTAKEN_PUT),
-    /** A write is answered when all replicas have it. */
-    ALL(ReplicationPlot.CRASH),
-    /** A write that may have left is never sent again. */
-    NO_RESEND(ReplicationPlot.LOST_REPLY),
-    /** A key is taken again only if its primary was the same in all versions between. */
-    SAME_PRIMARY(ReplicationPlot.SLEEPING_ROUTER),
-    /** A quorum read copies its key. */
-    WRITE_BACK(ReplicationPlot.DEPOSED_PRIMARY),
-    /** A take notes the keys that an absent holder misses. */
-    HINT(ReplicationPlot.ABSENCE),
-    /** Hints count only while that holder keeps its incarnation. */
-    HINT_INCARNATION(ReplicationPlot.CRASH),
-    /** And while no other node fails. */
-    HINT_ALONE(ReplicationPlot.TWO_OUTAGES),
-    /** And while the primaries have lost none. */
-    HINT_COUNT(ReplicationPlot.ABSENCE),
-    /** A joining node is no primary. */
-    JOINER(ReplicationPlot.ABSENCE),
-    /** A refill first raises the version at all primaries. */
-    ENTER_PRIMARY(ReplicationPlot.MISSED_RETURN),
-    /** And at the joining node. */
-    ENTER_JOINER(ReplicationPlot.LATE_PUT),
-    /** A full refill scans the joining node too. */
-    SCAN_BOTH(ReplicationPlot.CRASH),
-    /** The end of a refill is published by compare-and-set. */
-    REFILL_CAS(ReplicationPlot.RELAPSE),
-    /** So is the end of a promotion. */
-    PROMOTING_CAS(ReplicationPlot.RELAPSE),
-    /** A copy keeps the time that its key has left. */
-    EXPIRY(ReplicationPlot.CALM);
+    /** A server that has restarted or been flushed is treated as down (K1). */
+    INCARNATION(ReplicationScenario.CRASH),
+    /** A router raises the primary's topology version before its first write under that version (K2). */
+    ENTER(ReplicationScenario.MISSED_FAILOVER),
+    /** A primary rejects a take with an outdated topology version (K2, K3). */
+    PRIMARY_VERSION(ReplicationScenario.MISSED_REJOIN),
+    /** A replica rejects a put with an outdated topology version (K2, K4). */
+    REPLICA_VERSION(ReplicationScenario.MISSED_FAILOVER),
+    /** A put never overwrites one with a higher sequence number (K4). */
+    GUARD(ReplicationScenario.REORDERED_PUTS),
+    /** A replica that has dropped its per-key guards rejects old sequence numbers (K5). */
+    FLOOR(ReplicationScenario.REORDERED_PUTS),
+    /** A write is acknowledged only once all replicas have it (K6). */
+    ALL(ReplicationScenario.CRASH),
+    /** A write that may have been sent is never retried (K7). */
+    NO_RESEND(ReplicationScenario.LOST_REPLY),
+    /** A take is retried only if the key has had the same primary in every version since the write (K7). */
+    SAME_PRIMARY(ReplicationScenario.SUSPENDED_ROUTER),
+    /** A quorum read replicates the value that it returns (K8). */
+    WRITE_BACK(ReplicationScenario.MISSED_FAILOVER),
+    /** A take records a hint for each key that an out-of-sync replica misses (K10). */
+    HINT(ReplicationScenario.UNREACHABLE_NODE),
+    /** Hints are valid only while the out-of-sync replica keeps its incarnation (K10). */
+    HINT_INCARNATION(ReplicationScenario.CRASH),
+    /** Hints are valid only while no other node fails (K10). */
+    HINT_ALONE(ReplicationScenario.TWO_NODE_FAILURES),
+    /** Hints are valid only if the primaries have lost none of them. */
+    HINT_COUNT(ReplicationScenario.UNREACHABLE_NODE),
+    /** A joining node does not act as a primary (K11). */
+    JOINER(ReplicationScenario.UNREACHABLE_NODE),
+    /** A resync first raises the topology version on all primaries (K12). */
+    ENTER_PRIMARY(ReplicationScenario.MISSED_REJOIN),
+    /** A resync first raises the topology version on the joining node (K12). */
+    ENTER_JOINER(ReplicationScenario.DELAYED_PUT),
+    /** A full resync also scans the joining node, to find keys that were deleted in its absence (K12). */
+    SCAN_BOTH(ReplicationScenario.CRASH),
+    /** The change from joining to promoting is a compare-and-set on the version of the resync (K13). */
+    REFILL_CAS(ReplicationScenario.FAILURE_DURING_REJOIN),
+    /** The change from promoting to in sync is a compare-and-set (K13). */
+    PROMOTING_CAS(ReplicationScenario.FAILURE_DURING_REJOIN),
+    /** A copy keeps the key's remaining TTL. */
+    EXPIRY(ReplicationScenario.NO_FAULTS);
 
-    final ReplicationPlot plot;
+    final ReplicationScenario scenario;
 
-    ReplicationRule(ReplicationPlot plot) {
-        this.plot = plot;
+    ReplicationRule(ReplicationScenario scenario) {
+        this.scenario = scenario;
     }
 }

@@ -2,7 +2,7 @@ package dev.clockwise.mover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.mover.simulation.Run.Harm;
+import dev.clockwise.mover.simulation.ReshardingSimulation.ViolationKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,23 +14,26 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** No seed harms a replicated fleet with all rules of the protocol. Without any one rule, some of the same seeds do. */
+/**
+ * Runs {@link ReplicationSimulation} over many seeds. No seed may violate an invariant, and disabling any one protocol
+ * rule must make some seed fail. Replay a seed with {@code -Dseed=N}, optionally with {@code -Dwithout=RULE}.
+ */
 @Tag("cpu-bound")
 class ReplicationSimulationTest {
-    private static final int PLOTS = ReplicationPlot.values().length;
-    private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);
+    private static final int SCENARIO_COUNT = ReplicationScenario.values().length;
+    private static final long SEED_COUNT = 24L * SCENARIO_COUNT * Integer.getInteger("clockwise.cases", 1);
 
-    private static final int FIRST_SEEDS = 1;
+    private static final int INITIAL_SEEDS = 1;
 
-    /** For each plot. CI has time for four; with {@code clockwise.cases}, all run. */
-    private static final long HARMLESS_SEEDS = Integer.getInteger("clockwise.cases") == null ? 4 : SEEDS;
+    /** Four by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
+    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 4 : SEED_COUNT;
 
-    private static LongStream seedsOf(ReplicationPlot plot) {
-        return LongStream.range(0, SEEDS).filter(seed -> ReplicationPlot.of(seed) == plot);
+    private static LongStream seedsOf(ReplicationScenario scenario) {
+        return LongStream.range(0, SEED_COUNT).filter(seed -> ReplicationScenario.forSeed(seed) == scenario);
     }
 
-    private static void assertHarmless(long seed) {
-        assertThat(ReplicatedRun.of(seed, null, null))
+    private static void assertNoViolations(long seed) {
+        assertThat(ReplicationSimulation.run(seed, null, null))
                 .as("replay it with -Dseed=%d", seed)
                 .isEmpty();
     }
@@ -38,16 +41,19 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void initialSeedsViolateNoInvariant(ReplicationPlot plot) {
-        seedsOf(plot).limit(FIRST_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
+    void initialSeedsViolateNoInvariant(ReplicationScenario scenario) {
+        seedsOf(scenario).limit(INITIAL_SEEDS).forEach(ReplicationSimulationTest::assertNoViolations);
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void furtherSeedsViolateNoInvariant(ReplicationPlot plot) {
-        seedsOf(plot).limit(HARMLESS_SEEDS).skip(FIRST_SEEDS).forEach(ReplicationSimulationTest::assertHarmless);
+    void furtherSeedsViolateNoInvariant(ReplicationScenario scenario) {
+        seedsOf(scenario)
+                .limit(MAX_SEEDS_PER_SCENARIO)
+                .skip(INITIAL_SEEDS)
+                .forEach(ReplicationSimulationTest::assertNoViolations);
     }
 
     @ParameterizedTest
@@ -56,23 +62,23 @@ class ReplicationSimulationTest {
     @Tag("long")
     @Tag("exhaustive")
     void disablingAnyProtocolRuleCausesAViolation(ReplicationRule rule) {
-        assertThat(seedsOf(rule.plot)
-                        .anyMatch(seed -> ReplicatedRun.of(seed, rule, null).stream()
-                                .anyMatch(found -> found.harm() == Harm.WRONG_VALUE)))
-                .as("some seed of %s shows a wrong value without %s", rule.plot, rule)
+        assertThat(seedsOf(rule.scenario)
+                        .anyMatch(seed -> ReplicationSimulation.run(seed, rule, null).stream()
+                                .anyMatch(violation -> violation.kind() == ViolationKind.WRONG_VALUE)))
+                .as("some seed of %s shows a wrong value without %s", rule.scenario, rule)
                 .isTrue();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "seed", matches = ".+")
     void replay() throws IOException {
-        String without = System.getProperty("without");
+        String disabledRule = System.getProperty("without");
         Path file = Path.of("target", "simulation.txt").toAbsolutePath();
         StringBuilder trace = new StringBuilder();
         try {
-            assertThat(ReplicatedRun.of(
+            assertThat(ReplicationSimulation.run(
                             Long.parseLong(System.getProperty("seed")),
-                            without == null ? null : ReplicationRule.valueOf(without),
+                            disabledRule == null ? null : ReplicationRule.valueOf(disabledRule),
                             trace))
                     .as("the trace is in %s", file)
                     .isEmpty();
@@ -85,7 +91,7 @@ class ReplicationSimulationTest {
     @EnumSource
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void replicaReadsSeeEveryAcknowledgedWrite(ReplicationPlot plot) {
-        seedsOf(plot).limit(HARMLESS_SEEDS / 2).forEach(seed -> assertHarmless(seed - SEEDS));
+    void replicaReadsSeeEveryAcknowledgedWrite(ReplicationScenario scenario) {
+        seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO / 2).forEach(seed -> assertNoViolations(seed - SEED_COUNT));
     }
 }

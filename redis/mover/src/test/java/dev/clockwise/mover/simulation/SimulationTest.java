@@ -2,7 +2,7 @@ package dev.clockwise.mover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.mover.simulation.Run.Harm;
+import dev.clockwise.mover.simulation.ReshardingSimulation.ViolationKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,22 +18,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** No seed shows harm with all rules of the protocol. Without any one rule, some of the same seeds do. */
+/**
+ * Runs {@link ReshardingSimulation} over many seeds. No seed may violate an invariant, and disabling any one protocol
+ * rule must make some seed fail. Replay a seed with {@code -Dseed=N}, optionally with {@code -Dwithout=RULE}.
+ */
 @Tag("long")
 @Tag("cpu-bound")
 class SimulationTest {
-    private static final int PLOTS = Plot.values().length;
-    private static final long SEEDS = 24L * PLOTS * Integer.getInteger("clockwise.cases", 1);
+    private static final int SCENARIO_COUNT = ReshardingScenario.values().length;
+    private static final long SEED_COUNT = 24L * SCENARIO_COUNT * Integer.getInteger("clockwise.cases", 1);
 
-    /** For each plot. CI has time for eight; with {@code clockwise.cases}, all run. */
-    private static final long HARMLESS_SEEDS = Integer.getInteger("clockwise.cases") == null ? 8 : SEEDS;
+    /** Eight by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
+    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 8 : SEED_COUNT;
 
-    private static LongStream seedsOf(Plot plot) {
-        return LongStream.range(0, SEEDS).filter(seed -> Plot.of(seed) == plot);
+    private static LongStream seedsOf(ReshardingScenario scenario) {
+        return LongStream.range(0, SEED_COUNT).filter(seed -> ReshardingScenario.forSeed(seed) == scenario);
     }
 
-    private static void assertHarmless(long seed) {
-        assertThat(Run.of(seed, null, null))
+    private static void assertNoViolations(long seed) {
+        assertThat(ReshardingSimulation.run(seed, null, null))
                 .as("replay it with -Dseed=%d", seed)
                 .isEmpty();
     }
@@ -41,36 +44,36 @@ class SimulationTest {
     @Test
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void oneSeedPerScenarioViolatesNoInvariant() {
-        LongStream.range(0, PLOTS).forEach(SimulationTest::assertHarmless);
+        LongStream.range(0, SCENARIO_COUNT).forEach(SimulationTest::assertNoViolations);
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void noSeedViolatesAnInvariant(Plot plot) {
-        seedsOf(plot).limit(HARMLESS_SEEDS).forEach(SimulationTest::assertHarmless);
+    void noSeedViolatesAnInvariant(ReshardingScenario scenario) {
+        seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO).forEach(SimulationTest::assertNoViolations);
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("exhaustive")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    void disablingAnyProtocolRuleCausesAViolation(Rule rule) {
-        Harm expected = rule == Rule.ABANDON ? Harm.ENDLESS_HOLD : Harm.WRONG_VALUE;
-        assertThat(seedsOf(rule.plot)
-                        .anyMatch(
-                                seed -> Run.of(seed, rule, null).stream().anyMatch(found -> found.harm() == expected)))
-                .as("some seed of %s shows %s without %s", rule.plot, expected, rule)
+    void disablingAnyProtocolRuleCausesAViolation(ReshardingRule rule) {
+        ViolationKind expected = rule == ReshardingRule.ABANDON ? ViolationKind.STUCK_HOLD : ViolationKind.WRONG_VALUE;
+        assertThat(seedsOf(rule.scenario)
+                        .anyMatch(seed -> ReshardingSimulation.run(seed, rule, null).stream()
+                                .anyMatch(violation -> violation.kind() == expected)))
+                .as("some seed of %s shows %s without %s", rule.scenario, expected, rule)
                 .isTrue();
     }
 
     @Test
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void aSuspendedMoverLosesItsTrackingConnection() {
-        assertThat(seedsOf(Plot.SUSPENDED_MOVER).anyMatch(seed -> {
+        assertThat(seedsOf(ReshardingScenario.SUSPENDED_MOVER).anyMatch(seed -> {
                     StringBuilder trace = new StringBuilder();
-                    Run.of(seed, null, trace);
+                    ReshardingSimulation.run(seed, null, trace);
                     return trace.toString()
                             .lines()
                             .anyMatch(line -> line.matches(".*router.* CLIENT KILL ID \\d+ ADDR mover.*"));
@@ -78,14 +81,14 @@ class SimulationTest {
                 .isTrue();
     }
 
-    /** Another JVM has other identity hashes, and another order in {@code Set.of}. */
+    /** Checks determinism. A second JVM has different identity hash codes and {@code Set.of} iteration orders. */
     @Test
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void anotherJvmWritesTheSameTraces(@TempDir Path folder) throws IOException, InterruptedException {
         Path file = folder.resolve("traces.txt");
         Path log = folder.resolve("log.txt");
-        Process other = new ProcessBuilder(
+        Process otherJvm = new ProcessBuilder(
                         otherJava().toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -96,22 +99,22 @@ class SimulationTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            List<String> here = traces();
-            assertThat(other.waitFor()).as(Files.readString(log)).isZero();
-            Assertions.assertIterableEquals(here, Files.readAllLines(file));
+            List<String> localTraces = traces();
+            assertThat(otherJvm.waitFor()).as(Files.readString(log)).isZero();
+            Assertions.assertIterableEquals(localTraces, Files.readAllLines(file));
         } finally {
-            other.destroyForcibly();
+            otherJvm.destroyForcibly();
         }
     }
 
-    /** Java 25 beside 17, and 17 beside any other. If that is not installed, it is this Java. */
+    /** Returns the launcher of Java 25 when running on 17, and of 17 otherwise. Falls back to the current JDK. */
     private static Path otherJava() throws IOException {
         Path home = Path.of(System.getProperty("java.home"));
-        String wanted = Runtime.version().feature() == 17 ? "-25-" : "-17-";
-        try (Stream<Path> neighbours = Files.list(home.resolve(".."))) {
-            return neighbours
-                    .filter(each -> each.getFileName().toString().contains(wanted))
-                    .map(each -> each.resolve("bin/java"))
+        String versionMarker = Runtime.version().feature() == 17 ? "-25-" : "-17-";
+        try (Stream<Path> installedJdks = Files.list(home.resolve(".."))) {
+            return installedJdks
+                    .filter(jdk -> jdk.getFileName().toString().contains(versionMarker))
+                    .map(jdk -> jdk.resolve("bin/java"))
                     .filter(Files::isExecutable)
                     .findFirst()
                     .orElse(home.resolve("bin/java"));
@@ -120,12 +123,13 @@ class SimulationTest {
 
     private static List<String> traces() {
         StringBuilder trace = new StringBuilder();
-        LongStream.range(0, PLOTS).forEach(seed -> Run.of(seed, null, trace));
-        LongStream.range(0, ReplicationPlot.values().length).forEach(seed -> ReplicatedRun.of(seed, null, trace));
+        LongStream.range(0, SCENARIO_COUNT).forEach(seed -> ReshardingSimulation.run(seed, null, trace));
+        LongStream.range(0, ReplicationScenario.values().length)
+                .forEach(seed -> ReplicationSimulation.run(seed, null, trace));
         return trace.toString().lines().toList();
     }
 
-    /** The other JVM. */
+    /** The entry point of the second JVM, which writes its traces to the given file. */
     public static void main(String[] arguments) throws IOException {
         Files.write(Path.of(arguments[0]), traces());
     }
@@ -133,13 +137,13 @@ class SimulationTest {
     @Test
     @EnabledIfSystemProperty(named = "seed", matches = ".+")
     void replay() throws IOException {
-        String without = System.getProperty("without");
+        String disabledRule = System.getProperty("without");
         Path file = Path.of("target", "simulation.txt").toAbsolutePath();
         StringBuilder trace = new StringBuilder();
         try {
-            assertThat(Run.of(
+            assertThat(ReshardingSimulation.run(
                             Long.parseLong(System.getProperty("seed")),
-                            without == null ? null : Rule.valueOf(without),
+                            disabledRule == null ? null : ReshardingRule.valueOf(disabledRule),
                             trace))
                     .as("the trace is in %s", file)
                     .isEmpty();

@@ -1,12 +1,22 @@
 /**
- * Real routers and movers on a virtual clock and network. A {@code Run} is one seed. Read it first.
+ * Deterministic simulation tests, which run the production router and mover on a virtual clock and network and inject
+ * faults. A seed determines the entire run. Start with {@code ReshardingSimulation}, which {@code SimulationTest} runs
+ * once per seed.
  *
- * <p>The stage: {@code World}, {@code Program}, {@code Wire}, {@code ModelServer}, {@code ModelStore}; {@code Cast} has them all.
- * What goes wrong: {@code Plot}, made of {@code Faults}. The judge: {@code Traffic} and {@code KeyHistory}.
- * The test of the judge: {@code Sabotage} takes one {@code Rule} of the protocol away.
+ * <p><b>Infrastructure.</b> {@code Simulator} schedules all events. A {@code Deployment} holds the components of a run:
+ * each router and mover is a {@code SimulatedProcess}, which reads the topology from the {@code ModelStore} and reaches
+ * a {@code ModelServer} through a {@code SimulatedConnection}.
  *
- * <p>A {@code ReplicatedRun} is one seed of a replicated fleet, on the same stage. {@code ModelScript} stands for {@code node.lua}.
- * What goes wrong: {@code ReplicationPlot}, made of {@code Scenes} and {@code Outages}. {@code Copies} also judges what the servers
- * hold. {@code ReplicationSabotage} takes one {@code ReplicationRule} away.
+ * <p><b>Faults.</b> The seed selects a {@code ReshardingScenario}. A scenario uses {@code FaultTriggers} to choose when
+ * a fault starts, {@code FaultInjector} to cause it, and a {@code Gate} to end it. A <i>round</i> is one execution of
+ * the scenario, after which all faults end and the invariants are checked.
+ *
+ * <p><b>Checks.</b> {@code Workload} sends client requests and checks that the replies are linearizable. To show that
+ * the checks can fail, {@code ReshardingRuleDisabler} disables one {@code ReshardingRule} at a time.
+ *
+ * <p><b>Replication.</b> {@code ReplicationSimulation} uses the same infrastructure, with its own
+ * {@code ReplicationScenario}, {@code ReplicationFaultInjector} and {@code ReplicationRuleDisabler}.
+ * {@code ModelScript} stands in for the Lua replication script, and {@code ReplicaChecker} checks the data on each
+ * server.
  */
 package dev.clockwise.mover.simulation;

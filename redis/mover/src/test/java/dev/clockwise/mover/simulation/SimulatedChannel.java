@@ -21,35 +21,35 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A program's end of a connection, as Netty sees it. Bytes are texts in ISO 8859-1. */
-final class Socket extends AbstractChannel {
+/** The Netty channel at the process's end of a {@link SimulatedConnection}. Bytes are passed as ISO 8859-1 strings. */
+final class SimulatedChannel extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
     private final ChannelConfig config = new DefaultChannelConfig(this);
     private final RequestReader reader = new RequestReader(Limits.DEFAULT);
-    private final Consumer<List<String>> sent;
-    private final Runnable closed;
-    private final ByteBuf unread = Unpooled.buffer();
+    private final Consumer<List<String>> onCommand;
+    private final Runnable onClose;
+    private final ByteBuf unparsed = Unpooled.buffer();
     private boolean open = true;
     private boolean connected;
 
-    Socket(Consumer<List<String>> sent, Runnable closed) {
+    SimulatedChannel(Consumer<List<String>> onCommand, Runnable onClose) {
         super(null);
-        this.sent = sent;
-        this.closed = closed;
+        this.onCommand = onCommand;
+        this.onClose = onClose;
     }
 
-    void connected(ChannelPromise promise) {
+    void completeConnect(ChannelPromise consistency) {
         connected = true;
         if (!open) {
-            promise.tryFailure(new ConnectException("Connection reset"));
-        } else if (promise.trySuccess()) {
+            consistency.tryFailure(new ConnectException("Connection reset"));
+        } else if (consistency.trySuccess()) {
             pipeline().fireChannelActive();
         }
     }
 
-    void refused(ChannelPromise promise) {
-        promise.tryFailure(new ConnectException("Connection refused"));
+    void failConnect(ChannelPromise consistency) {
+        consistency.tryFailure(new ConnectException("Connection refused"));
         unsafe().close(voidPromise());
     }
 
@@ -62,38 +62,38 @@ final class Socket extends AbstractChannel {
         });
     }
 
-    void end() {
+    void closeFromPeer() {
         eventLoop().execute(() -> unsafe().close(voidPromise()));
     }
 
     @Override
     protected void doWrite(ChannelOutboundBuffer out) {
         while (out.current() instanceof ByteBuf bytes) {
-            unread.writeBytes(bytes);
+            unparsed.writeBytes(bytes);
             out.remove();
         }
-        for (Request request = reader.read(unread); request != null; request = reader.read(unread)) {
-            List<String> words = new ArrayList<>();
+        for (Request request = reader.read(unparsed); request != null; request = reader.read(unparsed)) {
+            List<String> args = new ArrayList<>();
             for (int i = 0; i < request.argumentCount(); i++) {
-                words.add(request.argument(i).toString(ISO_8859_1));
+                args.add(request.argument(i).toString(ISO_8859_1));
             }
             request.release();
-            sent.accept(words);
+            onCommand.accept(args);
         }
     }
 
     @Override
     protected void doClose() {
         open = false;
-        closed.run();
+        onClose.run();
     }
 
     @Override
     protected AbstractUnsafe newUnsafe() {
         return new AbstractUnsafe() {
             @Override
-            public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
-                throw new UnsupportedOperationException("the wire connects it");
+            public void connect(SocketAddress remote, SocketAddress local, ChannelPromise consistency) {
+                throw new UnsupportedOperationException("use SimulatedConnection.connect");
             }
         };
     }

@@ -13,44 +13,44 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/** An event loop whose turns are events of the world. A task that throws ends the run. */
-final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
-    private final World world;
-    private final Program program;
+/** A Netty event loop whose iterations are {@link Simulator} events. A task that throws fails the run. */
+final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements EventLoop {
+    private final Simulator simulator;
+    private final SimulatedProcess process;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean running;
-    private long alarm = Long.MAX_VALUE;
+    private long nextWakeupNanos = Long.MAX_VALUE;
 
-    Loop(World world, Program program) {
-        this.world = world;
-        this.program = program;
+    SimulatedEventLoop(Simulator simulator, SimulatedProcess process) {
+        this.simulator = simulator;
+        this.process = process;
     }
 
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
         if (!running && tasks.size() == 1) {
-            program.after(world.below(20) * World.MICROS, this::turn);
+            process.schedule(simulator.nextInt(20) * Simulator.MICROS, this::runTasks);
         }
     }
 
-    private void turn() {
+    private void runTasks() {
         running = true;
         fetchFromScheduledTaskQueue(tasks);
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
         running = false;
-        long next = nextScheduledTaskDeadlineNanos();
-        if (next >= 0 && (next < alarm || alarm <= world.nanoTime())) {
-            alarm = next;
-            program.after(next - world.nanoTime(), this::turn);
+        long deadlineNanos = nextScheduledTaskDeadlineNanos();
+        if (deadlineNanos >= 0 && (deadlineNanos < nextWakeupNanos || nextWakeupNanos <= simulator.nanoTime())) {
+            nextWakeupNanos = deadlineNanos;
+            process.schedule(deadlineNanos - simulator.nanoTime(), this::runTasks);
         }
     }
 
     @Override
     public Ticker ticker() {
-        return world;
+        return simulator;
     }
 
     @Override
@@ -74,19 +74,19 @@ final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
     }
 
     @Override
-    public ChannelFuture register(ChannelPromise promise) {
-        promise.channel().unsafe().register(this, promise);
-        return promise;
+    public ChannelFuture register(ChannelPromise consistency) {
+        consistency.channel().unsafe().register(this, consistency);
+        return consistency;
     }
 
     @Override
-    @SuppressWarnings("deprecation") // the interface demands it
-    public ChannelFuture register(Channel channel, ChannelPromise promise) {
-        return register(promise);
+    @SuppressWarnings("deprecation") // required by the interface
+    public ChannelFuture register(Channel channel, ChannelPromise consistency) {
+        return register(consistency);
     }
 
     @Override
-    public Future<?> shutdownGracefully(long quiet, long timeout, TimeUnit unit) {
+    public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
         return terminationFuture();
     }
 
@@ -96,7 +96,7 @@ final class Loop extends AbstractScheduledEventExecutor implements EventLoop {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // the interface demands it
+    @SuppressWarnings("deprecation") // required by the interface
     public void shutdown() {}
 
     @Override
