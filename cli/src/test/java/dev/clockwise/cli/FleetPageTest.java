@@ -344,6 +344,21 @@ class FleetPageTest extends InBrowser {
     }
 
     @Test
+    void allColumnsOfAHundredNodesAreVisibleInDesktopWindows() throws Exception {
+        ServedPage page = page();
+        page.serve(IntStream.rangeClosed(1, 100).mapToObj(i -> "sessions-" + i).toList());
+        open("fleet");
+        await("thead", "100 nodes");
+        for (int width : List.of(900, 1024, 1100, 1239, 1240, 1280, 1300, 1366, 1440, 1920)) {
+            browser.resize(width, 800);
+            assertThat(browser.eval("[...document.querySelectorAll('.nodes .scroll, .nodes thead th, .who bdi')]"
+                            + ".filter(e => e.scrollWidth > e.clientWidth).map(e => e.className || e.textContent)"))
+                    .as("elements that are cut off at %d px", width)
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void theStoreAnotherClusterAndTheRouterItselfAreReported() throws Exception {
         ServedPage page = page();
         open("#load");

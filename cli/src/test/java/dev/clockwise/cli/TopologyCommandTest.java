@@ -126,6 +126,19 @@ class TopologyCommandTest {
     }
 
     @Test
+    void passwordChangeIsNotShownAsAnAddressChange() {
+        run(0, "plan -t STORE --apply --address b=redis://:old@b.example");
+        String change = "b: credentials or options of redis://b.example changed";
+        String plan = "plan -t STORE --address b=redis://:" + SECRET + "@b.example";
+
+        assertThat(run(0, plan).text())
+                .contains(change, "No key moves.")
+                .doesNotContain(SECRET, "Address change", "clockwise move");
+        run(0, plan + " --apply");
+        assertThat(run(0, "topology history -t STORE").text()).contains(change).doesNotContain(SECRET);
+    }
+
+    @Test
     void staleDraftRequiresOverOption() {
         run(0, "plan -t STORE --add mine --save ~/next.yaml");
         run(0, "plan -t STORE --address b=b.example --apply"); // the epoch stays

@@ -41,7 +41,8 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
     @Override
     protected void append(ILoggingEvent event) {
         reportExpiredWindows();
-        if (rateLimiter.tryAcquire(event.getLoggerName() + " " + event.getMessage(), clock.getAsLong())) {
+        String template = event.getLoggerName() + " " + event.getMessage();
+        if (rateLimiter.tryAcquire(template, event.getFormattedMessage(), clock.getAsLong())) {
             print(event);
         }
     }
@@ -53,8 +54,7 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
 
     private void reportSuppressed(List<LogRateLimiter.Suppressed> suppressed) {
         for (LogRateLimiter.Suppressed entry : suppressed) {
-            String template = entry.template().substring(entry.template().indexOf(' ') + 1);
-            print(warning(SUPPRESSED_MESSAGE, entry.count(), LogRateLimiter.WINDOW.toSeconds(), template));
+            print(warning(SUPPRESSED_MESSAGE, entry.count(), LogRateLimiter.WINDOW.toSeconds(), entry.lastMessage()));
         }
     }
 

@@ -24,16 +24,17 @@ final class LogRateLimiter {
     /**
      * The events suppressed during one window.
      *
-     * @param template their message template
+     * @param lastMessage the formatted message of the last event
      * @param count the number of events
      */
-    record Suppressed(String template, long count) {}
+    record Suppressed(String lastMessage, long count) {}
 
     /** The counters for one template's current window. */
     private static final class Window {
         private final long startNanos;
         private int allowed;
         private long suppressed;
+        private String lastMessage = "";
 
         Window(long startNanos) {
             this.startNanos = startNanos;
@@ -43,7 +44,7 @@ final class LogRateLimiter {
     private final Map<String, Window> windows = new LinkedHashMap<>();
 
     /** Records an event and returns whether it should be logged. */
-    synchronized boolean tryAcquire(String template, long nowNanos) {
+    synchronized boolean tryAcquire(String template, String message, long nowNanos) {
         String key = windows.containsKey(template) || windows.size() < MAX_TEMPLATES ? template : OVERFLOW_TEMPLATE;
         Window window = windows.get(key);
         if (window == null || (isExpired(window, nowNanos) && window.suppressed == 0)) {
@@ -55,6 +56,7 @@ final class LogRateLimiter {
             return true;
         }
         window.suppressed++;
+        window.lastMessage = message;
         return false;
     }
 
@@ -74,13 +76,12 @@ final class LogRateLimiter {
 
     private List<Suppressed> removeWindows(long nowNanos, boolean all) {
         List<Suppressed> suppressed = new ArrayList<>();
-        for (Iterator<Map.Entry<String, Window>> iterator = windows.entrySet().iterator(); iterator.hasNext(); ) {
-            Map.Entry<String, Window> entry = iterator.next();
-            Window window = entry.getValue();
+        for (Iterator<Window> iterator = windows.values().iterator(); iterator.hasNext(); ) {
+            Window window = iterator.next();
             if (all || isExpired(window, nowNanos)) {
                 iterator.remove();
                 if (window.suppressed > 0) {
-                    suppressed.add(new Suppressed(entry.getKey(), window.suppressed));
+                    suppressed.add(new Suppressed(window.lastMessage, window.suppressed));
                 }
             }
         }

@@ -46,7 +46,7 @@ final class TopologyChanges {
      */
     PlanReport.Changes report(boolean willBeWritten) {
         boolean addressesOnly = !allChanges.isEmpty()
-                && allChanges.stream().allMatch(change -> change.attribute().equals("address"));
+                && allChanges.stream().allMatch(change -> change.attribute().equals("address") && !isRedacted(change));
         return new PlanReport.Changes(
                 allChanges, describeChanges(willBeWritten), fromOptions, isRuleChange(), addressesOnly);
     }
@@ -104,6 +104,11 @@ final class TopologyChanges {
         if (!Objects.equals(from, to)) {
             changes.add(new Change(id, attribute, from, to));
         }
+    }
+
+    /** Returns whether only the parts of an address that are never shown have changed, such as its password. */
+    private static boolean isRedacted(Change change) {
+        return change.attribute().equals("address") && Objects.equals(change.from(), change.to());
     }
 
     private boolean isRuleChange() {
@@ -203,6 +208,9 @@ final class TopologyChanges {
 
     private String describe(Change change) {
         String subject = change.subject() == null ? "topology changed" : Formatting.truncate(change.subject(), 60);
+        if (isRedacted(change)) {
+            return subject + ": credentials or options of " + change.to() + " changed";
+        }
         return switch (change.attribute()) {
             case "joined", "left" -> subject + " " + change.attribute();
             case "points" -> subject + ": " + pointFieldName(after.rule()) + " changed";

@@ -11,9 +11,9 @@ class LogRateLimiterTest {
 
     private final LogRateLimiter limit = new LogRateLimiter();
 
-    private long admitted(String kind, int events, long now) {
+    private long admitted(String template, int events, long now) {
         return IntStream.range(0, events)
-                .filter(i -> limit.tryAcquire(kind, now))
+                .filter(i -> limit.tryAcquire(template, template + i, now))
                 .count();
     }
 
@@ -22,17 +22,16 @@ class LogRateLimiterTest {
         assertThat(admitted("a", 100, 0)).isEqualTo(10);
         assertThat(admitted("b", 5, WINDOW / 2)).isEqualTo(5);
         assertThat(limit.removeExpired(WINDOW - 1)).isEmpty();
-        assertThat(limit.removeExpired(WINDOW)).containsExactly(new LogRateLimiter.Suppressed("a", 90));
+        assertThat(limit.removeExpired(WINDOW)).containsExactly(new LogRateLimiter.Suppressed("a99", 90));
         assertThat(limit.removeExpired(WINDOW)).isEmpty();
         assertThat(admitted("a", 100, WINDOW)).isEqualTo(10);
         assertThat(admitted("b", 100, WINDOW)).isEqualTo(5);
         assertThat(limit.removeAll())
                 .containsExactlyInAnyOrder(
-                        new LogRateLimiter.Suppressed("a", 90), new LogRateLimiter.Suppressed("b", 95));
+                        new LogRateLimiter.Suppressed("a99", 90), new LogRateLimiter.Suppressed("b99", 95));
         assertThat(limit.removeAll()).isEmpty();
     }
 
-    /** A window that left nothing out begins anew by itself. */
     @Test
     void expiredWindowResetsTheLimit() {
         assertThat(admitted("a", 10, 0)).isEqualTo(10);
@@ -40,13 +39,13 @@ class LogRateLimiterTest {
         assertThat(limit.removeAll()).isEmpty();
     }
 
-    /** However many kinds there are, memory is bounded: the last share one window. */
+    /** Sharing one window bounds the memory for any number of templates. */
     @Test
     void excessTemplatesShareOneLimit() {
         long admitted = IntStream.range(0, 5000)
-                .filter(i -> limit.tryAcquire("kind " + i, 0))
+                .filter(i -> limit.tryAcquire("template " + i, "message " + i, 0))
                 .count();
         assertThat(admitted).isEqualTo(1010);
-        assertThat(limit.removeAll()).containsExactly(new LogRateLimiter.Suppressed("(others)", 3990));
+        assertThat(limit.removeAll()).containsExactly(new LogRateLimiter.Suppressed("message 4999", 3990));
     }
 }

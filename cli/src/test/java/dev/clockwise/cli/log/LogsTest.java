@@ -88,7 +88,7 @@ class LogsTest {
             OURS.warn("another");
             logs.flush();
             assertThat(lines()).hasSize(13);
-            assertThat(lines().get(11)).endsWith("Z WARN suppressed 16 similar messages in 10 s: node {} is lost");
+            assertThat(lines().get(11)).endsWith("Z WARN suppressed 16 similar messages in 10 s: node 25 is lost");
             OURS.warn("node {} is lost", 26);
             logs.flush();
             assertThat(lines().get(13)).endsWith("node 26 is lost");
