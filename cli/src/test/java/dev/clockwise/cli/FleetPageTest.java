@@ -142,9 +142,15 @@ class FleetPageTest extends InBrowser {
             browser.resize(Integer.parseInt(look.split("-", 2)[0]), 900);
             browser.emulatePreferences(look.split("-", 2)[1], false);
             assertTidy();
+            saveScreenshot(state + "-" + look);
+        }
+    }
+
+    private static void saveScreenshot(String name) throws IOException {
+        if (!SCREENSHOTS.isEmpty()) {
             JsonNode picture = browser.call("Page.captureScreenshot", Map.of("captureBeyondViewport", true));
             Files.write(
-                    Path.of(SCREENSHOTS, state + "-" + look + ".png"),
+                    Path.of(SCREENSHOTS, name + ".png"),
                     Base64.getDecoder().decode(picture.get("data").asString()));
         }
     }
@@ -349,8 +355,11 @@ class FleetPageTest extends InBrowser {
         page.serve(IntStream.rangeClosed(1, 100).mapToObj(i -> "sessions-" + i).toList());
         open("fleet");
         await("thead", "100 nodes");
+        traffic(page.port(), "");
+        await(".load b", "×");
         for (int width : List.of(900, 1024, 1100, 1239, 1240, 1280, 1300, 1366, 1440, 1920)) {
             browser.resize(width, 800);
+            saveScreenshot("hundred-" + width);
             assertThat(browser.eval("[...document.querySelectorAll('.nodes .scroll, .nodes thead th, .who bdi')]"
                             + ".filter(e => e.scrollWidth > e.clientWidth).map(e => e.className || e.textContent)"))
                     .as("elements that are cut off at %d px", width)

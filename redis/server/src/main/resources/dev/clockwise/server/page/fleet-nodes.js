@@ -38,7 +38,7 @@ function row(node, style, scale) {
       <td><div class="rate ${style.colour}">${sparkline(node, scale)}<span>${count(node.commandsPerSecond)}</span></div></td>
       <td class="right ${node.errorsPerSecond ? 'errors' : ''}">${count(node.errorsPerSecond < 10 ? node.errorsPerSecond : Math.round(node.errorsPerSecond))}</td>
       <td class="right">${node.p99Millis === null ? NONE : `≤ ${node.p99Millis < 10 ? node.p99Millis.toPrecision(2) : count(Math.round(node.p99Millis))} ms`}</td>
-      <td class="right">${node.countedUnder ? html`<small>see <bdi>${node.countedUnder}</bdi></small>` : node.keys === null ? NONE : count(node.keys)}</td>
+      <td class="right">${node.countedUnder ? html`<small title=${node.countedUnder}>see <bdi>${node.countedUnder}</bdi></small>` : node.keys === null ? NONE : count(node.keys)}</td>
       <td class="right">${node.bytes === null ? NONE : bytes(node.bytes)}${node.limit ? html`<small>of ${bytes(node.limit)}</small>` : nothing}</td>
     </tr>`;
 }
