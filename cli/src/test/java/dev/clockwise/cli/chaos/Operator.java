@@ -120,6 +120,10 @@ final class Operator {
 
     /** Returns whether a command may have failed because of a fault that no router could have told the operator about. */
     private boolean isExcused(Testbed.CommandResult result, Conditions conditions) {
+        if (conditions.storeFull() && !(testbed.backend instanceof ReplicatedBackend)) {
+            // Without replication, routers need only read access, and do not test writes. The command must explain it.
+            return result.output().contains("etcd is full");
+        }
         boolean hasHiddenFault =
                 !conditions.dropped().isEmpty() || !conditions.running().containsAll(testbed.routers);
         return hasHiddenFault

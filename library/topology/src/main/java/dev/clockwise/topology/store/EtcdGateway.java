@@ -244,6 +244,10 @@ final class EtcdGateway {
                     address.shown(),
                     "the change is too large: with its history entry it exceeds etcd's"
                             + " --max-request-bytes (usually 1.5 MiB): raise that, or use a file; nothing was changed");
+        } else if (message.contains("database space exceeded")) {
+            throw new StoreException(
+                    address.shown(),
+                    "etcd is full (" + message + "): compact and defragment it, then disarm its alarm");
         } else if (NON_RETRYABLE_CODES.contains(parsed.number("code"))
                 || LOGIN_NEEDED.matcher(message).find()) {
             throw new StoreException(

@@ -256,7 +256,8 @@ class StoreAccessTest {
             assertThat(store.writeProblem()).isEmpty();
 
             ensemble.call("maintenance/alarm", "{\"action\":\"ACTIVATE\",\"memberID\":1,\"alarm\":\"NOSPACE\"}");
-            assertThat(store.writeProblem().orElseThrow()).contains("database space exceeded");
+            assertThat(store.writeProblem().orElseThrow())
+                    .contains("etcd is full", "database space exceeded", "disarm");
 
             ensemble.call("maintenance/alarm", "{\"action\":\"DEACTIVATE\",\"memberID\":1,\"alarm\":\"NOSPACE\"}");
             assertThat(store.writeProblem()).isEmpty();
