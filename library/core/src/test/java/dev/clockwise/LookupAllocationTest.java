@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Promise 8: a lookup by a numeric hash in a narrow space allocates nothing. */
+/** Checks that a lookup with a numeric hash in a narrow space does not allocate. */
 class LookupAllocationTest {
 
     private static final int LOOKUPS = 50_000;

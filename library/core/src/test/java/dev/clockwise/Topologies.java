@@ -93,7 +93,7 @@ public final class Topologies {
     }
 
     /** A random active node that is not in {@code topology}. */
-    public Node stranger(SplittableRandom random, Topology topology) {
+    public Node newNode(SplittableRandom random, Topology topology) {
         Set<String> taken = new HashSet<>();
         topology.nodes().forEach(node -> taken.add(node.id()));
         String id = Ids.distinct(random, taken.size() + 1).stream()

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.chaos;
 
-import dev.clockwise.cli.trial.Program;
-import dev.clockwise.cli.trial.Replies;
+import dev.clockwise.cli.trial.ChildProcess;
+import dev.clockwise.cli.trial.RespCalls;
 import dev.clockwise.testkit.KeyHistory;
 import dev.clockwise.testkit.KeyHistory.Call;
 import dev.clockwise.testkit.KeyHistory.Kind;
@@ -121,7 +121,7 @@ final class AppendWorkload implements AutoCloseable {
                 .collect(Collectors.toCollection(ArrayDeque::new));
         long start = elapsedNanos();
         try {
-            Replies.request(
+            RespCalls.sendAll(
                     client,
                     unanswered.stream()
                             .flatMap(each -> each.commands().stream())
@@ -129,11 +129,11 @@ final class AppendWorkload implements AutoCloseable {
             while (!unanswered.isEmpty()) {
                 String reply = "";
                 for (int left = unanswered.element().commands().size(); left > 0; left--) {
-                    reply = Replies.next(client);
+                    reply = RespCalls.readReply(client);
                 }
                 Request request = unanswered.remove();
                 Outcome outcome = classify(router, request, kind, reply);
-                String text = kind == Kind.READ ? String.join("", Replies.flat(reply)) : request.token();
+                String text = kind == Kind.READ ? String.join("", RespCalls.flatten(reply)) : request.token();
                 operations.add(new Operation(router, key, kind, text, outcome, start, elapsedNanos()));
                 if (outcome == Outcome.ACKNOWLEDGED) {
                     unanswered.forEach(later -> predecessors.put(later.token(), request.token()));
@@ -152,7 +152,7 @@ final class AppendWorkload implements AutoCloseable {
             return Outcome.ACKNOWLEDGED;
         }
         failures.add(router + ": " + reply.strip());
-        if (Replies.isRefusal(reply)) {
+        if (RespCalls.isRefusal(reply)) {
             return Outcome.REFUSED;
         }
         if (!reply.startsWith("-OUTCOMEUNKNOWN ")) {
@@ -165,7 +165,7 @@ final class AppendWorkload implements AutoCloseable {
     public void close() {
         closed = true;
         threads.forEach(LockSupport::unpark);
-        Program.until("the end of the clients", () -> threads.stream().noneMatch(Thread::isAlive));
+        ChildProcess.waitUntil("the end of the clients", () -> threads.stream().noneMatch(Thread::isAlive));
     }
 
     /** Returns the error replies and connection failures so far. */
@@ -232,7 +232,7 @@ final class AppendWorkload implements AutoCloseable {
                     && (each.kind() == Kind.APPEND || maxStaleness.isZero())) {
                 history.add(new Call(each.kind(), each.text(), each.start(), each.end()));
             } else if (each.outcome() == Outcome.ACKNOWLEDGED) {
-                history.glimpse(
+                history.observe(
                         "stale read at " + each.router(),
                         each.text(),
                         each.start() - maxStaleness.toNanos(),

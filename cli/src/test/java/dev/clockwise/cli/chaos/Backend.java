@@ -3,7 +3,7 @@ package dev.clockwise.cli.chaos;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.trial.Program;
+import dev.clockwise.cli.trial.ChildProcess;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotsRule;
@@ -202,7 +202,8 @@ abstract class Backend {
     }
 
     final void startRedis(Machine machine, String settings, String... arguments) throws IOException {
-        machine.start(Program.with(redisCommand(machine.file("redis.conf"), Testbed.REDIS_PORT, settings), arguments));
+        machine.start(ChildProcess.withArguments(
+                redisCommand(machine.file("redis.conf"), Testbed.REDIS_PORT, settings), arguments));
         awaitPing(machine);
     }
 

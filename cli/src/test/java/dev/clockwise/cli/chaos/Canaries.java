@@ -2,7 +2,7 @@ package dev.clockwise.cli.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.trial.Replies;
+import dev.clockwise.cli.trial.RespCalls;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
@@ -23,7 +23,7 @@ final class Canaries {
     static List<String> check(Machine router, Backend.Guarantees guarantees) throws IOException {
         List<String> replies = pipeline(router, key -> "GET " + key);
         List<String> lost = IntStream.range(0, KEYS.size())
-                .filter(i -> !Replies.flat(replies.get(i)).equals(List.of(KEYS.get(i))))
+                .filter(i -> !RespCalls.flatten(replies.get(i)).equals(List.of(KEYS.get(i))))
                 .filter(i -> !guarantees.mayLoseKey(KEYS.get(i)))
                 .mapToObj(i -> KEYS.get(i) + " is " + replies.get(i).strip())
                 .toList();
@@ -35,7 +35,7 @@ final class Canaries {
 
     private static List<String> pipeline(Machine router, UnaryOperator<String> command) throws IOException {
         try (TestClient client = Testbed.connect(router)) {
-            return Replies.callAll(client, KEYS.stream().map(command).toList());
+            return RespCalls.callAll(client, KEYS.stream().map(command).toList());
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.clockwise.cli.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.clockwise.cli.trial.Program;
+import dev.clockwise.cli.trial.ChildProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -29,7 +29,7 @@ record Certificate(Path certificate, Path key, SSLContext context) {
         String addresses = IntStream.range(0, VirtualNetwork.MAX_ADDRESSES)
                 .mapToObj(index -> "ip:" + VirtualNetwork.address(index))
                 .collect(Collectors.joining(","));
-        List<String> keytool = Program.with(
+        List<String> keytool = ChildProcess.withArguments(
                 List.of(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.chaos;
 
 import dev.clockwise.Topology;
-import dev.clockwise.cli.trial.Replies;
+import dev.clockwise.cli.trial.RespCalls;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
@@ -44,7 +44,7 @@ final class ClusterBackend extends Backend {
         }
         for (int i = 0; i < SHARDS; i++) {
             Machine replica = servers.get(SHARDS + (i + 1) % SHARDS); // in another zone than its primary
-            String id = Replies.flat(testbed.callServer(servers.get(i), "CLUSTER MYID"))
+            String id = RespCalls.flatten(testbed.callServer(servers.get(i), "CLUSTER MYID"))
                     .get(0);
             Testbed.await(
                     replica.toString(),

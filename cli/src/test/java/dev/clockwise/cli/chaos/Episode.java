@@ -2,7 +2,7 @@ package dev.clockwise.cli.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.trial.Ledger;
+import dev.clockwise.cli.trial.DurabilityWorkload;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
@@ -64,15 +64,15 @@ final class Episode {
         awaitService();
         resetData();
         Machine router = testbed.routers.get(0);
-        Ledger ledger = new Ledger(
+        DurabilityWorkload durabilityWorkload = new DurabilityWorkload(
                 IntStream.range(0, testbed.routers.size()).boxed().toList(),
                 index -> Testbed.connect(testbed.routers.get(index)),
                 Duration.ofMillis(100));
         AppendWorkload appends = new AppendWorkload(testbed.routers);
         failedRequests = appends::failures;
         try (appends;
-                ledger) {
-            ledger.start();
+                durabilityWorkload) {
+            durabilityWorkload.start();
             Thread.sleep(1000); // some writes precede the faults
             script.run(this);
             endMove();
@@ -92,10 +92,10 @@ final class Episode {
         boolean mayLoseWrites = Canaries.KEYS.stream().anyMatch(guarantees::mayLoseWrites);
         try {
             if (!mayLoseWrites) {
-                ledger.verify(0);
+                durabilityWorkload.verify(0);
             }
         } catch (AssertionError e) {
-            violations.add("the ledger differs: " + e.getMessage());
+            violations.add("the durability check failed: " + e.getMessage());
         }
         return appends + ", " + (history.size() - 1) + " versions" + (mayLoseWrites ? ", some loss permitted" : "");
     }

@@ -1,6 +1,6 @@
 package dev.clockwise.cli.chaos;
 
-import dev.clockwise.cli.trial.Replies;
+import dev.clockwise.cli.trial.RespCalls;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
@@ -94,7 +94,7 @@ final class HealthCheck {
                 .mapToObj(command::formatted)
                 .toList();
         try (TestClient client = Testbed.connect(router)) {
-            return (double) Replies.callAll(client, commands).stream()
+            return (double) RespCalls.callAll(client, commands).stream()
                             .filter(reply -> !reply.startsWith("-"))
                             .count()
                     / PROBES;

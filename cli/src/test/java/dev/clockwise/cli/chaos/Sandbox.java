@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.cli.ClockwiseJvm;
 import dev.clockwise.cli.trial.BaselineRelease;
-import dev.clockwise.cli.trial.Program;
+import dev.clockwise.cli.trial.ChildProcess;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.testkit.Peer;
 import java.io.IOException;
@@ -47,9 +47,10 @@ final class Sandbox {
         Files.write(
                 directory.resolve(Testbed.ROUTER_COMMAND_FILE),
                 options.lastRelease() ? BaselineRelease.command() : clockwise);
-        List<String> command =
-                Program.java(ChaosRun.class, "-Dchaos.directory=" + directory, "-Dchaos.server=" + server.path());
-        Process process = isolated(Program.with(command, options.toString().split(" ", -1)))
+        List<String> command = ChildProcess.javaCommand(
+                ChaosRun.class, "-Dchaos.directory=" + directory, "-Dchaos.server=" + server.path());
+        Process process = isolated(
+                        ChildProcess.withArguments(command, options.toString().split(" ", -1)))
                 .start();
         try {
             StringBuilder output = new StringBuilder();

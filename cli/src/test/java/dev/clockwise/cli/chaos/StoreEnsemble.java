@@ -1,6 +1,6 @@
 package dev.clockwise.cli.chaos;
 
-import dev.clockwise.cli.trial.Program;
+import dev.clockwise.cli.trial.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class StoreEnsemble {
                 "--initial-cluster=" + join(each -> each + "=http://" + each.address() + ":2380", ","));
         Secrets secrets = testbed.secrets; // etcd reads the files for each handshake
         return tls
-                ? Program.with(
+                ? ChildProcess.withArguments(
                         command, "--cert-file=" + secrets.file("tls.crt"), "--key-file=" + secrets.file("tls.key"))
                 : command;
     }
@@ -63,8 +63,8 @@ final class StoreEnsemble {
                 """.formatted(
                 member.file(""),
                 join(each -> "server." + (members.indexOf(each) + 1) + "=" + each.address() + ":2888:3888", "\n")));
-        return Program.with(
-                Program.java(QuorumPeerMain.class, "-Dzookeeper.preAllocSize=1024"),
+        return ChildProcess.withArguments(
+                ChildProcess.javaCommand(QuorumPeerMain.class, "-Dzookeeper.preAllocSize=1024"),
                 member.file("zoo.cfg").toString());
     }
 

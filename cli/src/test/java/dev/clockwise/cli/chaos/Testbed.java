@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.util.Objects.requireNonNull;
 
 import dev.clockwise.Topology;
-import dev.clockwise.cli.trial.Program;
+import dev.clockwise.cli.trial.ChildProcess;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
@@ -117,7 +117,7 @@ final class Testbed {
         for (String zone : ZONES.subList(0, routerCount)) {
             Machine router = addMachine("router-" + zone, zone);
             writeServerDocument(router);
-            router.start(Program.with(readCommand(ROUTER_COMMAND_FILE), "up", "-c", "server.yaml"));
+            router.start(ChildProcess.withArguments(readCommand(ROUTER_COMMAND_FILE), "up", "-c", "server.yaml"));
             routers.add(router);
         }
         for (Machine router : routers) {
@@ -251,18 +251,18 @@ final class Testbed {
 
     /** Returns the arguments that point a verb at the store and let it connect to the servers. */
     List<String> fleetArguments(String verb, String... more) {
-        List<String> arguments = Program.with(List.of(verb, "-t", store.uri()), more);
+        List<String> arguments = ChildProcess.withArguments(List.of(verb, "-t", store.uri()), more);
         if (!options.lastRelease()) {
             for (String prefix :
                     backend instanceof SentinelBackend ? List.of("--nodes", "--sentinel") : List.of("--nodes")) {
-                arguments = Program.with(
+                arguments = ChildProcess.withArguments(
                         arguments,
                         prefix + "-user=" + Secrets.USER,
                         prefix + "-password-file=" + secrets.file("password"));
             }
         }
         return options.usesTls()
-                ? Program.with(
+                ? ChildProcess.withArguments(
                         arguments,
                         "--nodes-ca=" + secrets.file("ca.crt"),
                         "--nodes-certificate=" + secrets.file("tls.crt"),

@@ -7,7 +7,7 @@
  * heals them, and checks eight invariants:
  *
  * <ol>
- *   <li>Histories meet the guarantees of the {@code Backend} ({@code AppendWorkload}, {@code Ledger}).
+ *   <li>Histories meet the guarantees of the {@code Backend} ({@code AppendWorkload}, {@code DurabilityWorkload}).
  *   <li>Service returns without an operator, unless the manual requires one ({@code Episode}).
  *   <li>Each failover rests on current evidence ({@code FailoverCheck}).
  *   <li>Health matches probes ({@code HealthCheck}).

@@ -20,13 +20,13 @@ public final class BaselineRelease {
         return build();
     }
 
-    /** Returns the command that runs release 1.0.0, which knows neither outage records nor moves into a cluster. */
+    /** Returns the command that runs release 1.0.0, which supports neither outage records nor moves into a cluster. */
     static List<String> commandOfFirstRelease() throws IOException, InterruptedException {
         return build(RELEASE_1_0_COMMIT);
     }
 
     private static List<String> build(String... arguments) throws IOException, InterruptedException {
-        Process build = new ProcessBuilder(Program.with(List.of("../.ci/build-baseline"), arguments))
+        Process build = new ProcessBuilder(ChildProcess.withArguments(List.of("../.ci/build-baseline"), arguments))
                 .redirectErrorStream(true)
                 .start();
         List<String> output = build.inputReader(UTF_8).lines().toList();
@@ -34,6 +34,6 @@ public final class BaselineRelease {
         String lastLine =
                 output.get(output.size() - 1).replace("\u001b[0m", ""); // Maven ends its output with a colour reset
         Path jar = Path.of(lastLine, "clockwise.jar");
-        return Program.java(jar.toString(), Clockwise.class);
+        return ChildProcess.javaCommand(jar.toString(), Clockwise.class);
     }
 }

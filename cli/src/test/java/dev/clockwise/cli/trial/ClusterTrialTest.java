@@ -18,13 +18,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node joins a real cluster, leaves and returns under checked traffic, while the mover's process is killed mid-move. */
+/**
+ * Adds a node to a real Redis Cluster, removes it and adds it again, while clients check every reply. The mover is
+ * killed during each move, or the source nodes fail over.
+ */
 @Tag("long")
 class ClusterTrialTest {
     private static final String ADD = "--add";
     private static final String REMOVE = "--remove";
-    private static final String BY_KEY = "moving slot by slot";
-    private static final String ATOMIC = "moving slot ranges";
+    private static final String SLOT_BY_SLOT_MESSAGE = "moving slot by slot";
+    private static final String ATOMIC_MIGRATION_MESSAGE = "moving slot ranges";
 
     /** Before a kill, the test waits for a random number of slots to move, up to this one. */
     private static final int MAX_SLOTS_TO_AWAIT = 20;
@@ -37,9 +40,9 @@ class ClusterTrialTest {
 
     @Test
     void movesASmallShareOfSlots() throws Exception {
-        trial(
+        moveWithMoverKills(
                 RedisServer.version(),
-                RedisServer.version().isAtLeast(8, 4) ? ATOMIC : BY_KEY,
+                RedisServer.version().isAtLeast(8, 4) ? ATOMIC_MIGRATION_MESSAGE : SLOT_BY_SLOT_MESSAGE,
                 0,
                 "0.04",
                 1,
@@ -50,20 +53,20 @@ class ClusterTrialTest {
 
     @Test
     void movesASmallShareOnRedis8() throws Exception {
-        trial(OtherServers.redis8(), ATOMIC, 0, "0.04", 1, ADD);
+        moveWithMoverKills(OtherServers.redis8(), ATOMIC_MIGRATION_MESSAGE, 0, "0.04", 1, ADD);
     }
 
     @Test
     void movesASmallShareOnValkey() throws Exception {
-        trial(OtherServers.valkey(), ATOMIC, 0, "0.04", 1, ADD);
+        moveWithMoverKills(OtherServers.valkey(), ATOMIC_MIGRATION_MESSAGE, 0, "0.04", 1, ADD);
     }
 
     @Test
     @Tag("exhaustive")
     void movesAFullShareOfSlots() throws Exception {
-        trial(
+        moveWithMoverKills(
                 RedisServer.version(),
-                RedisServer.version().isAtLeast(8, 4) ? ATOMIC : BY_KEY,
+                RedisServer.version().isAtLeast(8, 4) ? ATOMIC_MIGRATION_MESSAGE : SLOT_BY_SLOT_MESSAGE,
                 1,
                 "1",
                 8,
@@ -75,57 +78,59 @@ class ClusterTrialTest {
     @Test
     @Tag("exhaustive")
     void movesAFullShareOnRedis8() throws Exception {
-        trial(OtherServers.redis8(), ATOMIC, 1, "1", 8, ADD, REMOVE, ADD);
+        moveWithMoverKills(OtherServers.redis8(), ATOMIC_MIGRATION_MESSAGE, 1, "1", 8, ADD, REMOVE, ADD);
     }
 
     @Test
     @Tag("exhaustive")
     void movesAFullShareOnValkey() throws Exception {
-        trial(OtherServers.valkey(), ATOMIC, 1, "1", 8, ADD, REMOVE, ADD);
+        moveWithMoverKills(OtherServers.valkey(), ATOMIC_MIGRATION_MESSAGE, 1, "1", 8, ADD, REMOVE, ADD);
     }
 
     @Test
     @Tag("exhaustive")
-    void aSourceFailsOverDuringAShareOnRedis8() throws Exception {
-        failOverASource(OtherServers.redis8());
+    void moveSurvivesSourceFailoversOnRedis8() throws Exception {
+        failOverSourcesDuringMove(OtherServers.redis8());
     }
 
     @Test
     @Tag("exhaustive")
-    void aSourceFailsOverDuringAShareOnValkey() throws Exception {
-        failOverASource(OtherServers.valkey());
+    void moveSurvivesSourceFailoversOnValkey() throws Exception {
+        failOverSourcesDuringMove(OtherServers.valkey());
     }
 
-    /** Each source in turn gives way to its replica, while the servers move ranges themselves. */
-    private static void failOverASource(RedisBinary binary) throws Exception {
-        try (Site site = new Site()) {
-            LocalCluster cluster = site.own(LocalCluster.start(binary, 3, 1, "--cluster-node-timeout", "15000"));
-            LocalRedis joiner = cluster.startSpare();
-            ClusterTraffic traffic = site.own(new ClusterTraffic(cluster.name(), 5000));
-            Program move = site.startMove(cluster.name(), ADD, ClusterNodes.server(joiner), "--throttle", "50keys/s");
-            move.awaitLine(ATOMIC);
+    /** Fails over each source node in turn while the servers run atomic slot migrations. */
+    private static void failOverSourcesDuringMove(RedisBinary binary) throws Exception {
+        try (Deployment deployment = new Deployment()) {
+            LocalCluster cluster =
+                    deployment.register(LocalCluster.start(binary, 3, 1, "--cluster-node-timeout", "15000"));
+            LocalRedis newNode = cluster.startSpare();
+            ClusterWorkload workload = deployment.register(new ClusterWorkload(cluster.name(), 5000));
+            ChildProcess move =
+                    deployment.startMove(cluster.name(), ADD, ClusterNodes.server(newNode), "--throttle", "50keys/s");
+            move.awaitLine(ATOMIC_MIGRATION_MESSAGE);
             for (LocalRedis replica : cluster.replicas()) {
-                int slotsBefore = slotsOf(joiner);
+                int slotsBefore = slotCount(newNode);
                 assertThat(ClusterNodes.ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK");
                 ClusterNodes.until(
                         "the replica is promoted, or the move gets ahead",
-                        () -> isPrimary(replica) || slotsOf(joiner) - slotsBefore > MAX_SLOTS_PER_FAILOVER);
+                        () -> isPrimary(replica) || slotCount(newNode) - slotsBefore > MAX_SLOTS_PER_FAILOVER);
                 if (!isPrimary(replica)) {
                     move.signal("STOP");
                     ClusterNodes.until("the replica is promoted", () -> isPrimary(replica));
                     move.signal("CONT");
                 }
             }
-            assertThat(slotsOf(joiner)).as("the move goes on").isLessThan(ClusterView.SLOTS / 4);
+            assertThat(slotCount(newNode)).as("the move is still in progress").isLessThan(ClusterView.SLOTS / 4);
             move.awaitSuccess();
 
-            List<LocalRedis> primaries = Stream.concat(cluster.replicas().stream(), Stream.of(joiner))
+            List<LocalRedis> primaries = Stream.concat(cluster.replicas().stream(), Stream.of(newNode))
                     .toList();
             ClusterNodes.assertAgree(Stream.concat(primaries.stream(), cluster.primaries().stream())
                     .toList());
-            assertThat(slotsOf(joiner)).isEqualTo(ClusterView.SLOTS / 4);
-            int keys = traffic.finish();
-            assertThat(keysAt(primaries)).isEqualTo(keys);
+            assertThat(slotCount(newNode)).isEqualTo(ClusterView.SLOTS / 4);
+            int keys = workload.stopAndVerify();
+            assertThat(totalKeyCount(primaries)).isEqualTo(keys);
         }
     }
 
@@ -138,72 +143,87 @@ class ClusterTrialTest {
         return ClusterNodes.askAll(node, List.of("CLUSTER GETSLOTMIGRATIONS", "CLUSTER MIGRATION STATUS ALL"));
     }
 
-    private static int slotsOf(LocalRedis node) {
+    private static int slotCount(LocalRedis node) {
         return ClusterNodes.view(node).self().slotCount();
     }
 
-    private static int keysAt(List<LocalRedis> primaries) {
+    private static int totalKeyCount(List<LocalRedis> primaries) {
         return primaries.stream()
                 .mapToInt(primary -> Integer.parseInt(ClusterNodes.ask(primary, "DBSIZE")))
                 .sum();
     }
 
-    private void trial(RedisBinary binary, String driver, int replicas, String weight, int kills, String... changes)
+    /**
+     * Applies each change to a cluster of three primaries. The mover is killed {@code killsPerChange} times before it
+     * is allowed to finish.
+     *
+     * @param progressMessage what the mover prints when it starts to transfer slots
+     * @param weight the weight of the added node; the other nodes have weight 1
+     */
+    private void moveWithMoverKills(
+            RedisBinary binary,
+            String progressMessage,
+            int replicas,
+            String weight,
+            int killsPerChange,
+            String... changes)
             throws Exception {
-        try (Site site = new Site()) {
-            LocalCluster cluster = site.own(LocalCluster.start(binary, 3, replicas, "--cluster-node-timeout", "15000"));
-            LocalRedis joiner = cluster.startSpare();
-            List<LocalRedis> others = Stream.concat(cluster.primaries().stream(), cluster.replicas().stream())
+        try (Deployment deployment = new Deployment()) {
+            LocalCluster cluster =
+                    deployment.register(LocalCluster.start(binary, 3, replicas, "--cluster-node-timeout", "15000"));
+            LocalRedis newNode = cluster.startSpare();
+            List<LocalRedis> originalNodes = Stream.concat(cluster.primaries().stream(), cluster.replicas().stream())
                     .toList();
-            List<LocalRedis> all =
-                    Stream.concat(others.stream(), Stream.of(joiner)).toList();
-            ClusterTraffic traffic = site.own(new ClusterTraffic(cluster.name(), replicas == 0 ? 1000 : 5000));
+            List<LocalRedis> allNodes =
+                    Stream.concat(originalNodes.stream(), Stream.of(newNode)).toList();
+            ClusterWorkload workload =
+                    deployment.register(new ClusterWorkload(cluster.name(), replicas == 0 ? 1000 : 5000));
             byte[] library =
                     "#!lua name=lib\nredis.register_function('answer', function() return 42 end)".getBytes(UTF_8);
             for (LocalRedis primary : binary.isAtLeast(7, 0) ? cluster.primaries() : List.<LocalRedis>of()) {
-                try (TestClient talk = Replies.connect(primary.port())) {
-                    talk.call("FUNCTION".getBytes(UTF_8), "LOAD".getBytes(UTF_8), library);
+                try (TestClient client = RespCalls.connect(primary.port())) {
+                    client.call("FUNCTION".getBytes(UTF_8), "LOAD".getBytes(UTF_8), library);
                 }
             }
             for (String change : changes) {
                 boolean joins = change.equals(ADD);
-                String node = ClusterNodes.server(joiner) + (joins ? "=" + weight : "");
-                double share = joins ? Double.parseDouble(weight) : 0;
-                double goal = ClusterView.SLOTS * share / (3 + share);
-                for (int kill = 0; kill < kills; kill++) {
-                    int slotsBefore = slotsOf(joiner);
-                    List<String> migrationsBefore = atomicMigrationsOf(joiner);
+                String node = ClusterNodes.server(newNode) + (joins ? "=" + weight : "");
+                double newNodeWeight = joins ? Double.parseDouble(weight) : 0;
+                double expectedSlots = ClusterView.SLOTS * newNodeWeight / (3 + newNodeWeight);
+                for (int kill = 0; kill < killsPerChange; kill++) {
+                    int slotsBefore = slotCount(newNode);
+                    List<String> migrationsBefore = atomicMigrationsOf(newNode);
                     // At this rate the keys that remain would take many times longer than the wait below.
-                    Program move = site.startMove(
+                    ChildProcess move = deployment.startMove(
                             cluster.name(), change, node, "--throttle", replicas == 0 ? "1keys/s" : "20keys/s");
                     // Kills alternate between the middle of a transfer and the mover's first step, such as a join.
                     if (kill % 2 == 0) {
                         int slots = 1 + random.nextInt(MAX_SLOTS_TO_AWAIT);
-                        move.awaitLine(driver);
+                        move.awaitLine(progressMessage);
                         ClusterNodes.until(
                                 "slots move, or an atomic migration starts",
-                                () -> Math.abs(slotsOf(joiner) - slotsBefore) >= slots
-                                        || !atomicMigrationsOf(joiner).equals(migrationsBefore)
+                                () -> Math.abs(slotCount(newNode) - slotsBefore) >= slots
+                                        || !atomicMigrationsOf(newNode).equals(migrationsBefore)
                                         || !move.isAlive());
                         assertThat(move.isAlive()).as("%s is running", move).isTrue();
                     } else {
-                        move.awaitLine(".* (joins|leaves) |closing|" + driver);
+                        move.awaitLine(".* (joins|leaves) |closing|" + progressMessage);
                     }
                     move.kill();
-                    assertThat((double) slotsOf(joiner))
+                    assertThat((double) slotCount(newNode))
                             .as("slots remain to be moved after the kill, seed %d", seed)
-                            .isNotCloseTo(goal, within(1.0));
+                            .isNotCloseTo(expectedSlots, within(1.0));
                 }
-                site.startMove(cluster.name(), change, node).awaitSuccess();
-                ClusterNodes.assertAgree(joins ? all : others);
-                assertThat((double) slotsOf(joiner)).as("seed %d", seed).isCloseTo(goal, within(1.0));
+                deployment.startMove(cluster.name(), change, node).awaitSuccess();
+                ClusterNodes.assertAgree(joins ? allNodes : originalNodes);
+                assertThat((double) slotCount(newNode)).as("seed %d", seed).isCloseTo(expectedSlots, within(1.0));
             }
-            int keys = traffic.finish();
-            List<LocalRedis> primaries = Stream.concat(cluster.primaries().stream(), Stream.of(joiner))
+            int keys = workload.stopAndVerify();
+            List<LocalRedis> primaries = Stream.concat(cluster.primaries().stream(), Stream.of(newNode))
                     .toList();
-            assertThat(keysAt(primaries)).isEqualTo(keys);
+            assertThat(totalKeyCount(primaries)).isEqualTo(keys);
             if (binary.isAtLeast(7, 0)) {
-                assertThat(ClusterNodes.ask(joiner, "FCALL answer 0")).isEqualTo("42");
+                assertThat(ClusterNodes.ask(newNode, "FCALL answer 0")).isEqualTo("42");
             }
         }
     }

@@ -18,132 +18,136 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real software with the settings of docs/reference/frameworks.md, during a move. A script runs one round for each line of its
- * input. It then prints "ok", or ends with an error.
+ * Runs real client frameworks during a move, with the settings that docs/reference/frameworks.md recommends.
+ *
+ * <p>The workloads are scripts in this package's resources. For each line on standard input, a script runs one round of
+ * checked operations and prints "ok". It exits if a check fails.
  */
 @Tag("long")
 class FrameworksTrialTest {
 
-    private GrowingFleet fleet = new GrowingFleet(Path.of(""));
+    private FrameworkFixture fixture = new FrameworkFixture(Path.of(""));
 
     @BeforeEach
-    void prepare(@TempDir Path temporary) {
-        fleet = new GrowingFleet(temporary);
+    void setUp(@TempDir Path directory) {
+        fixture = new FrameworkFixture(directory);
     }
 
     @AfterEach
-    void end() {
-        fleet.close();
+    void tearDown() {
+        fixture.close();
     }
 
     @Test
-    void redisPy() throws Throwable {
+    void redisPyPipelinesWorkDuringMove() throws Throwable {
         Peer.python("redis").require();
-        fleet.start("redis-py's `pipeline()`", "transactions: split");
-        fleet.growDuring(python("pipelines.py"), "KEYS count:*");
+        fixture.start("redis-py's `pipeline()`", "transactions: split");
+        fixture.addNodeWhileRunning(startPythonWorkload("pipelines.py"), "KEYS count:*");
     }
 
     @Test
     @Tag("exhaustive")
-    void djangoRedis() throws Throwable {
+    void djangoCacheWorksDuringMove() throws Throwable {
         Peer.python("django_redis").require();
-        fleet.start("django-redis", "transactions: split");
-        fleet.growDuring(python("django_cache.py"), "KEYS *page:*");
+        fixture.start("django-redis", "transactions: split");
+        fixture.addNodeWhileRunning(startPythonWorkload("django_cache.py"), "KEYS *page:*");
     }
 
     @Test
     @Tag("exhaustive")
-    void celery() throws Throwable {
+    void celeryTasksRunOnceDuringMove() throws Throwable {
         Peer.python("celery").require();
-        fleet.start("Celery", "tagPrefixes: [\"celery:\", \"celery-taskset-meta-\"]");
-        fleet.growDuring(python("celery_tasks.py"), "KEYS celery:*");
+        fixture.start("Celery", "tagPrefixes: [\"celery:\", \"celery-taskset-meta-\"]");
+        fixture.addNodeWhileRunning(startPythonWorkload("celery_tasks.py"), "KEYS celery:*");
     }
 
     @Test
     @Tag("exhaustive")
-    void bullMq() throws Throwable {
-        String modules = modules("bullmq", "ioredis");
-        fleet.start("BullMQ", "tagPrefixes: [\"bull:\"]");
-        fleet.growDuring(node("bullmq-jobs.js", modules), "KEYS bull:*");
+    void bullMqJobsRunOnceDuringMove() throws Throwable {
+        String nodePath = nodePathFor("bullmq", "ioredis");
+        fixture.start("BullMQ", "tagPrefixes: [\"bull:\"]");
+        fixture.addNodeWhileRunning(startNodeWorkload("bullmq-jobs.js", nodePath), "KEYS bull:*");
     }
 
     @Test
     void bullMqKeepsItsAcknowledgedJobsThroughACrash() throws Throwable {
-        String modules = modules("bullmq", "ioredis");
-        fleet.start("BullMQ", "tagPrefixes: [\"bull:\"]");
-        fleet.replicate();
-        Program jobs = run(
+        String nodePath = nodePathFor("bullmq", "ioredis");
+        fixture.start("BullMQ", "tagPrefixes: [\"bull:\"]");
+        fixture.enableReplication();
+        ChildProcess jobs = startScript(
                 "bullmq-crash.js",
                 "env",
-                "NODE_PATH=" + modules,
+                "NODE_PATH=" + nodePath,
                 Peer.named("node").require().toString());
         jobs.awaitLine("ready$");
 
-        fleet.killOwnerOf("bull:mail:id");
+        fixture.killOwnerOf("bull:mail:id");
 
-        jobs.report("check");
+        jobs.writeLine("check");
         jobs.awaitLine("ok$");
     }
 
     @Test
     @Tag("exhaustive")
-    void socketIo() throws Throwable {
-        String modules = modules("socket.io", "socket.io-client", "@socket.io/redis-adapter", "ioredis");
-        fleet.start("socket.io with its Redis adapter", "subscribers: exact");
-        fleet.growDuring(node("socket-io.js", modules), "PUBSUB CHANNELS socket.io-request*");
+    void socketIoBroadcastsArriveOnceDuringMove() throws Throwable {
+        String nodePath = nodePathFor("socket.io", "socket.io-client", "@socket.io/redis-adapter", "ioredis");
+        fixture.start("socket.io with its Redis adapter", "subscribers: exact");
+        fixture.addNodeWhileRunning(startNodeWorkload("socket-io.js", nodePath), "PUBSUB CHANNELS socket.io-request*");
     }
 
     @Test
     @Tag("exhaustive")
-    void bigKeysOfRedisCli8() throws Throwable {
+    void redisCliFindsBigKeysDuringMove() throws Throwable {
         String cli = OtherServers.redis8().path().resolveSibling("redis-cli").toString();
-        fleet.start("`redis-cli --bigkeys`");
-        try (TestClient client = new TestClient(fleet.port())) {
+        fixture.start("`redis-cli --bigkeys`");
+        try (TestClient client = new TestClient(fixture.port())) {
             assertThat(client.call("RPUSH big:list" + " x".repeat(500))).isEqualTo(":500\r\n");
             assertThat(client.call("SET big:string " + "x".repeat(9000))).startsWith("+OK");
         }
-        List<String> command = List.of(cli, "-h", "127.0.0.1", "-p", "" + fleet.port(), "--bigkeys");
-        fleet.growDuring(
-                () -> assertThat(fleet.run("redis-cli", command).awaitSuccess())
+        List<String> command = List.of(cli, "-h", "127.0.0.1", "-p", "" + fixture.port(), "--bigkeys");
+        fixture.addNodeWhileRunning(
+                () -> assertThat(fixture.startProcess("redis-cli", command).awaitSuccess())
                         .containsPattern("Biggest +list found \"big:list\" has 500 items")
                         .containsPattern("Biggest +string found \"big:string\" has 9000 bytes"),
                 "KEYS big:*");
     }
 
-    /** The NODE_PATH that has these packages. */
-    private static String modules(String... names) {
-        List<String> folders = new ArrayList<>();
+    /** Returns a NODE_PATH that contains the given packages. */
+    private static String nodePathFor(String... names) {
+        List<String> directories = new ArrayList<>();
         for (String name : names) {
             String path = Peer.module(name).require().toString();
-            folders.add(path.substring(0, path.length() - name.length()));
+            directories.add(path.substring(0, path.length() - name.length()));
         }
-        return String.join(File.pathSeparator, folders);
+        return String.join(File.pathSeparator, directories);
     }
 
-    private Executable python(String script) throws Exception {
-        return rounds(script, "/usr/bin/python3", "-B");
+    private Executable startPythonWorkload(String script) throws Exception {
+        return startWorkload(script, "/usr/bin/python3", "-B");
     }
 
-    private Executable node(String script, String modules) throws Exception {
-        return rounds(
+    private Executable startNodeWorkload(String script, String nodePath) throws Exception {
+        return startWorkload(
                 script,
                 "env",
-                "NODE_PATH=" + modules,
+                "NODE_PATH=" + nodePath,
                 Peer.named("node").require().toString());
     }
 
-    private Program run(String script, String... interpreter) throws Exception {
+    private ChildProcess startScript(String script, String... interpreter) throws Exception {
         Path file =
                 Path.of(Objects.requireNonNull(getClass().getResource(script)).toURI());
-        return fleet.run(script, Program.with(List.of(interpreter), file.toString(), "" + fleet.port()));
+        return fixture.startProcess(
+                script, ChildProcess.withArguments(List.of(interpreter), file.toString(), "" + fixture.port()));
     }
 
-    private Executable rounds(String script, String... interpreter) throws Exception {
-        Program program = run(script, interpreter);
+    /** Starts a script, and returns an action that makes it run one round. */
+    private Executable startWorkload(String script, String... interpreter) throws Exception {
+        ChildProcess process = startScript(script, interpreter);
         return () -> {
-            assertThat(program.isAlive()).as("%s", program).isTrue();
-            program.report("round");
-            program.awaitLine("ok$");
+            assertThat(process.isAlive()).as("%s", process).isTrue();
+            process.writeLine("round");
+            process.awaitLine("ok$");
         };
     }
 }

@@ -30,23 +30,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 @SuppressWarnings("NullAway.Init")
 class IntoClusterTrialTest {
-    private static final String SETTINGS = ", timeouts: { connect: 60s, reply: 60s }";
+    private static final String ROUTER_SETTINGS = ", timeouts: { connect: 60s, reply: 60s }";
 
-    private final Model model = new Model(4000);
-    private final List<Site.Router> routers = new ArrayList<>();
-    private final List<Traffic> traffic = new ArrayList<>();
-    private Site site;
+    private final KeyspaceModel model = new KeyspaceModel(4000);
+    private final List<Deployment.Router> routers = new ArrayList<>();
+    private final List<ModelWorkload> workloads = new ArrayList<>();
+    private Deployment deployment;
     private LocalCluster cluster;
-    private String store;
+    private String topologyUri;
 
     private void start(RedisBinary target, int primaries, int nodeTimeoutMillis) throws Exception {
-        site = new Site();
-        store = site.file("topology.yaml").toString();
-        site.publish(store, site.startServers(4, RedisServer.version(), "--notify-keyspace-events", "K$"));
+        deployment = new Deployment();
+        topologyUri = deployment.file("topology.yaml").toString();
+        deployment.publishInitialTopology(
+                topologyUri, deployment.startServers(4, RedisServer.version(), "--notify-keyspace-events", "K$"));
         for (int port : FreePorts.take(2)) {
-            routers.add(site.startRouter("router-" + port, port, store, SETTINGS));
+            routers.add(deployment.startRouter("router-" + port, port, topologyUri, ROUTER_SETTINGS));
         }
-        cluster = site.own(LocalCluster.start(
+        cluster = deployment.register(LocalCluster.start(
                 target,
                 primaries,
                 1,
@@ -56,21 +57,21 @@ class IntoClusterTrialTest {
                 "" + nodeTimeoutMillis));
         model.addBigKeys(4000, name -> true);
         for (int server = 0; server < 4; server++) {
-            model.fill(site.servers.get(server), site.keysOf(server, 4));
+            model.populate(deployment.servers.get(server), deployment.keysOwnedBy(server, 4));
         }
-        for (Site.Router router : routers) {
-            router.program().awaitLine("serving");
-            traffic.add(new Traffic(model, router.port(), 1000));
+        for (Deployment.Router router : routers) {
+            router.process().awaitLine("serving");
+            workloads.add(new ModelWorkload(model, router.port(), 1000));
         }
-        Traffic.awaitService(traffic);
+        ModelWorkload.awaitProgress(workloads);
     }
 
     @AfterEach
     void stop() {
-        if (site != null) {
-            site.close();
+        if (deployment != null) {
+            deployment.close();
         }
-        traffic.forEach(Traffic::close);
+        workloads.forEach(ModelWorkload::close);
     }
 
     @ParameterizedTest
@@ -78,13 +79,13 @@ class IntoClusterTrialTest {
     @SuppressWarnings("try") // the subscribers run while open
     void clientsSeeNoErrorAndLoseNothing(String server) throws Exception {
         start(binary(server), 2, 60_000);
-        try (PubSubTraffic subscribers =
-                new PubSubTraffic(routers.stream().map(Site.Router::port).toList(), model::mayRemain)) {
-            move();
-            Traffic.awaitService(traffic);
+        try (PubSubWorkload subscribers =
+                new PubSubWorkload(routers.stream().map(Deployment.Router::port).toList(), model::allowExtraKey)) {
+            runMoveCommand();
+            ModelWorkload.awaitProgress(workloads);
         }
-        verify();
-        assertThat(traffic).flatMap(Traffic::errors).isEmpty();
+        verifyRepliesAndData();
+        assertThat(workloads).flatMap(ModelWorkload::errors).isEmpty();
     }
 
     private static RedisBinary binary(String server) throws Exception {
@@ -123,40 +124,41 @@ class IntoClusterTrialTest {
         start(binary, 2, 60_000);
         for (Step step :
                 List.of(Step.CLEAN, Step.COPY, Step.COMPARE, Step.HOLD, Step.SEAL, Step.LAST_COPY, Step.SWITCH)) {
-            Program mover = startMover();
+            ChildProcess mover = startMover();
             runUntil(mover, "step " + step);
             if (step == Step.COPY) {
                 awaitFirstCopies(mover);
             }
             mover.kill();
         }
-        Traffic.awaitService(traffic); // a router ends the last hold
-        site.startMove(store, "--cancel", "--force").awaitSuccess();
+        ModelWorkload.awaitProgress(workloads); // a router releases the hold that the last mover left
+        deployment.startMove(topologyUri, "--cancel", "--force").awaitSuccess();
         assertThat(cluster.primaries())
                 .allSatisfy(primary -> assertThat(ask(primary, "DBSIZE")).isEqualTo("0"));
 
-        Program mover = startMover();
+        ChildProcess mover = startMover();
         runUntil(mover, "step SWITCH");
-        mover.report("go");
-        Program.until("the cutover", () -> !Files.readString(Path.of(store)).contains("holding"));
+        mover.writeLine("go");
+        ChildProcess.waitUntil(
+                "the cutover", () -> !Files.readString(Path.of(topologyUri)).contains("holding"));
         mover.kill();
-        move();
-        verify();
+        runMoveCommand();
+        verifyRepliesAndData();
     }
 
     private void failOverAndPauseRouter(RedisBinary binary) throws Exception {
         start(binary, 3, 3000);
-        Program mover = startMover();
+        ChildProcess mover = startMover();
         runUntil(mover, "step COPY");
         awaitFirstCopies(mover);
         cluster.primaries().get(0).process().destroyForcibly();
         runUntil(mover, "step HOLD");
-        routers.get(0).program().signal("STOP");
-        mover.report("go");
+        routers.get(0).process().signal("STOP");
+        mover.writeLine("go");
         assertThat(runUntil(mover, "done")).doesNotEndWith("attempts: 1");
-        Traffic.awaitService(traffic.subList(1, 2));
-        routers.get(0).program().signal("CONT");
-        verify();
+        ModelWorkload.awaitProgress(workloads.subList(1, 2));
+        routers.get(0).process().signal("CONT");
+        verifyRepliesAndData();
     }
 
     @Test
@@ -164,17 +166,19 @@ class IntoClusterTrialTest {
     void oldReleaseIsRefusedAndCannotWriteAfterAForcedCutover() throws Exception {
         List<String> baseline = BaselineRelease.commandOfFirstRelease();
         start(RedisServer.version(), 1, 60_000);
-        Site.Router old = site.startRouter(baseline, "old", FreePorts.take(), store, "");
-        old.program().awaitLine("serving");
-        TestClient client = site.own(new TestClient(old.port()));
-        model.mayRemain("k");
+        Deployment.Router oldRouter = deployment.startRouter(baseline, "old", FreePorts.take(), topologyUri, "");
+        oldRouter.process().awaitLine("serving");
+        TestClient client = deployment.register(new TestClient(oldRouter.port()));
+        model.allowExtraKey("k");
         assertThat(client.call("SET k before")).isEqualTo("+OK\r\n");
-        assertThat(site.startClockwise("move", store, cluster.name(), "--yes").awaitLine("refused"))
+        assertThat(deployment
+                        .startClockwise("move", topologyUri, cluster.name(), "--yes")
+                        .awaitLine("refused"))
                 .contains("clockwise-old-");
 
         runUntil(startMover(), "done"); // skips the preflight, as if the router had started after it
         assertThat(client.call("SET k after")).startsWith("-");
-        for (RedisServer source : site.servers) {
+        for (RedisServer source : deployment.servers) {
             try (TestClient direct = source.connect()) {
                 direct.call("DEL clockwise:fence");
             }
@@ -182,53 +186,56 @@ class IntoClusterTrialTest {
         Awaitility.await()
                 .during(Duration.ofSeconds(3))
                 .until(() -> client.call("SET k after").startsWith("-"));
-        for (RedisServer source : site.servers) {
+        for (RedisServer source : deployment.servers) {
             try (TestClient direct = source.connect()) {
                 assertThat(direct.call("GET k")).doesNotContain("after");
             }
         }
         assertThat(ask(cluster.primaries().get(0), "GET k")).isEqualTo("before");
-        verify();
+        verifyRepliesAndData();
     }
 
-    private void move() throws Exception {
-        site.startClockwise("move", store, cluster.name(), "--yes", "--patience", "10")
+    private void runMoveCommand() throws Exception {
+        deployment
+                .startClockwise("move", topologyUri, cluster.name(), "--yes", "--patience", "10")
                 .awaitSuccess();
     }
 
-    private Program startMover() throws IOException {
-        Program mover =
-                site.start("mover", Program.with(Program.java(SteppedMover.class), "mover", store, cluster.name()));
-        mover.report("5 PT1S");
+    private ChildProcess startMover() throws IOException {
+        ChildProcess mover = deployment.startProcess(
+                "mover",
+                ChildProcess.withArguments(
+                        ChildProcess.javaCommand(SteppedMover.class), "mover", topologyUri, cluster.name()));
+        mover.writeLine("5 PT1S");
         return mover;
     }
 
-    private void awaitFirstCopies(Program mover) throws IOException {
-        mover.report("go");
-        Program.until(
+    private void awaitFirstCopies(ChildProcess mover) throws IOException {
+        mover.writeLine("go");
+        ChildProcess.waitUntil(
                 "the first copies", () -> Long.parseLong(ask(cluster.primaries().get(0), "DBSIZE")) > 10);
     }
 
     /** Lets the mover run until it prints a line with the given prefix, and returns that line. */
-    private String runUntil(Program mover, String prefix) throws Exception {
+    private String runUntil(ChildProcess mover, String prefix) throws Exception {
         while (true) {
             String line = mover.awaitLine("(step|done|undone) ");
             if (line.startsWith(prefix)) {
                 return line;
             }
-            assertThat(line).as("%s", site).startsWith("step");
-            mover.report("go");
+            assertThat(line).as("%s", deployment).startsWith("step");
+            mover.writeLine("go");
         }
     }
 
     /** Checks all replies and all keys. The old servers are stopped first, so the keys must come from the cluster. */
-    private void verify() throws IOException {
-        Traffic.awaitService(traffic);
-        site.servers.forEach(RedisServer::close);
-        Traffic.awaitService(traffic);
-        traffic.forEach(Traffic::close);
-        assertThat(traffic).flatMap(Traffic::wrongs).isEmpty();
-        for (Site.Router router : routers) {
+    private void verifyRepliesAndData() throws IOException {
+        ModelWorkload.awaitProgress(workloads);
+        deployment.servers.forEach(RedisServer::close);
+        ModelWorkload.awaitProgress(workloads);
+        workloads.forEach(ModelWorkload::close);
+        assertThat(workloads).flatMap(ModelWorkload::violations).isEmpty();
+        for (Deployment.Router router : routers) {
             assertThat(model.differences(router.port(), name -> true)).isEmpty();
         }
         assertThat(cluster.primaries())

@@ -12,43 +12,49 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The container's arguments and its server document, as a plain process. Only addresses, paths and secrets are replaced. */
+/**
+ * Runs the router of the Kubernetes example as a local process, with the manifest's arguments and configuration. Only
+ * addresses, paths and secrets are replaced.
+ */
 @Tag("long")
 class KubernetesExampleTest {
 
-    private static final Path TLS =
+    private static final Path TLS_DIRECTORY =
             Path.of("../redis/server/src/test/resources/tls").toAbsolutePath();
 
-    /** Of the password "right". */
-    private static final String HASH =
+    /** The hash of the password "right". */
+    private static final String PASSWORD_HASH =
             "pbkdf2-sha256:100000:KsHW2VIcyj/mHJcHPIcgBQ==:BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/Q=";
 
     @Test
-    void itServesAndItsProbesNeedNoToken() throws Exception {
+    void exampleServesClientsAndProbesNeedNoToken() throws Exception {
         String manifest = Files.readString(Path.of("../examples/kubernetes/routers.yaml"));
-        try (Site site = new Site()) {
-            String source = site.own(EtcdEnsemble.start(1)).storeUri("/clockwise/cache");
-            site.publish(source, site.startServers());
+        try (Deployment deployment = new Deployment()) {
+            String topologyUri = deployment.register(EtcdEnsemble.start(1)).storeUri("/clockwise/cache");
+            deployment.publishInitialTopology(topologyUri, deployment.startServers());
             List<Integer> ports = FreePorts.take(2);
-            Path document = Files.writeString(
-                    site.file("server.yaml"),
-                    found("(?s)server.yaml: \\|\n(.*?)\n---", manifest)
+            Path configFile = Files.writeString(
+                    deployment.file("server.yaml"),
+                    findAll("(?s)server.yaml: \\|\n(.*?)\n---", manifest)
                                     .get(0)
                                     .stripIndent()
                                     .replace("0.0.0.0:7070", "127.0.0.1:" + ports.get(0))
                                     .replace("0.0.0.0:7379", "127.0.0.1:" + ports.get(1))
-                                    .replaceFirst("etcd://.*", source)
-                                    .replace("/etc/clockwise-tls/tls", TLS + "/server")
+                                    .replaceFirst("etcd://.*", topologyUri)
+                                    .replace("/etc/clockwise-tls/tls", TLS_DIRECTORY + "/server")
                                     .replace("token: REPLACE", "token: a-token-of-16-characters")
-                                    .replace("password: REPLACE", "password: '" + HASH + "'")
+                                    .replace("password: REPLACE", "password: '" + PASSWORD_HASH + "'")
                             + "\n");
-            String[] arguments = found("args: \\[(.*)]", manifest)
+            String[] arguments = findAll("args: \\[(.*)]", manifest)
                     .get(0)
-                    .replace("/etc/clockwise/server.yaml", document.toString())
+                    .replace("/etc/clockwise/server.yaml", configFile.toString())
                     .split(", ", -1);
-            site.start("router", Program.with(Site.clockwise(), arguments)).awaitLine("admin on");
+            deployment
+                    .startProcess("router", ChildProcess.withArguments(Deployment.clockwiseCommand(), arguments))
+                    .awaitLine("admin on");
 
-            assertThat(site.start(
+            assertThat(deployment
+                            .startProcess(
                                     "client",
                                     List.of(
                                             Peer.named("redis-cli").require().toString(),
@@ -63,17 +69,18 @@ class KubernetesExampleTest {
                                             "n"))
                             .awaitSuccess())
                     .isEqualTo("1\n");
-            assertThat(found("httpGet: \\{ path: (\\S+),", manifest))
+            assertThat(findAll("httpGet: \\{ path: (\\S+),", manifest))
                     .hasSize(2)
-                    .allSatisfy(probe ->
-                            assertThat(get(site, ports.get(0), probe)).matches("\\{\\s*\"ok\": ?true\\s*}\\s*200\n"));
-            assertThat(get(site, ports.get(0), "/ready")).endsWith("401\n");
+                    .allSatisfy(probe -> assertThat(httpsGet(deployment, ports.get(0), probe))
+                            .matches("\\{\\s*\"ok\": ?true\\s*}\\s*200\n"));
+            assertThat(httpsGet(deployment, ports.get(0), "/ready")).endsWith("401\n");
         }
     }
 
-    /** Like the kubelet, it does not verify the certificate. */
-    private static String get(Site site, int port, String path) throws Exception {
-        return site.start(
+    /** Returns the response body followed by the status code. Like the kubelet, it does not verify the certificate. */
+    private static String httpsGet(Deployment deployment, int port, String path) throws Exception {
+        return deployment
+                .startProcess(
                         "probe",
                         List.of(
                                 Peer.named("curl").require().toString(),
@@ -86,7 +93,7 @@ class KubernetesExampleTest {
                 .awaitSuccess();
     }
 
-    private static List<String> found(String pattern, String text) {
+    private static List<String> findAll(String pattern, String text) {
         return Pattern.compile(pattern)
                 .matcher(text)
                 .results()

@@ -13,35 +13,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The judge of the trials agrees with a real server, and it finds each kind of damage. */
+/** Checks that {@link KeyspaceModel} agrees with a real Redis server, and that it detects each kind of corruption. */
 class ModelTest {
 
-    private final Model model = new Model(200);
+    private final KeyspaceModel model = new KeyspaceModel(200);
     private RedisServer server;
 
     @BeforeEach
-    void fill() throws Exception {
+    void setUp() throws Exception {
         server = RedisServer.start();
         model.addBigKeys(200, name -> true);
-        model.fill(server, name -> true);
+        model.populate(server, name -> true);
     }
 
     @AfterEach
-    void stop() {
+    void tearDown() {
         server.close();
     }
 
     @Test
     void singleRedisServerSatisfiesTheModel() throws IOException {
-        Traffic traffic = new Traffic(model, server.port(), 100_000);
-        try (traffic) {
-            Traffic.awaitService(List.of(traffic));
-            Program.until(
+        ModelWorkload workload = new ModelWorkload(model, server.port(), 100_000);
+        try (workload) {
+            ModelWorkload.awaitProgress(List.of(workload));
+            ChildProcess.waitUntil(
                     "enough commands",
-                    () -> traffic.commands() > 5000 || !traffic.wrongs().isEmpty());
+                    () -> workload.commandCount() > 5000
+                            || !workload.violations().isEmpty());
         }
-        assertThat(traffic.wrongs()).isEmpty();
-        assertThat(traffic.errors()).isEmpty();
+        assertThat(workload.violations()).isEmpty();
+        assertThat(workload.errors()).isEmpty();
         assertThat(model.differences(server, name -> true)).isEmpty();
     }
 
@@ -53,16 +54,16 @@ class ModelTest {
                 "HSET HASH:4 100000008 1", "SPOP SET:big:0", "ZINCRBY SORTED:6 1 100000013", "DEL STREAM:7",
                         "SET stray 1"
             })
-    void theLastCheckFindsDamage(String damage) throws IOException {
-        send(damage);
+    void finalCheckDetectsCorruptedKey(String corruptingCommand) throws IOException {
+        send(corruptingCommand);
         assertThat(model.differences(server, name -> true))
                 .singleElement()
                 .asString()
-                .contains(damage.split(" ", -1)[1]);
+                .contains(corruptingCommand.split(" ", -1)[1]);
     }
 
     @Test
-    void theLastCheckFindsAKeyThatStayedAtItsOldOwner() throws IOException {
+    void finalCheckDetectsKeyLeftOnPreviousOwner() throws IOException {
         assertThat(model.differences(server, name -> !name.equals("SET:5")))
                 .singleElement()
                 .asString()
@@ -71,31 +72,34 @@ class ModelTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"INCR COUNTER:0", "SET TEXT:1 100000002", "DEL HASH:4"})
-    void clientsDetectDuplicateStaleAndLostWrites(String damage) throws IOException {
-        send(damage);
-        try (Traffic traffic = new Traffic(model, server.port(), 100_000)) {
-            Program.until("the damage is found", () -> !traffic.wrongs().isEmpty());
-            assertThat(traffic.wrongs().get(0)).contains(damage.split(" ", -1)[1]);
+    void clientsDetectDuplicateStaleAndLostWrites(String corruptingCommand) throws IOException {
+        send(corruptingCommand);
+        try (ModelWorkload workload = new ModelWorkload(model, server.port(), 100_000)) {
+            ChildProcess.waitUntil(
+                    "the corruption is detected", () -> !workload.violations().isEmpty());
+            assertThat(workload.violations().get(0)).contains(corruptingCommand.split(" ", -1)[1]);
         }
     }
 
     @Test
-    void anUnknownOutcomeMayCountOnceAndARefusalNever() {
-        assertThat(IntStream.rangeClosed(0, 3).filter(count -> accepts(Key.UNKNOWN, count)))
+    void unknownWriteMayApplyOnceAndRejectedWriteMustNotApply() {
+        assertThat(IntStream.rangeClosed(0, 3).filter(value -> acceptsCounterValue(ModelKey.OUTCOME_UNKNOWN, value)))
                 .containsExactly(1, 2);
-        assertThat(IntStream.rangeClosed(0, 3).filter(count -> accepts("-NODEDOWN a", count)))
+        assertThat(IntStream.rangeClosed(0, 3).filter(value -> acceptsCounterValue("-NODEDOWN a", value)))
                 .containsExactly(1);
     }
 
-    private static boolean accepts(String replyToIncr, int count) {
-        Key key = new Key("k", Kind.COUNTER, List.of("1"));
-        assertThat(key.judge(Kind.COUNTER.add("k", "2"), replyToIncr)).isEmpty();
-        return key.judge(Kind.COUNTER.read("k"), "$1\r\n" + count + "\r\n").isEmpty();
+    /** Returns whether a counter that was 1 may have the given value after an INCR with the given reply. */
+    private static boolean acceptsCounterValue(String replyToIncr, int value) {
+        ModelKey key = new ModelKey("k", KeyType.COUNTER, List.of("1"));
+        assertThat(key.checkReply(KeyType.COUNTER.add("k", "2"), replyToIncr)).isEmpty();
+        return key.checkReply(KeyType.COUNTER.read("k"), "$1\r\n" + value + "\r\n")
+                .isEmpty();
     }
 
-    private void send(String line) throws IOException {
-        try (TestClient talk = server.connect()) {
-            assertThat(talk.call(line)).doesNotStartWith("-");
+    private void send(String command) throws IOException {
+        try (TestClient client = server.connect()) {
+            assertThat(client.call(command)).doesNotStartWith("-");
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.clockwise.cli.trial;
 
-import static dev.clockwise.cli.trial.ResultTables.cell;
-import static dev.clockwise.cli.trial.ResultTables.head;
+import static dev.clockwise.cli.trial.ResultTables.formatCell;
 import static dev.clockwise.cli.trial.ResultTables.median;
-import static dev.clockwise.cli.trial.ResultTables.row;
-import static dev.clockwise.cli.trial.ResultTables.spread;
+import static dev.clockwise.cli.trial.ResultTables.medianAndRange;
+import static dev.clockwise.cli.trial.ResultTables.printHeader;
+import static dev.clockwise.cli.trial.ResultTables.printRow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.RedisBinary;
@@ -31,343 +31,370 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** The parts of {@code bench/move}. Each prints Markdown. The build does not run them, and no time is asserted. */
+/**
+ * The benchmarks that {@code bench/move} runs; its arguments are the names of the test methods. Each prints a Markdown
+ * table. They are not part of the build, and assert no timings.
+ */
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class MoveMeasures {
 
     private static final boolean QUICK = Boolean.getBoolean("clockwise.quick");
-    private static final int SCALE = QUICK ? 20 : 1;
+    private static final int SCALE_DIVISOR = QUICK ? 20 : 1;
     private static final int ROUNDS = QUICK ? 1 : 3;
     private static final int MOVES = QUICK ? 2 : 20;
     private static final String COMPARISON_COLUMNS = "keys | tool | keys moved | whole command, s | move only, s"
             + " | keys/s | server CPU, s | relative speed of Clockwise, whole command | relative speed, move only";
-    private static final Strings MILLION = new Strings(1_000_000 / SCALE, 100);
-    private static final Strings FEW = new Strings(50_000 / SCALE, 100);
+    private static final StringDataset LARGE_DATASET = new StringDataset(1_000_000 / SCALE_DIVISOR, 100);
+    private static final StringDataset SMALL_DATASET = new StringDataset(50_000 / SCALE_DIVISOR, 100);
 
-    /** A filled site with routers, and no proxy between them. */
-    private static final class Stage implements AutoCloseable {
-        final Site site = new Site();
-        final List<Integer> ports = new ArrayList<>();
+    /** Populated servers, a topology store and routers, connected without fault proxies. */
+    private static final class Fixture implements AutoCloseable {
+        final Deployment deployment = new Deployment();
+        final List<Integer> routerPorts = new ArrayList<>();
         private final RedisBinary binary;
-        private String source = "";
-        private int size = 4;
+        private String topologyUri = "";
+        private int nodeCount = 4;
 
-        Stage() throws IOException {
+        Fixture() throws IOException {
             this(RedisServer.version());
         }
 
-        Stage(RedisBinary binary) throws IOException {
+        Fixture(RedisBinary binary) throws IOException {
             this.binary = binary;
         }
 
-        void start(String store, int routers, Strings strings) throws Exception {
-            source = switch (store) {
-                case "ZooKeeper" -> new Keepers(site, null).source();
-                case "etcd" -> site.own(EtcdEnsemble.start(3)).storeUri("/site");
-                default -> site.file("topology.yaml").toString();
+        void start(String store, int routers, StringDataset dataset) throws Exception {
+            topologyUri = switch (store) {
+                case "ZooKeeper" -> new ZooKeeperProcesses(deployment, null).topologyUri();
+                case "etcd" -> deployment.register(EtcdEnsemble.start(3)).storeUri("/site");
+                default -> deployment.file("topology.yaml").toString();
             };
-            site.publish(source, site.startServers(binary));
+            deployment.publishInitialTopology(topologyUri, deployment.startServers(binary));
             for (int server = 0; server < 4; server++) {
-                strings.fill(site.servers.get(server), site.keysOf(server, 4));
+                dataset.populate(deployment.servers.get(server), deployment.keysOwnedBy(server, 4));
             }
             for (int port : FreePorts.take(routers)) {
-                site.startRouter("router-" + port, port, source, "").program().awaitLine("serving");
-                ports.add(port);
+                deployment
+                        .startRouter("router-" + port, port, topologyUri, "")
+                        .process()
+                        .awaitLine("serving");
+                routerPorts.add(port);
             }
         }
 
-        /** Routers and stores in service have run for long. New ones would compile their code during the moves. */
-        void runIn() throws IOException {
-            if (source.startsWith("zk:")) {
-                try (Store store = Stores.open(source + "-other")) {
-                    for (long i = 1; i <= 3_000 / SCALE; i++) {
+        /** Sends load to the store and routers, so that JIT compilation does not distort the measured moves. */
+        void warmUpStoreAndRouters() throws IOException {
+            if (topologyUri.startsWith("zk:")) {
+                try (Store store = Stores.open(topologyUri + "-other")) {
+                    for (long i = 1; i <= 3_000 / SCALE_DIVISOR; i++) {
                         byte[] bytes = new byte[500];
                         store.replace(store.read().orElse(null), bytes, Map.of(i, bytes), Set.of(i - 1));
                     }
                 }
             }
-            for (int port : ports) {
-                try (TestClient talk = new TestClient(port)) {
-                    for (String write : FEW.writes(key -> true)) {
-                        talk.call(write);
+            for (int port : routerPorts) {
+                try (TestClient client = new TestClient(port)) {
+                    for (String write : SMALL_DATASET.setCommands(key -> true)) {
+                        client.call(write);
                     }
                 }
             }
         }
 
-        Probe probe(int router, List<String> commands, int depth) throws IOException {
-            return site.own(new Probe(ports.get(router), commands, depth));
+        LatencyProbe startProbe(int router, List<String> commands, int pipelineDepth) throws IOException {
+            return deployment.register(new LatencyProbe(routerPorts.get(router), commands, pipelineDepth));
         }
 
-        /** To five nodes, and the next time back to four. */
-        Timing move(String... options) throws Exception {
-            size = size == 4 ? 5 : 4;
-            return Timing.of(site, () -> follow(site.startMove(source, size, options)));
+        /** Runs one move. Successive calls alternate between adding and removing the fifth node. */
+        MoveTiming move(String... options) throws Exception {
+            nodeCount = nodeCount == 4 ? 5 : 4;
+            return MoveTiming.measure(
+                    deployment, () -> awaitMove(deployment.startMove(topologyUri, nodeCount, options)));
         }
 
-        /** The report comes at the end of the move, and describes how long it took. */
-        private static Probe.Span follow(Program move) throws InterruptedException {
+        /**
+         * Waits for the command to exit, and returns when the move ran. The report is printed as the move ends, and
+         * contains its duration.
+         */
+        private static LatencyProbe.Interval awaitMove(ChildProcess move) throws InterruptedException {
             String firstLine = move.awaitLine("\\{");
-            long end = System.nanoTime();
+            long endNanos = System.nanoTime();
             Matcher took = Pattern.compile("\"tookMillis\": ?([0-9.]+)").matcher(firstLine + move.awaitSuccess());
             assertThat(took.find()).as("the time in the report of %s", move).isTrue();
-            return new Probe.Span(end - Math.round(Double.parseDouble(took.group(1)) * 1e6), end);
+            return new LatencyProbe.Interval(endNanos - Math.round(Double.parseDouble(took.group(1)) * 1e6), endNanos);
         }
 
         String direction() {
-            return size == 5 ? "4 to 5" : "5 to 4";
+            return nodeCount == 5 ? "4 to 5" : "5 to 4";
         }
 
         @Override
         public void close() {
-            site.close();
+            deployment.close();
         }
     }
 
+    /** Compares the speed of a move with {@code redis-cli --cluster reshard} and Valkey's atomic slot migration. */
     @Test
     void reshard() throws Exception {
-        head(
-                "Beside Redis Cluster and Valkey",
+        printHeader(
+                "Comparison with Redis Cluster and Valkey",
                 "A fifth node joins four, without clients. Deletes are included. Rounds, in turns and on new servers: "
                         + ROUNDS
-                        + ". Each figure is the median, and the range is behind it. Aims: twice the rate of reshard, and 0.4 of Valkey's with small keys.",
+                        + ". Each figure is the median, and the range is in parentheses. Aims: twice the rate of reshard, and 0.4 of Valkey's with small keys.",
                 COMPARISON_COLUMNS);
-        for (Strings strings : List.of(MILLION, new Strings(200_000 / SCALE, 16 << 10))) {
-            List<Timing> ours = new ArrayList<>();
-            List<Timing> usual = new ArrayList<>();
-            List<Timing> deep = new ArrayList<>();
-            List<Timing> valkey = new ArrayList<>();
-            List<Timing> oursOnValkey = new ArrayList<>();
+        for (StringDataset dataset : List.of(LARGE_DATASET, new StringDataset(200_000 / SCALE_DIVISOR, 16 << 10))) {
+            List<MoveTiming> clockwiseRuns = new ArrayList<>();
+            List<MoveTiming> defaultPipelineRuns = new ArrayList<>();
+            List<MoveTiming> deepPipelineRuns = new ArrayList<>();
+            List<MoveTiming> valkeyRuns = new ArrayList<>();
+            List<MoveTiming> clockwiseOnValkeyRuns = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
-                try (Stage stage = new Stage()) {
-                    stage.start("file", 1, strings);
-                    ours.add(stage.move());
+                try (Fixture fixture = new Fixture()) {
+                    fixture.start("file", 1, dataset);
+                    clockwiseRuns.add(fixture.move());
                 }
-                usual.add(Reshard.byRedisCli(strings, 10));
-                deep.add(Reshard.byRedisCli(strings, 1000));
-                oursOnValkey.add(moveOnValkey(strings));
-                valkey.add(Reshard.byValkey(strings));
+                defaultPipelineRuns.add(ClusterReshardBaseline.timeRedisCli(dataset, 10));
+                deepPipelineRuns.add(ClusterReshardBaseline.timeRedisCli(dataset, 1000));
+                clockwiseOnValkeyRuns.add(moveOnValkey(dataset));
+                valkeyRuns.add(ClusterReshardBaseline.timeValkeyMigration(dataset));
             }
-            compare(strings, "clockwise move", ours, ours);
-            compare(strings, "reshard, pipeline 10 (default)", usual, ours);
-            compare(strings, "reshard, pipeline 1,000", deep, ours);
-            compare(strings, "clockwise move on Valkey", oursOnValkey, oursOnValkey);
-            compare(strings, "Valkey, CLUSTER MIGRATESLOTS", valkey, oursOnValkey);
+            printComparisonRow(dataset, "clockwise move", clockwiseRuns, clockwiseRuns);
+            printComparisonRow(dataset, "reshard, pipeline 10 (default)", defaultPipelineRuns, clockwiseRuns);
+            printComparisonRow(dataset, "reshard, pipeline 1,000", deepPipelineRuns, clockwiseRuns);
+            printComparisonRow(dataset, "clockwise move on Valkey", clockwiseOnValkeyRuns, clockwiseOnValkeyRuns);
+            printComparisonRow(dataset, "Valkey, CLUSTER MIGRATESLOTS", valkeyRuns, clockwiseOnValkeyRuns);
         }
     }
 
+    /** Compares the speed of a move with Valkey's atomic slot migration only. */
     @Test
     void valkey() throws Exception {
-        head(
+        printHeader(
                 "Comparison with Valkey",
                 "A fifth node joins four, without clients. Both tools run on Valkey, in turns.",
                 COMPARISON_COLUMNS);
-        List<Timing> ours = new ArrayList<>();
-        List<Timing> valkey = new ArrayList<>();
+        List<MoveTiming> clockwiseRuns = new ArrayList<>();
+        List<MoveTiming> valkeyRuns = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
-            ours.add(moveOnValkey(MILLION));
-            valkey.add(Reshard.byValkey(MILLION));
+            clockwiseRuns.add(moveOnValkey(LARGE_DATASET));
+            valkeyRuns.add(ClusterReshardBaseline.timeValkeyMigration(LARGE_DATASET));
         }
-        compare(MILLION, "clockwise move on Valkey", ours, ours);
-        compare(MILLION, "Valkey, CLUSTER MIGRATESLOTS", valkey, ours);
+        printComparisonRow(LARGE_DATASET, "clockwise move on Valkey", clockwiseRuns, clockwiseRuns);
+        printComparisonRow(LARGE_DATASET, "Valkey, CLUSTER MIGRATESLOTS", valkeyRuns, clockwiseRuns);
     }
 
-    private static Timing moveOnValkey(Strings strings) throws Exception {
-        try (Stage stage = new Stage(OtherServers.valkey())) {
-            stage.start("file", 1, strings);
-            return stage.move();
+    private static MoveTiming moveOnValkey(StringDataset dataset) throws Exception {
+        try (Fixture fixture = new Fixture(OtherServers.valkey())) {
+            fixture.start("file", 1, dataset);
+            return fixture.move();
         }
     }
 
-    private static void compare(Strings strings, String who, List<Timing> runs, List<Timing> ours) {
-        row(
-                strings,
-                who,
-                runs.get(0).keys(),
-                spread(runs, run -> run.whole().seconds()),
-                spread(runs, run -> run.own().seconds()),
-                Math.round(median(runs, Timing::ownRate)),
-                median(runs, Timing::serverSeconds),
-                median(ours, Timing::wholeRate) / median(runs, Timing::wholeRate),
-                median(ours, Timing::ownRate) / median(runs, Timing::ownRate));
+    private static void printComparisonRow(
+            StringDataset dataset, String tool, List<MoveTiming> runs, List<MoveTiming> clockwiseRuns) {
+        printRow(
+                dataset,
+                tool,
+                runs.get(0).movedKeys(),
+                medianAndRange(runs, run -> run.commandTime().seconds()),
+                medianAndRange(runs, run -> run.moveTime().seconds()),
+                Math.round(median(runs, MoveTiming::moveKeysPerSecond)),
+                median(runs, MoveTiming::serverCpuSeconds),
+                median(clockwiseRuns, MoveTiming::commandKeysPerSecond)
+                        / median(runs, MoveTiming::commandKeysPerSecond),
+                median(clockwiseRuns, MoveTiming::moveKeysPerSecond) / median(runs, MoveTiming::moveKeysPerSecond));
     }
 
+    /** Measures the maximum latency of writes to moving keys, for each type of topology store. */
     @Test
     void waits() throws Exception {
-        head(
+        printHeader(
                 "The longest wait of a command",
-                MOVES + " moves, there and back. Keys: " + FEW
+                MOVES + " moves in alternating directions. Keys: " + SMALL_DATASET
                         + ". At each of three routers, a client writes a moving key"
                         + " every millisecond. A move counts with the longest wait of any client. Stores have three members.",
                 "source | median (best to worst), ms | aim for the median | longest in 2 s without a move | errors");
         for (String store : List.of("ZooKeeper", "etcd", "file")) {
-            try (Stage stage = new Stage()) {
-                stage.start(store, 3, FEW);
-                stage.runIn();
-                List<Probe> probes = new ArrayList<>();
+            try (Fixture fixture = new Fixture()) {
+                fixture.start(store, 3, SMALL_DATASET);
+                fixture.warmUpStoreAndRouters();
+                List<LatencyProbe> probes = new ArrayList<>();
                 while (probes.size() < 3) {
-                    probes.add(stage.probe(probes.size(), FEW.writes(stage.site.movingKeys()), 1));
+                    probes.add(fixture.startProbe(
+                            probes.size(), SMALL_DATASET.setCommands(fixture.deployment.movingKeys()), 1));
                 }
                 warmUp();
-                Probe.Span calm = rest(2);
-                List<Probe.Span> moves = new ArrayList<>();
+                LatencyProbe.Interval baseline = idleFor(2);
+                List<LatencyProbe.Interval> moves = new ArrayList<>();
                 while (moves.size() < MOVES) {
-                    moves.add(stage.move().own());
+                    moves.add(fixture.move().moveTime());
                 }
-                ToDoubleFunction<Probe.Span> longest = span -> probes.stream()
-                        .mapToDouble(probe -> probe.longestMillis(span))
+                ToDoubleFunction<LatencyProbe.Interval> maxLatency = interval -> probes.stream()
+                        .mapToDouble(probe -> probe.maxMillis(interval))
                         .max()
                         .orElseThrow();
-                row(
+                printRow(
                         store,
-                        spread(moves, longest),
+                        medianAndRange(moves, maxLatency),
                         store.equals("file") ? 200 : 50,
-                        longest.applyAsDouble(calm),
-                        probes.stream().mapToInt(Probe::errors).sum());
+                        maxLatency.applyAsDouble(baseline),
+                        probes.stream().mapToInt(LatencyProbe::errorCount).sum());
             }
         }
     }
 
+    /** Measures how the throttle affects the duration of a move and the latency of light traffic. */
     @Test
     void others() throws Exception {
-        head(
+        printHeader(
                 "Light traffic, at the default and with --throttle 1ms",
-                "Keys: " + MILLION
+                "Keys: " + LARGE_DATASET
                         + ". A fifth node joins four. Through one router, a client writes a key that stays every"
                         + " millisecond, and another a key that moves. Each move is the first of a new router and new servers,"
                         + " and is followed by as much time without a move. Rounds, in turns: " + ROUNDS
                         + ". Waits are in ms. Aim: the default takes at most 1.5 times as long.",
                 "throttle | whole command, s | the move itself, s | times as long as with 1ms | p99 without | p99 with"
                         + " | longest wait without | longest wait, key that stays | longest wait, key that moves");
-        List<Felt> usual = new ArrayList<>();
-        List<Felt> loose = new ArrayList<>();
+        List<ClientLatency> defaultRuns = new ArrayList<>();
+        List<ClientLatency> relaxedThrottleRuns = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
-            usual.add(underLightTraffic());
-            loose.add(underLightTraffic("--throttle", "1ms"));
+            defaultRuns.add(moveUnderLightTraffic());
+            relaxedThrottleRuns.add(moveUnderLightTraffic("--throttle", "1ms"));
         }
-        report("default", usual, loose);
-        report("1ms", loose, loose);
+        printLatencyRow("default", defaultRuns, relaxedThrottleRuns);
+        printLatencyRow("1ms", relaxedThrottleRuns, relaxedThrottleRuns);
     }
 
-    /** What two clients felt of a move, in milliseconds. All but the last figure are of the keys that stay. */
-    private record Felt(
-            Timing move, double calmP99, double p99, double calmLongest, double longest, double longestMoving) {}
+    /**
+     * Client latencies in milliseconds, without a move (the baseline) and during one. All but {@code movingKeyMax} are
+     * for keys that do not move.
+     */
+    private record ClientLatency(
+            MoveTiming move, double baselineP99, double p99, double baselineMax, double max, double movingKeyMax) {}
 
-    private static Felt underLightTraffic(String... options) throws Exception {
-        try (Stage stage = new Stage()) {
-            stage.start("file", 1, MILLION);
-            stage.runIn();
-            Probe staying =
-                    stage.probe(0, MILLION.writes(stage.site.movingKeys().negate()), 1);
-            Probe moving = stage.probe(0, MILLION.writes(stage.site.movingKeys()), 1);
+    private static ClientLatency moveUnderLightTraffic(String... options) throws Exception {
+        try (Fixture fixture = new Fixture()) {
+            fixture.start("file", 1, LARGE_DATASET);
+            fixture.warmUpStoreAndRouters();
+            LatencyProbe stationaryKeyProbe = fixture.startProbe(
+                    0, LARGE_DATASET.setCommands(fixture.deployment.movingKeys().negate()), 1);
+            LatencyProbe movingKeyProbe =
+                    fixture.startProbe(0, LARGE_DATASET.setCommands(fixture.deployment.movingKeys()), 1);
             warmUp();
-            Timing move = stage.move(options);
-            rest(1); // the servers may still free memory
-            Probe.Span calm = rest(move.whole().seconds() * SCALE);
-            assertThat(staying.errors() + moving.errors()).isZero();
-            return new Felt(
+            MoveTiming move = fixture.move(options);
+            idleFor(1); // the servers may still free memory
+            LatencyProbe.Interval baseline = idleFor(move.commandTime().seconds() * SCALE_DIVISOR);
+            assertThat(stationaryKeyProbe.errorCount() + movingKeyProbe.errorCount())
+                    .isZero();
+            return new ClientLatency(
                     move,
-                    staying.percentileMillis(calm, 99),
-                    staying.percentileMillis(move.whole(), 99),
-                    staying.longestMillis(calm),
-                    staying.longestMillis(move.whole()),
-                    moving.longestMillis(move.whole()));
+                    stationaryKeyProbe.percentileMillis(baseline, 99),
+                    stationaryKeyProbe.percentileMillis(move.commandTime(), 99),
+                    stationaryKeyProbe.maxMillis(baseline),
+                    stationaryKeyProbe.maxMillis(move.commandTime()),
+                    movingKeyProbe.maxMillis(move.commandTime()));
         }
     }
 
-    private static void report(String throttle, List<Felt> runs, List<Felt> loose) {
-        ToDoubleFunction<Felt> own = run -> run.move().own().seconds();
-        row(
+    private static void printLatencyRow(
+            String throttle, List<ClientLatency> runs, List<ClientLatency> relaxedThrottleRuns) {
+        ToDoubleFunction<ClientLatency> moveSeconds =
+                run -> run.move().moveTime().seconds();
+        printRow(
                 throttle,
-                spread(runs, run -> run.move().whole().seconds()),
-                spread(runs, own),
-                median(runs, own) / median(loose, own),
-                spread(runs, Felt::calmP99),
-                spread(runs, Felt::p99),
-                spread(runs, Felt::calmLongest),
-                spread(runs, Felt::longest),
-                spread(runs, Felt::longestMoving));
+                medianAndRange(runs, run -> run.move().commandTime().seconds()),
+                medianAndRange(runs, moveSeconds),
+                median(runs, moveSeconds) / median(relaxedThrottleRuns, moveSeconds),
+                medianAndRange(runs, ClientLatency::baselineP99),
+                medianAndRange(runs, ClientLatency::p99),
+                medianAndRange(runs, ClientLatency::baselineMax),
+                medianAndRange(runs, ClientLatency::max),
+                medianAndRange(runs, ClientLatency::movingKeyMax));
     }
 
+    /** Measures a move whose source node is under heavy write load. */
     @Test
     void writes() throws Exception {
-        head(
-                "30,000 writes a second on a node that gives",
-                "Keys: " + MILLION
-                        + ". On the way there, a fifth of the written keys moves. On the way back, all of them"
+        printHeader(
+                "30,000 writes a second on a source node",
+                "Keys: " + LARGE_DATASET
+                        + ". When the node is added, a fifth of the written keys moves. When it is removed, all of them"
                         + " move. Aim: the move ends.",
                 "move | keys moved | took, s | writes a second meanwhile | longest wait, ms | errors");
-        try (Stage stage = new Stage()) {
-            stage.start("file", 1, MILLION);
-            for (Predicate<String> atSource : List.of(stage.site.keysOf(0, 4), stage.site.movingKeys())) {
-                try (Probe load = stage.probe(0, MILLION.writes(atSource), 30)) {
+        try (Fixture fixture = new Fixture()) {
+            fixture.start("file", 1, LARGE_DATASET);
+            for (Predicate<String> sourceKeys :
+                    List.of(fixture.deployment.keysOwnedBy(0, 4), fixture.deployment.movingKeys())) {
+                try (LatencyProbe load = fixture.startProbe(0, LARGE_DATASET.setCommands(sourceKeys), 30)) {
                     warmUp();
-                    Timing move = stage.move();
-                    row(
-                            stage.direction(),
-                            move.keys(),
-                            move.own().seconds(),
-                            Math.round(load.commandsASecond(move.own())),
-                            load.longestMillis(move.own()),
-                            load.errors());
+                    MoveTiming move = fixture.move();
+                    printRow(
+                            fixture.direction(),
+                            move.movedKeys(),
+                            move.moveTime().seconds(),
+                            Math.round(load.commandsPerSecond(move.moveTime())),
+                            load.maxMillis(move.moveTime()),
+                            load.errorCount());
                 }
             }
         }
     }
 
+    /** Measures client latency while a large, continuously written hash moves. */
     @Test
     void hash() throws Exception {
-        int fields = 1_000_000 / SCALE;
-        head(
+        int fields = 1_000_000 / SCALE_DIVISOR;
+        printHeader(
                 "A big hash under writes",
-                "It has " + cell(fields) + " fields and moves, on ZooKeeper. Other keys: " + FEW
+                "It has " + formatCell(fields) + " fields and moves, on ZooKeeper. Other keys: " + SMALL_DATASET
                         + ". Three clients write every"
                         + " millisecond. Their longest waits are in ms. Aim: 50 at most on other keys.",
                 "move | took, s | keys that stay | other keys that move | the hash | errors so far");
-        try (Stage stage = new Stage()) {
-            stage.start("ZooKeeper", 1, FEW);
-            stage.runIn();
-            Predicate<String> moves = stage.site.movingKeys();
+        try (Fixture fixture = new Fixture()) {
+            fixture.start("ZooKeeper", 1, SMALL_DATASET);
+            fixture.warmUpStoreAndRouters();
+            Predicate<String> isMoving = fixture.deployment.movingKeys();
             String hash = Stream.iterate(0, i -> i + 1)
                     .map(i -> "hash:" + i)
-                    .filter(moves.and(stage.site.keysOf(0, 4)))
+                    .filter(isMoving.and(fixture.deployment.keysOwnedBy(0, 4)))
                     .findFirst()
                     .orElseThrow();
             IntFunction<String> write = i -> "HSET " + hash + " field:" + i + " value-of-field-" + i;
-            Strings.send(
-                    stage.site.servers.get(0),
+            StringDataset.sendInBatches(
+                    fixture.deployment.servers.get(0),
                     fields,
                     i -> TestClient.request(TestClient.splitArguments(write.apply(i))));
-            Probe staying = stage.probe(0, FEW.writes(moves.negate()), 1);
-            Probe moving = stage.probe(0, FEW.writes(moves), 1);
-            Probe big =
-                    stage.probe(0, IntStream.range(0, 10_000).mapToObj(write).toList(), 1);
+            LatencyProbe stationaryKeyProbe = fixture.startProbe(0, SMALL_DATASET.setCommands(isMoving.negate()), 1);
+            LatencyProbe movingKeyProbe = fixture.startProbe(0, SMALL_DATASET.setCommands(isMoving), 1);
+            LatencyProbe hashProbe = fixture.startProbe(
+                    0, IntStream.range(0, 10_000).mapToObj(write).toList(), 1);
             warmUp();
             for (int i = 0; i <= ROUNDS; i++) {
-                Probe.Span move = stage.move().own();
-                row(
-                        stage.direction(),
+                LatencyProbe.Interval move = fixture.move().moveTime();
+                printRow(
+                        fixture.direction(),
                         move.seconds(),
-                        staying.longestMillis(move),
-                        moving.longestMillis(move),
-                        big.longestMillis(move),
-                        staying.errors() + moving.errors() + big.errors());
+                        stationaryKeyProbe.maxMillis(move),
+                        movingKeyProbe.maxMillis(move),
+                        hashProbe.maxMillis(move),
+                        stationaryKeyProbe.errorCount() + movingKeyProbe.errorCount() + hashProbe.errorCount());
             }
-            try (TestClient talk = new TestClient(stage.ports.get(0))) {
-                assertThat(talk.call("HLEN " + hash)).isEqualTo(":" + fields + "\r\n");
+            try (TestClient client = new TestClient(fixture.routerPorts.get(0))) {
+                assertThat(client.call("HLEN " + hash)).isEqualTo(":" + fields + "\r\n");
             }
         }
     }
 
-    /** Collects the garbage of the preparation, and gives the routers time to compile. */
+    /** Collects the garbage from the setup, and gives the routers time for JIT compilation. */
     private static void warmUp() throws InterruptedException {
         System.gc();
-        rest(3);
+        idleFor(3);
     }
 
-    private static Probe.Span rest(double seconds) throws InterruptedException {
-        long begin = System.nanoTime();
-        Thread.sleep(Math.round(1000 * seconds / SCALE));
-        return new Probe.Span(begin, System.nanoTime());
+    private static LatencyProbe.Interval idleFor(double seconds) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        Thread.sleep(Math.round(1000 * seconds / SCALE_DIVISOR));
+        return new LatencyProbe.Interval(startNanos, System.nanoTime());
     }
 }

@@ -34,314 +34,340 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Routers on ZooKeeper go from four nodes to five and back, while clients check every reply. All are real processes.
+ * Checks that a move loses no acknowledged write when a router, the mover or the ZooKeeper leader fails at a given
+ * protocol step. The cases share one deployment, and alternate between adding and removing a fifth node while clients
+ * check every reply.
  *
- * <p>{@code -Dclockwise.trial=whole} runs each mishap for each process at each step, and then the command itself with
- * 300,000 keys. Without it, a few small cases run, and some more if {@code clockwise.cases} is above 1.
- * {@code clockwise.trial.cases} picks cases by a pattern.
- * {@code clockwise.trial.keys} sets the number of keys during mishaps: with 300,000, a case takes half a minute.
+ * <p>By default, a few small cases run, and some more if {@code clockwise.cases} is above 1.
+ * {@code -Dclockwise.trial=whole} runs every combination of process, fault and step, and then {@code clockwise move}
+ * with 300,000 keys. {@code clockwise.trial.cases} is a regular expression that selects cases by name.
+ * {@code clockwise.trial.keys} sets the number of keys in the fault cases; with 300,000, each takes half a minute.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MoveTrialTest {
 
-    private static final boolean WHOLE =
+    private static final boolean FULL_MATRIX =
             System.getProperty("clockwise.trial", "").equals("whole");
-    private static final int KEYS = Integer.getInteger("clockwise.trial.keys", WHOLE ? 15_000 : 10_000);
-    private static final int COMMANDS_A_SECOND = WHOLE ? 10_000 : 2000;
+    private static final int KEYS = Integer.getInteger("clockwise.trial.keys", FULL_MATRIX ? 15_000 : 10_000);
+    private static final int COMMANDS_PER_SECOND = FULL_MATRIX ? 10_000 : 2000;
 
-    /** A collection of so many items does not fit into a hold, so it is paused. */
-    private static final int BIG = 4000;
+    /** A collection of this size is too large to copy during the hold, so the mover pauses writes to it. */
+    private static final int BIG_KEY_ITEMS = 4000;
 
-    /** One case for each kind of process. */
-    private static final String FEW = "no mishap|routers KILLED.* HOLD|mover KILLED at SWITCH|leader KILLED at SWITCH";
+    /** The cases without faults, and one case for each kind of process. */
+    private static final String DEFAULT_CASES =
+            "no fault|routers KILLED.* HOLD|mover KILLED at SWITCH|leader KILLED at SWITCH";
 
-    private static final String MORE =
-            FEW + "|routers STOPPED.* LAST_COPY|mover CUT_OFF at COPY|mover STOPPED at LAST_COPY";
-    private static final Pattern CASES = Pattern.compile(System.getProperty(
-            "clockwise.trial.cases", WHOLE ? "" : Integer.getInteger("clockwise.cases", 1) > 1 ? MORE : FEW));
+    private static final String EXTENDED_CASES =
+            DEFAULT_CASES + "|routers SUSPENDED.* LAST_COPY|mover PARTITIONED at COPY|mover SUSPENDED at LAST_COPY";
+    private static final Pattern CASE_FILTER = Pattern.compile(System.getProperty(
+            "clockwise.trial.cases",
+            FULL_MATRIX ? "" : Integer.getInteger("clockwise.cases", 1) > 1 ? EXTENDED_CASES : DEFAULT_CASES));
 
-    /** These servers write no files, and nobody cancels. */
+    /** The steps at which faults are injected. These moves never reach PERSIST (persistence is off) or CANCEL. */
     private static final Set<Step> STEPS = EnumSet.complementOf(EnumSet.of(Step.PERSIST, Step.CANCEL));
 
-    /** A router with a mishap never confirms, so a longer wait would only cost time. */
-    private static final Duration SHORT_PATIENCE = Duration.ofMillis(250);
+    /** A failed router never acknowledges a step, so a longer timeout would only slow the test down. */
+    private static final Duration SHORT_ROUTER_TIMEOUT = Duration.ofMillis(250);
 
-    /** How often an operator would run the command, if it ends with a problem. */
-    private static final int RUNS = 10;
+    /** How many times a failed move is started, as an operator would rerun the command. */
+    private static final int MAX_MOVE_ATTEMPTS = 10;
 
-    private final Model model = new Model(KEYS);
-    /** The fourth is a witness: nothing happens to it, so it must serve while the other three cannot. */
-    private final List<Site.Router> routers = new ArrayList<>();
+    private final KeyspaceModel model = new KeyspaceModel(KEYS);
+    /** Faults affect only the first three routers. The fourth must keep serving while they are unavailable. */
+    private final List<Deployment.Router> routers = new ArrayList<>();
 
-    private final Deque<Program> movers = new ArrayDeque<>();
-    private final List<Traffic> traffic = new ArrayList<>();
+    private final Deque<ChildProcess> movers = new ArrayDeque<>();
+    private final List<ModelWorkload> workloads = new ArrayList<>();
     private final List<String> outcomes = new ArrayList<>();
-    private Site site;
-    private Network network;
-    private Keepers keepers;
-    private List<Key> inDoubtBefore = List.of();
-    private int size = 4;
-    private boolean spoiled;
+    private Deployment deployment;
+    private ProxyNetwork network;
+    private ZooKeeperProcesses zooKeeper;
+    private List<ModelKey> bigKeysInDoubtBeforeMove = List.of();
+    private int nodeCount = 4;
+    private boolean earlierCaseFailed;
 
-    private interface Work {
+    private interface TestCase {
         void run() throws Exception;
     }
 
     @BeforeAll
     void start() throws Exception {
-        site = new Site();
-        network = new Network(site);
-        keepers = new Keepers(site, network);
-        site.publish(keepers.source(), network.toServers(site.startServers()));
+        deployment = new Deployment();
+        network = new ProxyNetwork(deployment);
+        zooKeeper = new ZooKeeperProcesses(deployment, network);
+        deployment.publishInitialTopology(zooKeeper.topologyUri(), network.proxyServers(deployment.startServers()));
         for (String name : List.of("router-1", "router-2", "router-3", "witness")) {
-            String settings = WHOLE ? "" : ", timeouts: { connect: 60s, reply: 60s }";
-            Site.Router router = site.startRouter(name, FreePorts.take(), keepers.sourceFor(name, network), settings);
-            router.program().awaitLine("serving");
+            String settings = FULL_MATRIX ? "" : ", timeouts: { connect: 60s, reply: 60s }";
+            Deployment.Router router = deployment.startRouter(
+                    name, FreePorts.take(), zooKeeper.proxiedTopologyUri(name, network), settings);
+            router.process().awaitLine("serving");
             routers.add(router);
         }
         for (String name : List.of("mover-1", "mover-2")) {
-            movers.add(site.start(
+            movers.add(deployment.startProcess(
                     name,
-                    Program.with(
-                            Program.java(SteppedMover.class),
+                    ChildProcess.withArguments(
+                            ChildProcess.javaCommand(SteppedMover.class),
                             name,
-                            keepers.sourceFor(name, network),
-                            site.addressOfJoiner())));
+                            zooKeeper.proxiedTopologyUri(name, network),
+                            deployment.fifthNodeAddress())));
         }
-        model.addBigKeys(BIG, site.movingKeys());
-        fill(name -> true);
+        model.addBigKeys(BIG_KEY_ITEMS, deployment.movingKeys());
+        populateServers(name -> true);
     }
 
-    private void fill(Predicate<String> names) throws IOException {
-        for (int server = 0; server < size; server++) {
-            model.fill(site.servers.get(server), names.and(site.keysOf(server, size)));
+    private void populateServers(Predicate<String> keyFilter) throws IOException {
+        for (int server = 0; server < nodeCount; server++) {
+            model.populate(deployment.servers.get(server), keyFilter.and(deployment.keysOwnedBy(server, nodeCount)));
         }
     }
 
     @AfterAll
     void stop() {
-        site.close();
-        traffic.forEach(Traffic::close);
+        deployment.close();
+        workloads.forEach(ModelWorkload::close);
     }
 
     @TestFactory
     Stream<DynamicTest> noAcknowledgedWriteIsLost() {
-        Map<String, Work> cases = new LinkedHashMap<>();
-        cases.put("no mishap, there", this::nobodyNotices);
-        cases.put("no mishap, back", this::nobodyNotices);
+        Map<String, TestCase> cases = new LinkedHashMap<>();
+        cases.put("no fault, first move", this::moveWithoutFaults);
+        cases.put("no fault, reverse move", this::moveWithoutFaults);
         for (Step step : STEPS) {
-            for (Mishap mishap : Mishap.values()) {
-                List<Mishap> each = new ArrayList<>(List.of(Mishap.values()));
-                Collections.rotate(each, -each.indexOf(mishap));
-                String names = each.stream().map(Mishap::name).collect(Collectors.joining(", "));
-                cases.put("routers " + names + " at " + step, () -> routersSuffer(each, step));
-                cases.put("mover " + mishap + " at " + step, () -> moverSuffers(mishap, step));
-                cases.put("leader " + mishap + " at " + step, () -> storeSuffers(mishap, step));
+            for (ProcessFault fault : ProcessFault.values()) {
+                List<ProcessFault> routerFaults = new ArrayList<>(List.of(ProcessFault.values()));
+                Collections.rotate(routerFaults, -routerFaults.indexOf(fault));
+                String names = routerFaults.stream().map(ProcessFault::name).collect(Collectors.joining(", "));
+                cases.put("routers " + names + " at " + step, () -> moveWithRouterFaults(routerFaults, step));
+                cases.put("mover " + fault + " at " + step, () -> moveWithMoverFault(fault, step));
+                cases.put("leader " + fault + " at " + step, () -> moveWithStoreLeaderFault(fault, step));
             }
         }
-        if (WHOLE) {
-            cases.put("300,000 keys, there", this::fullSize);
-            cases.put("300,000 keys, back", this::fullSize);
+        if (FULL_MATRIX) {
+            cases.put("300,000 keys, first move", this::moveLargeDataset);
+            cases.put("300,000 keys, reverse move", this::moveLargeDataset);
         }
-        cases.keySet().removeIf(CASES.asPredicate().negate());
-        cases.put("all keys at the end", this::checkServers);
+        cases.keySet().removeIf(CASE_FILTER.asPredicate().negate());
+        cases.put("final check of all keys", this::assertServersMatchModel);
         return cases.entrySet().stream()
-                .map(each -> DynamicTest.dynamicTest(each.getKey(), () -> run(each.getKey(), each.getValue())));
+                .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> runCase(entry.getKey(), entry.getValue())));
     }
 
-    private void fullSize() throws Exception {
-        fill(model.growTo(300_000)::contains);
-        nobodyNotices();
+    private void moveLargeDataset() throws Exception {
+        populateServers(model.growTo(300_000)::contains);
+        moveWithoutFaults();
     }
 
-    private void nobodyNotices() throws Exception {
-        startTraffic(3);
-        turn();
-        if (WHOLE) {
-            site.startMove(keepers.source(), size).awaitSuccess();
-        } else { // On a slow machine, the usual patience would cut a healthy router off.
-            complete(movers.element(), Duration.ofSeconds(10));
+    private void moveWithoutFaults() throws Exception {
+        startWorkloads(3);
+        toggleNodeCount();
+        if (FULL_MATRIX) {
+            deployment.startMove(zooKeeper.topologyUri(), nodeCount).awaitSuccess();
+        } else { // On a slow machine, the default timeout could fence out a healthy router.
+            runMoveToCompletion(movers.element(), Duration.ofSeconds(10));
         }
-        endTraffic();
-        assertThat(traffic).flatMap(Traffic::errors).isEmpty();
-        checkServers();
+        stopAndVerifyWorkloads();
+        assertThat(workloads).flatMap(ModelWorkload::errors).isEmpty();
+        assertServersMatchModel();
     }
 
-    /** Each of the three routers has another mishap, until the move is over. */
-    private void routersSuffer(List<Mishap> mishaps, Step step) throws Exception {
-        Program mover = moveUntil(step);
-        for (int i = 0; i < mishaps.size(); i++) {
-            mishaps.get(i).begin(routers.get(i).program(), network);
+    /** Injects a different fault into each of three routers, from the given step until the move completes. */
+    private void moveWithRouterFaults(List<ProcessFault> faults, Step step) throws Exception {
+        ChildProcess mover = startMoveAndAdvanceTo(step);
+        for (int i = 0; i < faults.size(); i++) {
+            faults.get(i).inject(routers.get(i).process(), network);
         }
-        goOn(mover, step);
-        finish(mover);
-        Traffic.awaitService(traffic.subList(3, 4));
-        for (int i = 0; i < mishaps.size(); i++) {
-            mishaps.get(i).end(routers.get(i).program(), network);
+        resume(mover, step);
+        finishOrRetryMove(mover);
+        ModelWorkload.awaitProgress(workloads.subList(3, 4));
+        for (int i = 0; i < faults.size(); i++) {
+            faults.get(i).recover(routers.get(i).process(), network);
         }
-        endTraffic();
+        stopAndVerifyWorkloads();
     }
 
-    /** The routers serve without the mover. Another one does the move. Then the first comes back and goes on. */
-    private void moverSuffers(Mishap mishap, Step step) throws Exception {
-        Program mover = moveUntil(step);
-        mishap.begin(mover, network);
-        if (mishap != Mishap.KILLED) {
-            goOn(mover, step);
+    /**
+     * Fails the mover at the given step. The routers must keep serving, and a second mover completes the move. The
+     * first mover then recovers and, unless it was killed, continues with its outdated move.
+     */
+    private void moveWithMoverFault(ProcessFault fault, Step step) throws Exception {
+        ChildProcess mover = startMoveAndAdvanceTo(step);
+        fault.inject(mover, network);
+        if (fault != ProcessFault.KILLED) {
+            resume(mover, step);
         }
-        Traffic.awaitService(traffic);
+        ModelWorkload.awaitProgress(workloads);
         movers.add(movers.remove());
-        complete(movers.element(), SHORT_PATIENCE);
-        Traffic.awaitService(traffic);
-        mishap.end(mover, network);
-        if (mishap != Mishap.KILLED) {
-            follow(mover, null);
+        runMoveToCompletion(movers.element(), SHORT_ROUTER_TIMEOUT);
+        ModelWorkload.awaitProgress(workloads);
+        fault.recover(mover, network);
+        if (fault != ProcessFault.KILLED) {
+            advanceTo(mover, null);
         }
-        endTraffic();
+        stopAndVerifyWorkloads();
     }
 
-    /** The member that leads is away until the move is over. */
-    private void storeSuffers(Mishap mishap, Step step) throws Exception {
-        Program leader = keepers.awaitAll();
-        Program mover = moveUntil(step);
-        mishap.begin(leader, network);
-        goOn(mover, step);
-        finish(mover);
-        Traffic.awaitService(traffic);
-        mishap.end(leader, network);
-        keepers.awaitAll();
-        endTraffic();
+    /** Fails the ZooKeeper leader from the given step until the move completes. */
+    private void moveWithStoreLeaderFault(ProcessFault fault, Step step) throws Exception {
+        ChildProcess leader = zooKeeper.awaitLeaderAndFollowers();
+        ChildProcess mover = startMoveAndAdvanceTo(step);
+        fault.inject(leader, network);
+        resume(mover, step);
+        finishOrRetryMove(mover);
+        ModelWorkload.awaitProgress(workloads);
+        fault.recover(leader, network);
+        zooKeeper.awaitLeaderAndFollowers();
+        stopAndVerifyWorkloads();
     }
 
-    /** The next move goes the other way. */
-    private void turn() {
-        size = size == 4 ? 5 : 4;
+    /** Sets the target of the next move: five nodes if there are four, and vice versa. */
+    private void toggleNodeCount() {
+        nodeCount = nodeCount == 4 ? 5 : 4;
     }
 
-    /** Begins a move under traffic. The mover then waits before the step; but a copy has begun, and runs. */
-    private Program moveUntil(Step step) throws Exception {
-        startTraffic(4);
-        turn();
-        Program mover = movers.element();
-        // Only a big key that keeps changing is paused.
-        Probe writer = step == Step.PAUSE ? new Probe(routers.get(3).port(), List.of(model.touchOfBigKey()), 1) : null;
+    /**
+     * Starts the workloads and a move, and returns the mover once it is waiting before the given step. For COPY, it
+     * returns while the copy is running instead, so that the fault interrupts the transfer.
+     */
+    private ChildProcess startMoveAndAdvanceTo(Step step) throws Exception {
+        startWorkloads(4);
+        toggleNodeCount();
+        ChildProcess mover = movers.element();
+        // The mover reaches PAUSE only if a big key keeps changing.
+        LatencyProbe writer = step == Step.PAUSE
+                ? new LatencyProbe(routers.get(3).port(), List.of(model.noOpWriteToBigKey()), 1)
+                : null;
         try (writer) {
-            runUntil(mover, SHORT_PATIENCE, step);
+            runMoveUntil(mover, SHORT_ROUTER_TIMEOUT, step);
         }
         if (step == Step.COPY) {
-            int target = size - 1;
-            long aim = site.keysAt(target) + KEYS / 100;
-            mover.report("go");
-            // On a slow machine the copy may end, or fail, before it is seen.
-            Program.until("the copy runs", () -> site.keysAt(target) >= aim || mover.hasUnreadLines());
+            int target = nodeCount - 1;
+            long minKeyCount = deployment.keyCount(target) + KEYS / 100;
+            mover.writeLine("go");
+            // On a slow machine, the copy may finish or fail before its progress is observed.
+            ChildProcess.waitUntil(
+                    "the copy is in progress",
+                    () -> deployment.keyCount(target) >= minKeyCount || mover.hasUnreadLines());
         }
         return mover;
     }
 
-    private static void goOn(Program mover, Step step) throws IOException {
+    private static void resume(ChildProcess mover, Step step) throws IOException {
         if (step != Step.COPY) {
-            mover.report("go");
+            mover.writeLine("go");
         }
     }
 
-    private void finish(Program mover) throws Exception {
-        if (!follow(mover, null)) {
-            complete(mover, SHORT_PATIENCE);
+    private void finishOrRetryMove(ChildProcess mover) throws Exception {
+        if (!advanceTo(mover, null)) {
+            runMoveToCompletion(mover, SHORT_ROUTER_TIMEOUT);
         }
     }
 
-    private void complete(Program mover, Duration patience) throws Exception {
-        runUntil(mover, patience, null);
+    private void runMoveToCompletion(ChildProcess mover, Duration routerTimeout) throws Exception {
+        runMoveUntil(mover, routerTimeout, null);
     }
 
-    private void runUntil(Program mover, Duration patience, @Nullable Step aim) throws Exception {
-        for (int run = 0; run < RUNS; run++) {
-            mover.report(size + " " + patience);
-            if (follow(mover, aim)) {
+    private void runMoveUntil(ChildProcess mover, Duration routerTimeout, @Nullable Step targetStep) throws Exception {
+        for (int attempt = 0; attempt < MAX_MOVE_ATTEMPTS; attempt++) {
+            mover.writeLine(nodeCount + " " + routerTimeout);
+            if (advanceTo(mover, targetStep)) {
                 return;
             }
         }
-        throw new AssertionError("the mover does not get there: " + outcomes);
+        throw new AssertionError("all move attempts failed: " + outcomes);
     }
 
-    /** Lets the mover go up to a step, or to its good end if none is named. False if it ends otherwise. */
-    private boolean follow(Program mover, @Nullable Step aim) throws Exception {
+    /**
+     * Lets the mover run until the target step, or to successful completion if that is null. Returns false if the move
+     * ends in any other way.
+     */
+    private boolean advanceTo(ChildProcess mover, @Nullable Step targetStep) throws Exception {
         while (true) {
             String line = mover.awaitLine("(step|done|undone) ");
             if (!line.startsWith("step")) {
                 outcomes.add(line);
-                return aim == null && line.startsWith("done");
+                return targetStep == null && line.startsWith("done");
             }
-            if (line.equals("step " + aim)) {
+            if (line.equals("step " + targetStep)) {
                 return true;
             }
-            mover.report("go");
+            mover.writeLine("go");
         }
     }
 
-    private void startTraffic(int count) {
-        inDoubtBefore = model.bigKeysInDoubt();
-        routers.subList(0, count)
-                .forEach(router -> traffic.add(new Traffic(model, router.port(), COMMANDS_A_SECOND / count)));
-        Traffic.awaitService(traffic);
+    private void startWorkloads(int routerCount) {
+        bigKeysInDoubtBeforeMove = model.bigKeysInDoubt();
+        routers.subList(0, routerCount)
+                .forEach(router ->
+                        workloads.add(new ModelWorkload(model, router.port(), COMMANDS_PER_SECOND / routerCount)));
+        ModelWorkload.awaitProgress(workloads);
     }
 
-    private void endTraffic() throws IOException {
-        Traffic.awaitService(traffic);
-        traffic.forEach(Traffic::close);
-        assertThat(traffic).flatMap(Traffic::wrongs).isEmpty();
-        assertThat(site.keysAt(4))
+    private void stopAndVerifyWorkloads() throws IOException {
+        ModelWorkload.awaitProgress(workloads);
+        workloads.forEach(ModelWorkload::close);
+        assertThat(workloads).flatMap(ModelWorkload::violations).isEmpty();
+        assertThat(deployment.keyCount(4))
                 .as("keys at the fifth server")
-                .isBetween(size == 5 ? model.size() / 10 : 0, size == 5 ? model.size() / 2 : 0);
-        settleBigKeys();
+                .isBetween(nodeCount == 5 ? model.size() / 10 : 0, nodeCount == 5 ? model.size() / 2 : 0);
+        resolveBigKeysInDoubt();
     }
 
-    /** A whole move has shut out all earlier writes on them. Without this, clients would soon write no big key. */
-    private void settleBigKeys() throws IOException {
-        for (Key key : inDoubtBefore) {
-            int owner = IntStream.range(0, size)
-                    .filter(server -> site.keysOf(server, size).test(key.name))
+    /**
+     * Releases the big keys that were in doubt before this move, which has fenced out all earlier writes. Otherwise,
+     * clients would soon have no big key left to write.
+     */
+    private void resolveBigKeysInDoubt() throws IOException {
+        for (ModelKey key : bigKeysInDoubtBeforeMove) {
+            int owner = IntStream.range(0, nodeCount)
+                    .filter(server -> deployment.keysOwnedBy(server, nodeCount).test(key.name))
                     .findFirst()
                     .orElseThrow();
-            try (TestClient talk = site.servers.get(owner).connect()) {
-                key.settle(talk);
+            try (TestClient client = deployment.servers.get(owner).connect()) {
+                key.resolveByReading(client);
             }
         }
     }
 
-    private void checkServers() throws IOException {
-        for (int server = 0; server < site.servers.size(); server++) {
-            assertThat(model.differences(site.servers.get(server), site.keysOf(server, size)).stream()
-                            .limit(20))
+    private void assertServersMatchModel() throws IOException {
+        for (int server = 0; server < deployment.servers.size(); server++) {
+            assertThat(
+                            model
+                                    .differences(
+                                            deployment.servers.get(server), deployment.keysOwnedBy(server, nodeCount))
+                                    .stream()
+                                    .limit(20))
                     .isEmpty();
         }
-        outcomes.add("keys in doubt after mishaps: " + model.keysInDoubt());
+        outcomes.add("keys in doubt after faults: " + model.inDoubtCount());
     }
 
-    /** Runs a case, and prints a row about it. */
-    private void run(String name, Work work) {
-        assumeFalse(spoiled, "an earlier case has left the site in an unknown state");
-        traffic.clear();
+    /** Runs a case, and prints its result as a Markdown table row. */
+    private void runCase(String name, TestCase testCase) {
+        assumeFalse(earlierCaseFailed, "an earlier case left the deployment in an unknown state");
+        workloads.clear();
         outcomes.clear();
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
-            work.run();
+            testCase.run();
         } catch (Exception | AssertionError e) {
-            spoiled = true;
-            List<String> errors = traffic.stream()
-                    .flatMap(each -> each.errors().stream().reduce((first, last) -> last).stream())
+            earlierCaseFailed = true;
+            List<String> errors = workloads.stream()
+                    .flatMap(workload -> workload.errors().stream().reduce((first, last) -> last).stream())
                     .toList();
-            throw new AssertionError(name + ": " + e + "\nthe last errors: " + errors + "\n" + site, e);
+            throw new AssertionError(name + ": " + e + "\nthe last errors: " + errors + "\n" + deployment, e);
         }
         System.out.printf(
                 Locale.ROOT,
                 "| %s | %.1f s | %,d commands a second | errors by router: %s | %s |%n",
                 name,
-                (System.nanoTime() - begin) / 1e9,
-                traffic.stream().mapToLong(Traffic::commandsASecond).sum(),
-                traffic.stream().map(each -> each.errors().size()).toList(),
+                (System.nanoTime() - startNanos) / 1e9,
+                workloads.stream().mapToLong(ModelWorkload::commandsPerSecond).sum(),
+                workloads.stream().map(workload -> workload.errors().size()).toList(),
                 String.join("; ", outcomes));
     }
 }

@@ -13,56 +13,61 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One node goes from Redis 8 to Valkey and then to an older Redis, while clients check every reply. None reads the DUMP before. */
+/**
+ * Moves one node's data from Redis 8 to Valkey, and then to an older Redis, while clients check every reply. Neither
+ * target can restore the DUMP format of its source.
+ */
 @Tag("long")
 class OtherServersTrialTest {
 
-    private static final String FAR_FUTURE = "4102444800000";
+    private static final String FAR_FUTURE_MILLIS = "4102444800000";
 
-    private final Model model = new Model(4000);
-    private int delivered;
+    private final KeyspaceModel model = new KeyspaceModel(4000);
+    private int deliveredCount;
 
     @Test
     void noAcknowledgedWriteIsLost() throws Exception {
         List<RedisBinary> binaries = List.of(OtherServers.redis8(), OtherServers.valkey(), RedisServer.version());
-        try (Site site = new Site()) {
+        try (Deployment deployment = new Deployment()) {
             for (RedisBinary binary : binaries) {
-                site.servers.add(site.own(RedisServer.start(binary)));
+                deployment.servers.add(deployment.register(RedisServer.start(binary)));
             }
-            String source = Files.writeString(
-                            site.file("topology.yaml"),
-                            "clockwise: 1\nnodes: [{ id: a, address: '" + address(site.servers.get(0)) + "' }]\n")
+            String topologyUri = Files.writeString(
+                            deployment.file("topology.yaml"),
+                            "clockwise: 1\nnodes: [{ id: a, address: '" + address(deployment.servers.get(0)) + "' }]\n")
                     .toString();
             model.addBigKeys(4000, name -> true);
-            model.fill(site.servers.get(0), name -> true);
+            model.populate(deployment.servers.get(0), name -> true);
             int port = FreePorts.take();
-            site.startRouter("router", port, source, ", timeouts: { connect: 60s, reply: 60s }")
-                    .program()
+            deployment
+                    .startRouter("router", port, topologyUri, ", timeouts: { connect: 60s, reply: 60s }")
+                    .process()
                     .awaitLine("serving");
-            TestClient consumer = site.own(Replies.connect(port));
+            TestClient consumer = deployment.register(RespCalls.connect(port));
             consumer.call("XGROUP CREATE jobs workers 0 MKSTREAM");
-            consumer.call("PEXPIREAT jobs " + FAR_FUTURE);
-            model.mayRemain("jobs");
+            consumer.call("PEXPIREAT jobs " + FAR_FUTURE_MILLIS);
+            model.allowExtraKey("jobs");
 
-            for (RedisServer target : site.servers.subList(1, 3)) {
-                Traffic traffic = new Traffic(model, port, 2000);
-                try (traffic) {
-                    Traffic.awaitService(List.of(traffic));
-                    Program move = site.startMove(source, "--patience", "10", "--replace", "a=" + address(target));
+            for (RedisServer target : deployment.servers.subList(1, 3)) {
+                ModelWorkload workload = new ModelWorkload(model, port, 2000);
+                try (workload) {
+                    ModelWorkload.awaitProgress(List.of(workload));
+                    ChildProcess move =
+                            deployment.startMove(topologyUri, "--patience", "10", "--replace", "a=" + address(target));
                     while (move.isAlive()) {
-                        consume(consumer);
+                        produceAndConsumeEntry(consumer);
                         Thread.sleep(50);
                     }
                     move.awaitSuccess();
-                    Traffic.awaitService(List.of(traffic));
+                    ModelWorkload.awaitProgress(List.of(workload));
                 }
-                assertThat(traffic.wrongs()).isEmpty();
-                assertThat(traffic.errors()).isEmpty();
-                for (RedisServer server : site.servers) {
+                assertThat(workload.violations()).isEmpty();
+                assertThat(workload.errors()).isEmpty();
+                for (RedisServer server : deployment.servers) {
                     assertThat(model.differences(server, name -> server.equals(target)))
                             .isEmpty();
                 }
-                consume(consumer);
+                produceAndConsumeEntry(consumer);
                 consumer.send("PTTL", "jobs");
                 assertThat(consumer.readNumber()).isPositive();
             }
@@ -73,15 +78,19 @@ class OtherServersTrialTest {
         return "redis://127.0.0.1:" + server.port();
     }
 
-    /** The group must deliver exactly the new entry. Every second one stays pending. */
-    private void consume(TestClient talk) throws IOException {
-        String id = ++delivered + "-1";
-        talk.call("XADD jobs " + id + " f v");
-        assertThat(Replies.flat(talk.call("XREADGROUP GROUP workers anna STREAMS jobs >")))
+    /**
+     * Adds a stream entry, and asserts that the consumer group delivers only that entry. Leaves every second one
+     * pending.
+     */
+    private void produceAndConsumeEntry(TestClient client) throws IOException {
+        String id = ++deliveredCount + "-1";
+        client.call("XADD jobs " + id + " f v");
+        assertThat(RespCalls.flatten(client.call("XREADGROUP GROUP workers anna STREAMS jobs >")))
                 .containsExactly("jobs", id, "f", "v");
-        if (delivered % 2 == 0) {
-            assertThat(talk.call("XACK jobs workers " + id)).isEqualTo(":1\r\n");
+        if (deliveredCount % 2 == 0) {
+            assertThat(client.call("XACK jobs workers " + id)).isEqualTo(":1\r\n");
         }
-        assertThat(Replies.flat(talk.call("XPENDING jobs workers"))).endsWith("anna", "" + (delivered + 1) / 2);
+        assertThat(RespCalls.flatten(client.call("XPENDING jobs workers")))
+                .endsWith("anna", "" + (deliveredCount + 1) / 2);
     }
 }

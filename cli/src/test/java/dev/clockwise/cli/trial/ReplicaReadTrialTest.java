@@ -21,15 +21,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two routers read from replicas through a crash, a resync and a move, while clients check every read. */
 @Tag("long")
 class ReplicaReadTrialTest {
-    private static final String SETTINGS = ", readPolicy: { from: replica }";
+    private static final String ROUTER_SETTINGS = ", readPolicy: { from: replica }";
     private static final Duration MAX_LAG = Duration.ofSeconds(2);
 
-    private final List<Integer> ports = FreePorts.take(2);
+    private final List<Integer> routerPorts = FreePorts.take(2);
 
-    private void startRouters(Site site, String topology) throws Exception {
-        for (int port : ports) {
-            site.startRouter("router-" + port, port, topology, SETTINGS)
-                    .program()
+    private void startRouters(Deployment deployment, String topologyUri) throws Exception {
+        for (int port : routerPorts) {
+            deployment
+                    .startRouter("router-" + port, port, topologyUri, ROUTER_SETTINGS)
+                    .process()
                     .awaitLine("serving");
         }
     }
@@ -40,64 +41,74 @@ class ReplicaReadTrialTest {
         }
     }
 
-    private void awaitReadsAt(int port, Ledger ledger) throws IOException {
+    /** Waits until the Redis server on the given port receives reads, and all routers acknowledge writes. */
+    private void awaitReadsAt(int port, DurabilityWorkload workload) throws IOException {
         call(port, "CONFIG RESETSTAT");
-        Program.until(
+        ChildProcess.waitUntil(
                 "reads at port " + port, () -> call(port, "INFO commandstats").contains("cmdstat_get:"));
-        ledger.awaitWrites(ports);
+        workload.awaitWrites(routerPorts);
     }
 
     @Test
     void ringReplicasReturnEveryAcknowledgedWrite() throws Exception {
-        try (Site site = new Site()) {
-            ReplicatedServers servers = new ReplicatedServers(site, RedisServer.version(), 4, 2);
-            startRouters(site, servers.store);
-            Ledger ledger = new Ledger(ports).withCheckedReads(Duration.ZERO);
-            try (ledger) {
-                ledger.start();
-                site.startMove(servers.store, "--replicas", "2", "--no-save").awaitSuccess();
-                ledger.awaitWrites(ports);
+        try (Deployment deployment = new Deployment()) {
+            ReplicatedServers servers = new ReplicatedServers(deployment, RedisServer.version(), 4, 2);
+            startRouters(deployment, servers.topologyUri);
+            DurabilityWorkload workload = new DurabilityWorkload(routerPorts).withCheckedReads(Duration.ZERO);
+            try (workload) {
+                workload.start();
+                deployment
+                        .startMove(servers.topologyUri, "--replicas", "2", "--no-save")
+                        .awaitSuccess();
+                workload.awaitWrites(routerPorts);
                 servers.kill(1);
                 servers.awaitState(1, Member.State.OUT_OF_SYNC);
-                ledger.awaitWrites(ports);
+                workload.awaitWrites(routerPorts);
                 servers.restartEmpty(1);
                 servers.awaitAllInSync();
-                awaitReadsAt(site.servers.get(1).port(), ledger);
-                site.startMove(servers.store, "--remove", "n3", "--no-save").awaitSuccess();
-                ledger.awaitWrites(ports);
+                awaitReadsAt(deployment.servers.get(1).port(), workload);
+                deployment
+                        .startMove(servers.topologyUri, "--remove", "n3", "--no-save")
+                        .awaitSuccess();
+                workload.awaitWrites(routerPorts);
             }
-            ledger.verify(ports.get(0));
+            workload.verify(routerPorts.get(0));
         }
     }
 
     @Test
     void redisReplicasStayWithinTheLagLimit() throws Exception {
-        try (Site site = new Site()) {
-            List<Integer> primaries = site.startServers(RedisServer.version(), "--repl-diskless-sync-delay", "0");
-            RedisServer replica = startReplica(site, 0, primaries.get(0));
-            RedisServer targetReplica = startReplica(site, 0, primaries.get(4));
-            String topology = site.file("topology.yaml").toString();
-            site.publish(topology, primaries);
-            startRouters(site, topology);
-            Ledger ledger = new Ledger(ports).withCheckedReads(MAX_LAG).withoutTransactions();
-            try (ledger) {
-                ledger.start();
-                awaitReadsAt(replica.port(), ledger);
+        try (Deployment deployment = new Deployment()) {
+            List<Integer> primaryPorts =
+                    deployment.startServers(RedisServer.version(), "--repl-diskless-sync-delay", "0");
+            RedisServer replica = startReplica(deployment, 0, primaryPorts.get(0));
+            RedisServer targetReplica = startReplica(deployment, 0, primaryPorts.get(4));
+            String topologyUri = deployment.file("topology.yaml").toString();
+            deployment.publishInitialTopology(topologyUri, primaryPorts);
+            startRouters(deployment, topologyUri);
+            DurabilityWorkload workload = new DurabilityWorkload(routerPorts)
+                    .withCheckedReads(MAX_LAG)
+                    .withoutTransactions();
+            try (workload) {
+                workload.start();
+                awaitReadsAt(replica.port(), workload);
                 replica.close();
-                ledger.awaitWrites(ports);
+                workload.awaitWrites(routerPorts);
                 awaitReadsAt(
-                        startReplica(site, replica.port(), primaries.get(0)).port(), ledger);
-                site.startMove(topology, 5, "--no-save").awaitSuccess();
-                awaitReadsAt(targetReplica.port(), ledger);
+                        startReplica(deployment, replica.port(), primaryPorts.get(0))
+                                .port(),
+                        workload);
+                deployment.startMove(topologyUri, 5, "--no-save").awaitSuccess();
+                awaitReadsAt(targetReplica.port(), workload);
             }
-            assertThat(ledger.errors()).isZero();
+            assertThat(workload.errorCount()).isZero();
             Thread.sleep(MAX_LAG.toMillis());
-            ledger.verify(ports.get(0));
+            workload.verify(routerPorts.get(0));
         }
     }
 
-    private static RedisServer startReplica(Site site, int port, int primaryPort) throws Exception {
-        return site.own(RedisServer.start(port, "--replicaof", "127.0.0.1", "" + primaryPort));
+    private static RedisServer startReplica(Deployment deployment, int port, int primaryPort) throws Exception {
+        return deployment.register(RedisServer.start(port, "--replicaof", "127.0.0.1", "" + primaryPort));
     }
 
     @Tag("exhaustive")
@@ -109,26 +120,30 @@ class ReplicaReadTrialTest {
             case "valkey" -> OtherServers.valkey();
             default -> RedisServer.version();
         };
-        try (Site site = new Site()) {
-            LocalCluster cluster = site.own(LocalCluster.start(binary, 3, 1, "--cluster-node-timeout", "15000"));
+        try (Deployment deployment = new Deployment()) {
+            LocalCluster cluster =
+                    deployment.register(LocalCluster.start(binary, 3, 1, "--cluster-node-timeout", "15000"));
             LocalRedis replica = cluster.replicas().get(0);
-            startRouters(site, cluster.name());
-            Ledger ledger = new Ledger(ports).withCheckedReads(MAX_LAG).withoutTransactions();
-            try (ledger) {
-                ledger.start();
-                awaitReadsAt(replica.port(), ledger);
-                site.startMove(
+            startRouters(deployment, cluster.name());
+            DurabilityWorkload workload = new DurabilityWorkload(routerPorts)
+                    .withCheckedReads(MAX_LAG)
+                    .withoutTransactions();
+            try (workload) {
+                workload.start();
+                awaitReadsAt(replica.port(), workload);
+                deployment
+                        .startMove(
                                 cluster.name(),
                                 "--add",
                                 "127.0.0.1:" + cluster.startSpare().port())
                         .awaitSuccess();
-                awaitReadsAt(replica.port(), ledger);
+                awaitReadsAt(replica.port(), workload);
                 replica.close();
-                ledger.awaitWrites(ports);
+                workload.awaitWrites(routerPorts);
             }
-            assertThat(ledger.errors()).isZero();
+            assertThat(workload.errorCount()).isZero();
             Thread.sleep(MAX_LAG.toMillis());
-            ledger.verify(ports.get(0));
+            workload.verify(routerPorts.get(0));
         }
     }
 }

@@ -31,47 +31,47 @@ final class ReplicatedServers {
     /** Router settings that detect failures quickly. */
     static final String ROUTER_SETTINGS = ", checks: { period: 200ms, good: 2 }, timeouts: { connect: 1s, reply: 2s }";
 
-    final String store;
+    final String topologyUri;
     private final List<FaultProxy> proxies = new ArrayList<>();
 
-    private final Site site;
+    private final Deployment deployment;
     private final RedisBinary binary;
     private final TopologySource source;
 
-    ReplicatedServers(Site site, RedisBinary binary) throws Exception {
-        this(site, binary, 5, 0);
+    ReplicatedServers(Deployment deployment, RedisBinary binary) throws Exception {
+        this(deployment, binary, 5, 0);
     }
 
-    /** The nodes lie in the zones in turn, or have no zone if {@code zones} is 0. */
-    ReplicatedServers(Site site, RedisBinary binary, int count, int zones) throws Exception {
-        this.site = site;
+    /** Starts the servers. Nodes are assigned to zones round-robin, or have no zone if {@code zones} is 0. */
+    ReplicatedServers(Deployment deployment, RedisBinary binary, int count, int zones) throws Exception {
+        this.deployment = deployment;
         this.binary = binary;
-        store = site.own(Ensemble.start("etcd", 1)).storeUri("/fleet");
+        topologyUri = deployment.register(Ensemble.start("etcd", 1)).storeUri("/fleet");
         List<Node> nodes = new ArrayList<>();
-        for (int port : site.startServers(count, binary)) {
-            proxies.add(site.own(FaultProxy.start(port)));
+        for (int port : deployment.startServers(count, binary)) {
+            proxies.add(deployment.register(FaultProxy.start(port)));
             nodes.add(Node.of("n" + nodes.size())
                     .withZone(zones == 0 ? null : "zone" + nodes.size() % zones)
                     .withAddress(
                             "redis://127.0.0.1:" + proxies.get(nodes.size()).port()));
         }
-        try (Store opened = Stores.open(store)) {
+        try (Store store = Stores.open(topologyUri)) {
             StoreSource.create(
-                    opened,
+                    store,
                     Revision.of(1, Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes)),
                     "first",
                     false);
         }
-        source = site.own(TopologySource.open(store));
+        source = deployment.register(TopologySource.open(topologyUri));
     }
 
     void kill(int node) {
-        site.servers.get(node).close();
+        deployment.servers.get(node).close();
     }
 
     void restartEmpty(int node) throws IOException, InterruptedException {
-        site.servers.set(node, site.own(RedisServer.start(binary)));
-        proxies.get(node).setTarget(site.servers.get(node).port());
+        deployment.servers.set(node, deployment.register(RedisServer.start(binary)));
+        proxies.get(node).setTarget(deployment.servers.get(node).port());
     }
 
     Member member(int node) {
@@ -79,25 +79,25 @@ final class ReplicatedServers {
     }
 
     void awaitState(int node, Member.State state) {
-        Program.until("n" + node + " " + state, () -> member(node).state() == state);
+        ChildProcess.waitUntil("n" + node + " " + state, () -> member(node).state() == state);
     }
 
     void awaitAllInSync() {
-        Program.until(
+        ChildProcess.waitUntil(
                 "all nodes in sync",
                 () -> source.current().replication().orElseThrow().notInSync().isEmpty());
     }
 
-    /** The keys that are not equal at exactly their holders. */
-    List<String> differences() throws IOException {
+    /** Returns the keys whose copies differ, or that are not stored on exactly the nodes that should hold them. */
+    List<String> inconsistentKeys() throws IOException {
         Map<String, Map<String, String>> copies = new TreeMap<>();
-        for (int node = 0; node < site.servers.size(); node++) {
-            try (TestClient talk = site.servers.get(node).connect()) {
-                for (String key : Replies.flat(talk.call("KEYS *"))) {
+        for (int node = 0; node < deployment.servers.size(); node++) {
+            try (TestClient client = deployment.servers.get(node).connect()) {
+                for (String key : RespCalls.flatten(client.call("KEYS *"))) {
                     if (!key.startsWith("clockwise:") && !key.startsWith("brief")) {
-                        String value = talk.call("DUMP " + key)
-                                + talk.call("TTL " + key).equals(":-1\r\n");
-                        copies.computeIfAbsent(key, none -> new TreeMap<>()).put("n" + node, value);
+                        String value = client.call("DUMP " + key)
+                                + client.call("TTL " + key).equals(":-1\r\n");
+                        copies.computeIfAbsent(key, unused -> new TreeMap<>()).put("n" + node, value);
                     }
                 }
             }

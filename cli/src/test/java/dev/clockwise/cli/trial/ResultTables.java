@@ -11,28 +11,30 @@ final class ResultTables {
 
     private ResultTables() {}
 
-    static <T> double median(List<T> runs, ToDoubleFunction<T> figure) {
-        double[] all = runs.stream().mapToDouble(figure).sorted().toArray();
-        return (all[(all.length - 1) / 2] + all[all.length / 2]) / 2;
+    static <T> double median(List<T> runs, ToDoubleFunction<T> metric) {
+        double[] sorted = runs.stream().mapToDouble(metric).sorted().toArray();
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
-    static <T> String spread(List<T> runs, ToDoubleFunction<T> figure) {
-        var all = runs.stream().mapToDouble(figure).summaryStatistics();
-        return cell(median(runs, figure)) + " (" + cell(all.getMin()) + " to " + cell(all.getMax()) + ")";
+    static <T> String medianAndRange(List<T> runs, ToDoubleFunction<T> metric) {
+        var statistics = runs.stream().mapToDouble(metric).summaryStatistics();
+        return formatCell(median(runs, metric)) + " (" + formatCell(statistics.getMin()) + " to "
+                + formatCell(statistics.getMax()) + ")";
     }
 
-    static void head(String title, String text, String columns) {
-        System.out.println("\n## " + title + "\n\n" + text + "\n\n| " + columns + " |\n|"
+    static void printHeader(String title, String description, String columns) {
+        System.out.println("\n## " + title + "\n\n" + description + "\n\n| " + columns + " |\n|"
                 + columns.replaceAll("[^|]+", "---") + "|");
     }
 
-    static void row(Object... cells) {
-        System.out.println(Stream.of(cells).map(ResultTables::cell).collect(Collectors.joining(" | ", "| ", " |")));
+    static void printRow(Object... cells) {
+        System.out.println(
+                Stream.of(cells).map(ResultTables::formatCell).collect(Collectors.joining(" | ", "| ", " |")));
     }
 
-    static String cell(Object value) {
-        if (value instanceof Double figure) {
-            return String.format(Locale.ROOT, "%,.2f", figure);
+    static String formatCell(Object value) {
+        if (value instanceof Double decimal) {
+            return String.format(Locale.ROOT, "%,.2f", decimal);
         }
         return value instanceof Number count ? String.format(Locale.ROOT, "%,d", count.longValue()) : value.toString();
     }

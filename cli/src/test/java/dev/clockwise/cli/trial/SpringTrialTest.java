@@ -31,27 +31,29 @@ import org.springframework.session.data.redis.config.annotation.web.http.EnableR
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDestroyedEvent;
 
-/** Spring Session with its defaults and the settings of docs/reference/frameworks.md, during a move. */
+/**
+ * Runs Spring Session with its defaults during a move, with the settings that docs/reference/frameworks.md recommends.
+ */
 @Tag("long")
 class SpringTrialTest {
 
-    private static final String PREFIX = "tagPrefixes: [\"spring:session:\"]";
-    private static final String USER = FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
+    private static final String TAG_PREFIX_SETTING = "tagPrefixes: [\"spring:session:\"]";
+    private static final String PRINCIPAL_ATTRIBUTE = FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
     @TempDir
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     @Configuration
     @EnableRedisHttpSession
-    static class Plain {}
+    static class PlainSessionConfig {}
 
     @Configuration
     @EnableRedisIndexedHttpSession
-    static class Indexed {}
+    static class IndexedSessionConfig {}
 
     /** The beans of docs/guides/library.md. */
     @Configuration
-    static class Embedded {
+    static class EmbeddedRouterConfig {
         @Bean
         LocalRouter router(Path topology) {
             return LocalRouter.start(topology.toString());
@@ -64,127 +66,129 @@ class SpringTrialTest {
         }
     }
 
-    /** Two applications share their sessions. One uses the server, and the other has its router inside. */
+    /** Two applications share their sessions. One connects to a router process, and the other embeds a router. */
     @Test
-    void plainSessions() throws Throwable {
-        try (GrowingFleet fleet = new GrowingFleet(folder)) {
-            fleet.start("Spring Session", PREFIX);
-            try (AnnotationConfigApplicationContext served = application(fleet, Plain.class);
+    void plainSessionsSurviveMove() throws Throwable {
+        try (FrameworkFixture fixture = new FrameworkFixture(directory)) {
+            fixture.start("Spring Session", TAG_PREFIX_SETTING);
+            try (AnnotationConfigApplicationContext remote = newContext(fixture, PlainSessionConfig.class);
                     AnnotationConfigApplicationContext embedded = new AnnotationConfigApplicationContext()) {
-                embedded.registerBean(Path.class, fleet::topology);
-                embedded.register(Embedded.class, Plain.class);
+                embedded.registerBean(Path.class, fixture::topologyFile);
+                embedded.register(EmbeddedRouterConfig.class, PlainSessionConfig.class);
                 embedded.refresh();
-                served.refresh();
-                SessionRepository<? extends Session> first = served.getBean(RedisSessionRepository.class);
-                SessionRepository<? extends Session> second = embedded.getBean(RedisSessionRepository.class);
-                String idle = logIn(first, "idle");
+                remote.refresh();
+                SessionRepository<? extends Session> remoteSessions = remote.getBean(RedisSessionRepository.class);
+                SessionRepository<? extends Session> embeddedSessions = embedded.getBean(RedisSessionRepository.class);
+                String idleId = logIn(remoteSessions, "idle");
 
-                fleet.growDuring(
+                fixture.addNodeWhileRunning(
                         () -> {
-                            logOut(second, logIn(first, "ada"), "ada");
-                            logOut(first, logIn(second, "bob"), "bob");
+                            logOut(embeddedSessions, logIn(remoteSessions, "ada"), "ada");
+                            logOut(remoteSessions, logIn(embeddedSessions, "bob"), "bob");
                         },
                         "KEYS spring:session:*");
 
-                logOut(second, idle, "idle");
+                logOut(embeddedSessions, idleId, "idle");
             }
         }
     }
 
     @Test
-    void indexedSessions() throws Throwable {
-        try (GrowingFleet fleet = new GrowingFleet(folder)) {
-            fleet.start("Spring Session, indexed", PREFIX, "notify-keyspace-events Egx");
-            try (AnnotationConfigApplicationContext application = application(fleet, Indexed.class)) {
+    void indexedSessionsAndEventsSurviveMove() throws Throwable {
+        try (FrameworkFixture fixture = new FrameworkFixture(directory)) {
+            fixture.start("Spring Session, indexed", TAG_PREFIX_SETTING, "notify-keyspace-events Egx");
+            try (AnnotationConfigApplicationContext application = newContext(fixture, IndexedSessionConfig.class)) {
                 Queue<String> destroyed = new ConcurrentLinkedQueue<>();
                 Queue<String> created = new ConcurrentLinkedQueue<>();
                 application.addApplicationListener((ApplicationListener<?>) event -> {
-                    if (event instanceof SessionDestroyedEvent end) {
-                        destroyed.add(end.getSessionId());
-                    } else if (event instanceof SessionCreatedEvent start) {
-                        created.add(start.getSessionId());
+                    if (event instanceof SessionDestroyedEvent destroyedEvent) {
+                        destroyed.add(destroyedEvent.getSessionId());
+                    } else if (event instanceof SessionCreatedEvent createdEvent) {
+                        created.add(createdEvent.getSessionId());
                     }
                 });
                 application.refresh();
                 RedisIndexedSessionRepository sessions = application.getBean(RedisIndexedSessionRepository.class);
-                List<String> idle = new ArrayList<>();
+                List<String> idleIds = new ArrayList<>();
                 for (int i = 0; i < 20; i++) {
-                    idle.add(logIn(sessions, "idle"));
+                    idleIds.add(logIn(sessions, "idle"));
                 }
-                List<String> ended = new ArrayList<>();
+                List<String> loggedOutIds = new ArrayList<>();
 
-                fleet.growDuring(
+                fixture.addNodeWhileRunning(
                         () -> {
                             String id = logIn(sessions, "ada");
                             assertThat(sessions.findByPrincipalName("ada")).containsOnlyKeys(id);
                             logOut(sessions, id, "ada");
-                            ended.add(id);
+                            loggedOutIds.add(id);
                             assertThat(sessions.findByPrincipalName("ada")).isEmpty();
                         },
                         "KEYS spring:session:*");
 
                 await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-                    assertThat(destroyed).containsExactlyInAnyOrderElementsOf(ended);
-                    assertThat(created).doesNotHaveDuplicates().hasSize(idle.size() + ended.size());
+                    assertThat(destroyed).containsExactlyInAnyOrderElementsOf(loggedOutIds);
+                    assertThat(created).doesNotHaveDuplicates().hasSize(idleIds.size() + loggedOutIds.size());
                 });
-                assertThat(sessions.findByPrincipalName("idle")).containsOnlyKeys(idle);
+                assertThat(sessions.findByPrincipalName("idle")).containsOnlyKeys(idleIds);
             }
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void aMoveAddsThePrefixAndKeepsTheSessions() throws Throwable {
-        try (GrowingFleet fleet = new GrowingFleet(folder)) {
-            fleet.start("Spring Session");
-            try (AnnotationConfigApplicationContext application = application(fleet, Plain.class)) {
+    void moveThatAddsTagPrefixKeepsSessions() throws Throwable {
+        try (FrameworkFixture fixture = new FrameworkFixture(directory)) {
+            fixture.start("Spring Session");
+            try (AnnotationConfigApplicationContext application = newContext(fixture, PlainSessionConfig.class)) {
                 application.refresh();
                 SessionRepository<? extends Session> sessions = application.getBean(RedisSessionRepository.class);
-                List<String> visitors =
-                        Stream.generate(() -> visit(sessions).getId()).limit(40).toList();
-                // Two random ids can share a slot.
-                assertThatThrownBy(() -> visitors.forEach(each -> logIn(sessions, "ada")))
+                List<String> anonymousIds = Stream.generate(
+                                () -> createAnonymousSession(sessions).getId())
+                        .limit(40)
+                        .toList();
+                // One login can succeed by chance, if the old and new session ids share a slot, so try many.
+                assertThatThrownBy(() -> anonymousIds.forEach(unused -> logIn(sessions, "ada")))
                         .rootCause()
                         .hasMessageContainingAll("CROSSNODE", "docs/reference/frameworks.md");
 
-                fleet.moveDuring(
-                        () -> assertThat(visitors).allMatch(id -> sessions.findById(id) != null),
+                fixture.moveWhileRunning(
+                        () -> assertThat(anonymousIds).allMatch(id -> sessions.findById(id) != null),
                         "--placement",
-                        "{ type: slots, tag: \"{}\", " + PREFIX + " }");
+                        "{ type: slots, tag: \"{}\", " + TAG_PREFIX_SETTING + " }");
 
                 logOut(sessions, logIn(sessions, "ada"), "ada");
             }
         }
     }
 
-    private static AnnotationConfigApplicationContext application(GrowingFleet fleet, Class<?> store) {
+    private static AnnotationConfigApplicationContext newContext(FrameworkFixture fixture, Class<?> sessionConfig) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.registerBean(
-                LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", fleet.port()));
-        context.register(store);
+                LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", fixture.port()));
+        context.register(sessionConfig);
         return context;
     }
 
-    private static <S extends Session> S visit(SessionRepository<S> sessions) {
+    private static <S extends Session> S createAnonymousSession(SessionRepository<S> sessions) {
         S session = sessions.createSession();
         sessions.save(session);
         return session;
     }
 
-    /** As Spring Security does it: the visitor's session gets a new id, which is a RENAME. */
+    /** Logs in as Spring Security does, by changing the id of an anonymous session (a RENAME). Returns the new id. */
     private static <S extends Session> String logIn(SessionRepository<S> sessions, String user) {
-        S visitor = visit(sessions);
-        S session = Objects.requireNonNull(sessions.findById(visitor.getId()));
+        S anonymous = createAnonymousSession(sessions);
+        S session = Objects.requireNonNull(sessions.findById(anonymous.getId()));
         String id = session.changeSessionId();
-        session.setAttribute(USER, user);
+        session.setAttribute(PRINCIPAL_ATTRIBUTE, user);
         sessions.save(session);
-        assertThat(sessions.findById(visitor.getId())).isNull();
+        assertThat(sessions.findById(anonymous.getId())).isNull();
         return id;
     }
 
     private static void logOut(SessionRepository<? extends Session> sessions, String id, String user) {
         Session session = Objects.requireNonNull(sessions.findById(id));
-        assertThat(session.<String>getAttribute(USER)).isEqualTo(user);
+        assertThat(session.<String>getAttribute(PRINCIPAL_ATTRIBUTE)).isEqualTo(user);
         sessions.deleteById(id);
         assertThat(sessions.findById(id)).isNull();
     }

@@ -21,10 +21,12 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 
 /**
- * A process with the real mover, which waits for leave before each step. So a mishap meets exactly that step.
+ * A child process that runs the real mover one step at a time, so that a test can inject a fault at an exact step.
  *
- * <p>It reads {@code NODES PATIENCE} and moves to so many nodes, by force: routers with a mishap are shut out. Before each step it prints {@code step STEP} and reads a
- * line. At last it prints {@code done} or {@code undone} with the outcome, and reads the next order.
+ * <p>An input line {@code NODE_COUNT ROUTER_TIMEOUT}, such as {@code 5 PT1S}, starts a move to four or five nodes. The
+ * move is forced, so unresponsive routers are fenced out. Before each step, the process prints {@code step STEP} and
+ * waits for any input line. Finally, it prints {@code done} (success) or {@code undone} (failure) with the outcome, and
+ * waits for the next request.
  */
 final class SteppedMover implements MoveListener {
 
@@ -32,42 +34,52 @@ final class SteppedMover implements MoveListener {
 
     private SteppedMover() {}
 
-    /** The arguments are its name, the source, and the address of the fifth node, or of a cluster that replaces all nodes. */
+    /**
+     * Takes the process name, the topology URI, and the address of the fifth node or of a cluster that replaces all
+     * nodes.
+     */
     public static void main(String[] arguments) {
         new SteppedMover()
-                .serve(arguments[0], arguments[1], Node.of(Site.JOINER).withAddress(arguments[2]));
+                .runRequestedMoves(
+                        arguments[0],
+                        arguments[1],
+                        Node.of(Deployment.FIFTH_NODE_ID).withAddress(arguments[2]));
     }
 
-    private void serve(String name, String sourceName, Node joiner) {
-        TopologySource source = await().atMost(Program.PATIENCE)
+    private void runRequestedMoves(String name, String topologyUri, Node newNode) {
+        TopologySource source = await().atMost(ChildProcess.TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> TopologySource.open(sourceName), opened -> true);
-        Topology first = source.current().topology();
-        Topology four = first.node(Site.JOINER).isEmpty() ? first : first.minus(Site.JOINER);
-        Topology five = ClusterReference.isClusterUri(joiner.address())
-                ? ClusterReference.topology(requireNonNull(joiner.address()))
-                : four.plus(joiner);
-        MoveOptions usual =
-                MoveOptions.of(name).withForce(true).withListener(this).withNodeOptions(nodes -> named(nodes, name));
+                .until(() -> TopologySource.open(topologyUri), opened -> true);
+        Topology initial = source.current().topology();
+        Topology fourNodes =
+                initial.node(Deployment.FIFTH_NODE_ID).isEmpty() ? initial : initial.minus(Deployment.FIFTH_NODE_ID);
+        Topology expanded = ClusterReference.isClusterUri(newNode.address())
+                ? ClusterReference.topology(requireNonNull(newNode.address()))
+                : fourNodes.plus(newNode);
+        MoveOptions baseOptions = MoveOptions.of(name)
+                .withForce(true)
+                .withListener(this)
+                .withNodeOptions(nodeOptions -> withClientName(nodeOptions, name));
         while (true) {
-            String[] order = nextLine().split(" ", -1);
-            MoveOptions options = usual.withRouterTimeout(Duration.parse(order[1]));
+            String[] request = nextLine().split(" ", -1);
+            MoveOptions options = baseOptions.withRouterTimeout(Duration.parse(request[1]));
             try (Mover mover = Mover.open(source, options)) {
-                MoveOutcome outcome = order[0].equals("5") ? mover.move(four, five) : mover.move(five, four);
-                boolean done = outcome.status() == MoveOutcome.Status.MOVED && outcome.problem() == null;
-                System.out.println((done ? "done " : "undone ") + outcome.status() + ", " + outcome.keys()
-                        + " keys, attempts: " + outcome.attempts() + (done ? "" : ", " + outcome.problem()));
+                MoveOutcome outcome =
+                        request[0].equals("5") ? mover.move(fourNodes, expanded) : mover.move(expanded, fourNodes);
+                boolean succeeded = outcome.status() == MoveOutcome.Status.MOVED && outcome.problem() == null;
+                System.out.println((succeeded ? "done " : "undone ") + outcome.status() + ", " + outcome.keys()
+                        + " keys, attempts: " + outcome.attempts() + (succeeded ? "" : ", " + outcome.problem()));
             } catch (RuntimeException e) {
                 System.out.println("undone " + e);
             }
         }
     }
 
-    /** The {@link Network} finds its connections by this name. */
-    private static NodeOptions named(NodeOptions nodes, String name) {
-        return NodeOptions.of(nodes.name() + ":" + name)
-                .withConnectTimeout(nodes.connectTimeout())
-                .withReplyTimeout(nodes.replyTimeout());
+    /** Adds the process name to the Redis client name, which {@link ProxyNetwork} uses to identify its connections. */
+    private static NodeOptions withClientName(NodeOptions nodeOptions, String name) {
+        return NodeOptions.of(nodeOptions.name() + ":" + name)
+                .withConnectTimeout(nodeOptions.connectTimeout())
+                .withReplyTimeout(nodeOptions.replyTimeout());
     }
 
     @Override
@@ -77,8 +89,8 @@ final class SteppedMover implements MoveListener {
     }
 
     @Override
-    public void onNotice(String note) {
-        System.out.println("note " + note);
+    public void onNotice(String notice) {
+        System.out.println("note " + notice);
     }
 
     private String nextLine() {

@@ -6,43 +6,47 @@ import dev.clockwise.testkit.TestClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The demo of docs/guides/choosing-a-backend.md, by the two commands that it prints. */
+/** Starts the cluster demos of docs/guides/choosing-a-backend.md, and runs the commands that they suggest. */
 @Tag("long")
 @Tag("exhaustive")
 class UpClusterTest {
 
     @Test
-    void aNodeJoinsAndAPrimaryDiesUnderTraffic() throws Exception {
-        try (Site site = new Site()) {
-            Program up = site.startClockwise("up", "--cluster", "--traffic", "--port=0", "--admin-port=off");
-            int port = Integer.parseInt(up.awaitLine("serving").replaceFirst(".*\\.1:(\\d+):.*", "$1"));
-            String join = up.awaitLine("  clockwise move").replace("  clockwise ", "");
-            long primary = Long.parseLong(up.awaitLine("  kill -9").replace("  kill -9 ", ""));
+    void demoSurvivesNodeAdditionAndPrimaryCrash() throws Exception {
+        try (Deployment deployment = new Deployment()) {
+            ChildProcess demo =
+                    deployment.startClockwise("up", "--cluster", "--traffic", "--port=0", "--admin-port=off");
+            int port = Integer.parseInt(demo.awaitLine("serving").replaceFirst(".*\\.1:(\\d+):.*", "$1"));
+            String addNodeCommand = demo.awaitLine("  clockwise move").replace("  clockwise ", "");
+            long primaryPid = Long.parseLong(demo.awaitLine("  kill -9").replace("  kill -9 ", ""));
 
-            site.startClockwise((join + " --yes").split(" ", -1)).awaitSuccess();
-            assertThat(up.awaitLine(".*traffic on 4 nodes")).contains(" 0 misses, 0 stale values, 0 errors");
+            deployment
+                    .startClockwise((addNodeCommand + " --yes").split(" ", -1))
+                    .awaitSuccess();
+            assertThat(demo.awaitLine(".*traffic on 4 nodes")).contains(" 0 misses, 0 stale values, 0 errors");
 
             try (TestClient client = new TestClient(port)) {
-                String before = client.call("DBSIZE");
-                assertThat(before).matches(":[1-9]\\d{2,}\r\n");
-                ProcessHandle dead = ProcessHandle.of(primary).orElseThrow();
-                dead.destroyForcibly();
-                dead.onExit().join();
-                Program.until(
+                String sizeBefore = client.call("DBSIZE");
+                assertThat(sizeBefore).matches(":[1-9]\\d{2,}\r\n");
+                ProcessHandle primary = ProcessHandle.of(primaryPid).orElseThrow();
+                primary.destroyForcibly();
+                primary.onExit().join();
+                ChildProcess.waitUntil(
                         "the replica serves all keys",
-                        () -> client.call("DBSIZE").equals(before));
+                        () -> client.call("DBSIZE").equals(sizeBefore));
             }
         }
     }
 
     @Test
-    void theDemoMovesIntoItsEmptyClusterUnderTraffic() throws Exception {
-        try (Site site = new Site()) {
-            Program up = site.startClockwise("up", "--empty-cluster", "--traffic", "--port=0", "--admin-port=off");
-            String move = up.awaitLine("  clockwise move .*cluster://").replace("  clockwise ", "");
-            up.awaitLine(".*traffic on 4 nodes");
-            site.startClockwise((move + " --yes").split(" ", -1)).awaitSuccess();
-            assertThat(up.awaitLine(".*traffic on 3 nodes")).contains(" 0 misses, 0 stale values, 0 errors");
+    void demoMovesIntoEmptyClusterUnderTraffic() throws Exception {
+        try (Deployment deployment = new Deployment()) {
+            ChildProcess demo =
+                    deployment.startClockwise("up", "--empty-cluster", "--traffic", "--port=0", "--admin-port=off");
+            String moveCommand = demo.awaitLine("  clockwise move .*cluster://").replace("  clockwise ", "");
+            demo.awaitLine(".*traffic on 4 nodes");
+            deployment.startClockwise((moveCommand + " --yes").split(" ", -1)).awaitSuccess();
+            assertThat(demo.awaitLine(".*traffic on 3 nodes")).contains(" 0 misses, 0 stale values, 0 errors");
         }
     }
 }

@@ -10,7 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A rolling upgrade of a replicated fleet from a past release to this code, under checked traffic. */
+/**
+ * Performs a rolling upgrade of a replicated fleet from a past release to this build, while clients write and nodes
+ * fail.
+ */
 @Tag("long")
 class UpgradeTrialTest {
 
@@ -30,84 +33,88 @@ class UpgradeTrialTest {
     }
 
     private void upgradeFrom(List<String> baseline, boolean readsOutageRecords) throws Exception {
-        try (Site site = new Site()) {
+        try (Deployment deployment = new Deployment()) {
             try {
-                upgrade(site, baseline, readsOutageRecords);
+                upgrade(deployment, baseline, readsOutageRecords);
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError(site.toString(), e);
+                throw new AssertionError(deployment.toString(), e);
             }
         }
     }
 
-    private void upgrade(Site site, List<String> baseline, boolean readsOutageRecords) throws Exception {
-        ReplicatedServers servers = new ReplicatedServers(site, RedisServer.version());
-        Ledger ledger = new Ledger(ports);
-        try (ledger) {
-            List<Program> oldRouters = startRouters(site, servers, baseline, oldPorts);
-            ledger.start();
-            ledger.awaitWrites(oldPorts);
-            List<String> move = Program.with(baseline, "move", "-t", servers.store, "--yes", "--no-save");
-            site.start("old-move", Program.with(move, "--replicas", "2", "--patience", "5"))
+    private void upgrade(Deployment deployment, List<String> baseline, boolean readsOutageRecords) throws Exception {
+        ReplicatedServers servers = new ReplicatedServers(deployment, RedisServer.version());
+        DurabilityWorkload workload = new DurabilityWorkload(ports);
+        try (workload) {
+            List<ChildProcess> oldRouters = startRouters(deployment, servers, baseline, oldPorts);
+            workload.start();
+            workload.awaitWrites(oldPorts);
+            List<String> move =
+                    ChildProcess.withArguments(baseline, "move", "-t", servers.topologyUri, "--yes", "--no-save");
+            deployment
+                    .startProcess("old-move", ChildProcess.withArguments(move, "--replicas", "2", "--patience", "5"))
                     .awaitSuccess();
-            ledger.awaitWrites(oldPorts);
+            workload.awaitWrites(oldPorts);
 
-            // Both versions write the same keys, and take part in a failover and a refill.
-            List<Program> newRouters = startRouters(site, servers, Site.clockwise(), newPorts);
-            ledger.awaitWrites(ports);
-            crash(servers, 0);
-            ledger.awaitWrites(ports);
+            // Both versions write the same keys, and take part in a failover and a resync.
+            List<ChildProcess> newRouters = startRouters(deployment, servers, Deployment.clockwiseCommand(), newPorts);
+            workload.awaitWrites(ports);
+            crashAndAwaitFailover(servers, 0);
+            workload.awaitWrites(ports);
             servers.restartEmpty(0);
             servers.awaitAllInSync();
 
             // The second failover leaves keys without an in-sync copy, which needs an outage record.
-            site.servers.get(3).signal("STOP");
+            deployment.servers.get(3).signal("STOP");
             servers.awaitState(3, Member.State.OUT_OF_SYNC);
-            site.servers.get(4).signal("STOP");
+            deployment.servers.get(4).signal("STOP");
             if (readsOutageRecords) {
                 servers.awaitState(4, Member.State.OUT_OF_SYNC);
-                ledger.awaitWrites(ports);
+                workload.awaitWrites(ports);
             } else {
-                Program.until(
+                ChildProcess.waitUntil(
                         "a log line about the old routers",
                         () -> newRouters.get(0).toString().contains("runs an older release: upgrade or stop it"));
                 assertThat(servers.member(4).isInSync()).isTrue();
             }
 
-            for (Program router : oldRouters) {
+            for (ChildProcess router : oldRouters) {
                 router.signal("TERM");
-                Program.until("the exit of " + router.name(), () -> !router.isAlive());
+                ChildProcess.waitUntil("the exit of " + router.name(), () -> !router.isAlive());
             }
             servers.awaitState(4, Member.State.OUT_OF_SYNC);
-            site.servers.get(3).signal("CONT");
-            site.servers.get(4).signal("CONT");
+            deployment.servers.get(3).signal("CONT");
+            deployment.servers.get(4).signal("CONT");
             servers.awaitAllInSync();
-            ledger.awaitWrites(newPorts);
-            crash(servers, 1);
-            ledger.awaitWrites(newPorts);
+            workload.awaitWrites(newPorts);
+            crashAndAwaitFailover(servers, 1);
+            workload.awaitWrites(newPorts);
         }
-        ledger.verify(newPorts.get(0));
+        workload.verify(newPorts.get(0));
 
         servers.restartEmpty(1);
         servers.awaitAllInSync();
-        assertThat(servers.differences()).isEmpty();
-        ledger.verify(newPorts.get(1));
+        assertThat(servers.inconsistentKeys()).isEmpty();
+        workload.verify(newPorts.get(1));
     }
 
-    private static List<Program> startRouters(
-            Site site, ReplicatedServers servers, List<String> command, List<Integer> ports) throws Exception {
-        List<Program> routers = new ArrayList<>();
+    private static List<ChildProcess> startRouters(
+            Deployment deployment, ReplicatedServers servers, List<String> command, List<Integer> ports)
+            throws Exception {
+        List<ChildProcess> routers = new ArrayList<>();
         for (int port : ports) {
-            routers.add(
-                    site.startRouter(command, "router-" + port, port, servers.store, ReplicatedServers.ROUTER_SETTINGS)
-                            .program());
+            routers.add(deployment
+                    .startRouter(
+                            command, "router-" + port, port, servers.topologyUri, ReplicatedServers.ROUTER_SETTINGS)
+                    .process());
         }
-        for (Program router : routers) {
+        for (ChildProcess router : routers) {
             router.awaitLine("serving");
         }
         return routers;
     }
 
-    private static void crash(ReplicatedServers servers, int node) {
+    private static void crashAndAwaitFailover(ReplicatedServers servers, int node) {
         servers.kill(node);
         servers.awaitState(node, Member.State.OUT_OF_SYNC);
     }

@@ -11,14 +11,14 @@ function fail(error) {
 }
 
 async function main() {
-  const runs = [];
+  const processed = [];
   const queue = new Queue('mail', { connection });
   const events = new QueueEvents('mail', { connection, lastEventId: '0' });
   const worker = new Worker('mail', async (job) => {
-    runs.push(job.data.value);
+    processed.push(job.data.value);
     return 2 * job.data.value;
   }, { connection, concurrency: 2 });
-  [queue, events, worker].forEach((part) => part.on('error', fail));
+  [queue, events, worker].forEach((emitter) => emitter.on('error', fail));
 
   let next = 0;
   for await (const _ of readline.createInterface({ input: process.stdin })) {
@@ -27,7 +27,7 @@ async function main() {
     const jobs = await queue.addBulk(values.map((value, i) => ({ name: 'send', data: { value }, opts: options[i] })));
     const results = await Promise.all(jobs.map((job) => job.waitUntilFinished(events, 60_000)));
     assert.deepEqual(results, values.map((value) => 2 * value));
-    assert.deepEqual(runs.splice(0).sort((a, b) => a - b), values);
+    assert.deepEqual(processed.splice(0).sort((a, b) => a - b), values);
     assert.equal(await queue.getCompletedCount(), next);
     console.log('ok');
   }

@@ -1,4 +1,4 @@
-"""A worker and its client, with Redis as the broker and for results. Each task must finish once, also if it is requeued."""
+"""Runs a Celery worker and client, with Redis as broker and result backend. Each task must finish once, even if requeued."""
 import collections
 import os
 import sys
@@ -11,7 +11,7 @@ from celery.exceptions import Reject
 url = f"redis://127.0.0.1:{sys.argv[1]}/0"
 app = Celery("trial", broker=url, backend=url)
 app.conf.broker_transport_options = {"global_keyprefix": "celery:", "unacked_key": "celery:unacked"}
-runs = collections.Counter()
+run_counts = collections.Counter()
 rejected = set()
 
 
@@ -20,7 +20,7 @@ def double(value):
     if value % 6 == 0 and value not in rejected:
         rejected.add(value)
         raise Reject(requeue=True)
-    runs[value] += 1
+    run_counts[value] += 1
     return 2 * value
 
 
@@ -31,12 +31,12 @@ def total(values):
 
 with start_worker(app, perform_ping_check=False):
     try:
-        for number, _ in enumerate(sys.stdin):
-            values = range(6 * number, 6 * number + 6)
+        for round_number, _ in enumerate(sys.stdin):
+            values = range(6 * round_number, 6 * round_number + 6)
             results = [double.delay(value) for value in values[:3]]
             assert [result.get(timeout=60) for result in results] == [2 * value for value in values[:3]]
             assert chord(double.s(value) for value in values[3:])(total.s()).get(timeout=60) == 2 * sum(values[3:])
-            assert len(runs) == values.stop and set(runs.values()) == {1}, runs
+            assert len(run_counts) == values.stop and set(run_counts.values()) == {1}, run_counts
             print("ok", file=sys.__stdout__, flush=True)
     except Exception:
         traceback.print_exc(file=sys.__stderr__)

@@ -1,4 +1,4 @@
-"""Django's cache. Its set_many is a transaction."""
+"""Writes, reads and deletes many keys through django-redis, whose set_many is a multi-key transaction."""
 import sys
 
 from django.conf import settings
@@ -8,11 +8,11 @@ settings.configure(CACHES={
     "default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://127.0.0.1:{sys.argv[1]}/0"},
 })
 
-for number, _ in enumerate(sys.stdin):
-    pages = {f"page:{i}": (number, i) for i in range(30)}
+for round_number, _ in enumerate(sys.stdin):
+    pages = {f"page:{i}": (round_number, i) for i in range(30)}
     cache.set_many(pages)
     found = cache.get_many(list(pages))
-    assert found == pages, (number, found)
+    assert found == pages, (round_number, found)
     stale = list(pages)[:10]
     assert cache.delete_many(stale) == len(stale)
     assert not cache.get_many(stale)

@@ -1,4 +1,4 @@
-// Five servers with one client each. Each client must get each broadcast once, and fetchSockets() must find all.
+// Runs five servers with one client each. Every client must receive each broadcast once, and be listed by fetchSockets().
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
 const http = require('node:http');
@@ -21,25 +21,25 @@ async function start() {
   const server = new Server(listener, { adapter: createAdapter(publisher, subscriber, { requestsTimeout: 60_000 }) });
   await subscriber.ping(); // answered after the adapter's subscriptions
   const client = io(`http://127.0.0.1:${listener.address().port}`, { transports: ['websocket'] });
-  const heard = [];
-  client.on('news', (number) => heard.push(number));
+  const received = [];
+  client.on('news', (number) => received.push(number));
   await once(client, 'connect');
-  return { server, client, heard };
+  return { server, client, received };
 }
 
 async function main() {
-  const sites = await Promise.all(Array.from({ length: 5 }, start));
-  const ids = sites.map(({ client }) => client.id).sort();
+  const instances = await Promise.all(Array.from({ length: 5 }, start));
+  const ids = instances.map(({ client }) => client.id).sort();
 
   let number = 0;
   for await (const _ of readline.createInterface({ input: process.stdin })) {
-    const { server } = sites[++number % sites.length];
+    const { server } = instances[++number % instances.length];
     const timer = setTimeout(() => fail(`broadcast ${number} was lost`), 60_000);
-    const arrivals = sites.map(({ client }) => once(client, 'news'));
+    const arrivals = instances.map(({ client }) => once(client, 'news'));
     server.emit('news', number);
     await Promise.all(arrivals);
     clearTimeout(timer);
-    sites.forEach(({ heard }) => assert.deepEqual(heard.splice(0), [number]));
+    instances.forEach(({ received }) => assert.deepEqual(received.splice(0), [number]));
     assert.deepEqual((await server.fetchSockets()).map((socket) => socket.id).sort(), ids);
     console.log('ok');
   }

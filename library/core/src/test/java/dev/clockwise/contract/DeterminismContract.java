@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Promise 2: the same nodes under the same rule give the same owners, however they came together. */
+/** Checks that the same nodes and rule give the same owners, regardless of how the topology was built. */
 public interface DeterminismContract extends PlacementSubject {
 
     @Test
@@ -42,8 +42,8 @@ public interface DeterminismContract extends PlacementSubject {
     default void nodesTakenAwayLeaveNoTrace() {
         check("nodes taken away leave no trace", 6, random -> {
             Topology topology = topologies().next(random);
-            Node stranger = topologies().stranger(random, topology);
-            Topology returned = topology.plus(stranger).minus(stranger.id());
+            Node newNode = topologies().newNode(random, topology);
+            Topology returned = topology.plus(newNode).minus(newNode.id());
             assertThat(returned.epoch()).isEqualTo(topology.epoch() + 2);
             assertAlike(random, topology, returned.withEpoch(topology.epoch()));
         });

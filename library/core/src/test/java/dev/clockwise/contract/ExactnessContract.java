@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Promise 4: shares, flows and arcs are exact, agree with each other and with lookup. */
+/** Checks that shares, flows and arcs are exact, and agree with each other and with lookups. */
 public interface ExactnessContract extends PlacementSubject {
 
     /** Two placements of this rule: one, and what became of it. */
@@ -30,7 +30,7 @@ public interface ExactnessContract extends PlacementSubject {
         Topology before = topologies().next(random);
         Topology after = random.nextInt(4) == 0
                 ? topologies().next(random)
-                : before.plus(topologies().stranger(random, before));
+                : before.plus(topologies().newNode(random, before));
         return random.nextBoolean()
                 ? new Change(Placement.of(before), Placement.of(after))
                 : new Change(Placement.of(after), Placement.of(before));

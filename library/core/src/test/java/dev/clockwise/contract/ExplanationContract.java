@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Promise 12: an explanation describes the whole way, and it is the way that lookup took. */
+/** Checks that an explanation lists every step from key to owner, and agrees with the actual lookup. */
 public interface ExplanationContract extends PlacementSubject {
 
     @Test

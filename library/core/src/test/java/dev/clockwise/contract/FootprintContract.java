@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Promise 11: the bytes of a placement are predicted before it is built. */
+/** Checks that a placement's memory use can be predicted before it is built. */
 public interface FootprintContract extends PlacementSubject {
 
     @Test

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Promise 1: only the id places a node. */
+/** Checks that a placement identifies a node only by its id. */
 public interface IdentityContract extends PlacementSubject {
 
     @Test

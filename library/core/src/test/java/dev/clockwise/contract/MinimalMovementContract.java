@@ -17,8 +17,8 @@ import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * Promise 3: a join moves keys only to the joiner, a leave only from the leaver, a weight change only to or from that
- * node; re-adding restores the mapping. Where a placement cannot promise this, the movement says what it costs.
+ * Checks that adding, removing or reweighting a node moves keys only to or from that node, and that adding a removed
+ * node again restores the mapping. A placement without this guarantee must report its extra movement.
  */
 public interface MinimalMovementContract extends PlacementSubject {
 
@@ -26,7 +26,7 @@ public interface MinimalMovementContract extends PlacementSubject {
     default void aJoinMovesKeysOnlyToTheJoiner() {
         checkPromise(Promise.MINIMAL_MOVEMENT, "a join moves keys only to the joiner", 8, random -> {
             Topology topology = topologies().next(random);
-            Node joiner = topologies().stranger(random, topology);
+            Node joiner = topologies().newNode(random, topology);
             return breaches(random, topology, topology.plus(joiner), (from, to) -> to.equals(joiner.id()));
         });
     }
@@ -95,7 +95,7 @@ public interface MinimalMovementContract extends PlacementSubject {
             Topology topology = topologies().next(random, 3);
             Movement movement = PlacementSubject.movement(
                     Placement.of(topology),
-                    Placement.of(topology.plus(topologies().stranger(random, topology))));
+                    Placement.of(topology.plus(topologies().newNode(random, topology))));
             Share between = Share.ZERO;
             List<String> needless = new ArrayList<>();
             for (Flow flow : movement.flows()) {

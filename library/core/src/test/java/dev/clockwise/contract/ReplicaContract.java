@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Promise 7: lists of distinct nodes, distinct zones first, that change by one node when one is lost. */
+/**
+ * Checks that a preference list has distinct nodes, prefers distinct zones, and changes by only one node when a node is
+ * removed.
+ */
 public interface ReplicaContract extends PlacementSubject {
 
     @Test
@@ -129,7 +132,7 @@ public interface ReplicaContract extends PlacementSubject {
         checkPromise(Promise.STABLE_LISTS, "losing a zone keeps the copies elsewhere", 8, random -> {
             Topology topology = Topology.of(rule(), List.of());
             for (int i = 0; i < 6; i++) {
-                topology = topology.plus(topologies().stranger(random, topology).withZone("zone " + i % 3));
+                topology = topology.plus(topologies().newNode(random, topology).withZone("zone " + i % 3));
             }
             Topology left = topology;
             for (Node node : topology.nodes()) {

@@ -17,37 +17,37 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Promise 8: a lookup sees one whole topology, whatever becomes of it meanwhile. */
+/** Checks that placements are immutable snapshots: a lookup sees one consistent topology, even during updates. */
 public interface SnapshotContract extends PlacementSubject {
 
-    /** The placement that readers are to use: one volatile write publishes another. */
-    final class Current {
+    /** Publishes the current placement to reader threads through a volatile field. */
+    final class PlacementHolder {
         private volatile Placement placement;
 
-        private Current(Placement placement) {
+        private PlacementHolder(Placement placement) {
             this.placement = placement;
         }
     }
 
-    /** What a reader saw. */
-    record Answer(long epoch, int key, String owner, List<String> list) {}
+    /** The result of one lookup, with the epoch of the placement that returned it. */
+    record LookupResult(long epoch, int keyIndex, String owner, List<String> preferenceList) {}
 
     @Test
-    default void aPlacementAnswersTheSameAfterOthersWereDerivedFromIt() {
+    default void derivingPlacementsLeavesOriginalUnchanged() {
         check("a placement answers the same after others were derived from it", 6, random -> {
             Topology topology = topologies().next(random, 2);
             Placement placement = Placement.of(topology);
             List<byte[]> keys = Keys.random(random, 40);
             List<String> owners = PlacementSubject.ownersOf(placement, keys);
-            List<List<String>> lists = PlacementSubject.listsOf(placement, keys, 3);
+            List<List<String>> preferenceLists = PlacementSubject.listsOf(placement, keys, 3);
 
             Node node = PlacementSubject.activeNode(random, topology);
-            placement.plus(topologies().stranger(random, topology)).owners(keys.get(0), 3);
+            placement.plus(topologies().newNode(random, topology)).owners(keys.get(0), 3);
             placement.minus(node.id()).owners(keys.get(1), 3);
             placement.with(topologies().reweighted(random, node)).owners(keys.get(2), 3);
 
             assertThat(PlacementSubject.ownersOf(placement, keys)).isEqualTo(owners);
-            assertThat(PlacementSubject.listsOf(placement, keys, 3)).isEqualTo(lists);
+            assertThat(PlacementSubject.listsOf(placement, keys, 3)).isEqualTo(preferenceLists);
             assertThat(placement.topology()).isSameAs(topology);
         });
     }
@@ -57,27 +57,28 @@ public interface SnapshotContract extends PlacementSubject {
         SplittableRandom random = new SplittableRandom(10);
         List<byte[]> keys = Keys.users(64);
         Topology topology = Topology.of(rule(), List.of());
-        topology = topology.plus(topologies().stranger(random, topology));
+        topology = topology.plus(topologies().newNode(random, topology));
         List<Topology> published = new ArrayList<>(List.of(topology));
-        Current current = new Current(Placement.of(topology));
+        PlacementHolder holder = new PlacementHolder(Placement.of(topology));
         AtomicBoolean done = new AtomicBoolean();
-        CountDownLatch reading = new CountDownLatch(4);
+        CountDownLatch readersStarted = new CountDownLatch(4);
         ExecutorService readers = Executors.newFixedThreadPool(4);
         try {
-            List<Future<List<Answer>>> answers = new ArrayList<>();
+            List<Future<List<LookupResult>>> results = new ArrayList<>();
             for (int reader = 0; reader < 4; reader++) {
-                answers.add(readers.submit(() -> read(current, done, reading, keys)));
+                results.add(readers.submit(() -> lookUpUntilDone(holder, done, readersStarted, keys)));
             }
-            reading.await();
+            readersStarted.await();
             for (int update = 0; update < 12; update++) {
-                topology = changed(random, topology);
+                topology = applyRandomChange(random, topology);
                 published.add(topology);
-                current.placement = Placement.of(topology);
+                holder.placement = Placement.of(topology);
             }
             done.set(true);
-            List<Placement> rebuilt = published.stream().map(Placement::of).toList();
-            for (Future<List<Answer>> each : answers) {
-                assertAnswers(each.get(), rebuilt, keys);
+            List<Placement> placementsByEpoch =
+                    published.stream().map(Placement::of).toList();
+            for (Future<List<LookupResult>> readerResults : results) {
+                assertResultsMatchTheirEpoch(readerResults.get(), placementsByEpoch, keys);
             }
         } finally {
             done.set(true);
@@ -85,53 +86,55 @@ public interface SnapshotContract extends PlacementSubject {
         }
     }
 
-    private static List<Answer> read(Current current, AtomicBoolean done, CountDownLatch reading, List<byte[]> keys) {
-        List<Answer> answers = new ArrayList<>();
+    private static List<LookupResult> lookUpUntilDone(
+            PlacementHolder holder, AtomicBoolean done, CountDownLatch readersStarted, List<byte[]> keys) {
+        List<LookupResult> results = new ArrayList<>();
         try {
             for (int i = 0; !done.get() || i < keys.size(); i++) {
-                Answer answer = ask(current.placement, i % keys.size(), keys);
-                if (answers.size() < 1_000) {
-                    answers.add(answer);
+                LookupResult result = lookUp(holder.placement, i % keys.size(), keys);
+                if (results.size() < 1_000) {
+                    results.add(result);
                 } else {
-                    answers.set(i % 1_000, answer);
+                    results.set(i % 1_000, result);
                 }
                 if (i == 0) {
-                    reading.countDown();
+                    readersStarted.countDown();
                 }
             }
         } finally {
-            reading.countDown(); // also where asking threw: the test shall fail, not wait
+            readersStarted.countDown(); // so that the test fails instead of hanging if a lookup throws
         }
-        return answers;
+        return results;
     }
 
-    private static Answer ask(Placement placement, int key, List<byte[]> keys) {
-        byte[] bytes = keys.get(key);
-        return new Answer(
+    private static LookupResult lookUp(Placement placement, int keyIndex, List<byte[]> keys) {
+        byte[] bytes = keys.get(keyIndex);
+        return new LookupResult(
                 placement.topology().epoch(),
-                key,
+                keyIndex,
                 placement.owner(bytes).id(),
                 PlacementSubject.ids(placement.owners(bytes, 2)));
     }
 
-    private Topology changed(SplittableRandom random, Topology topology) {
-        int draw = random.nextInt(4);
-        if (draw < 2 || topology.nodes().size() < 2) {
-            return topology.plus(topologies().stranger(random, topology));
+    private Topology applyRandomChange(SplittableRandom random, Topology topology) {
+        int choice = random.nextInt(4);
+        if (choice < 2 || topology.nodes().size() < 2) {
+            return topology.plus(topologies().newNode(random, topology));
         }
         Node node = PlacementSubject.activeNode(random, topology);
-        return draw == 2
+        return choice == 2
                 ? topology.minus(node.id())
                 : topology.with(topologies().reweighted(random, node));
     }
 
-    private static void assertAnswers(List<Answer> answers, List<Placement> rebuilt, List<byte[]> keys) {
-        long first = rebuilt.get(0).topology().epoch();
-        for (Answer answer : answers) {
-            Placement placement = rebuilt.get(Math.toIntExact(answer.epoch() - first));
-            byte[] key = keys.get(answer.key());
-            assertThat(answer.owner()).isEqualTo(placement.owner(key).id());
-            assertThat(answer.list()).isEqualTo(PlacementSubject.ids(placement.owners(key, 2)));
+    private static void assertResultsMatchTheirEpoch(
+            List<LookupResult> results, List<Placement> placementsByEpoch, List<byte[]> keys) {
+        long firstEpoch = placementsByEpoch.get(0).topology().epoch();
+        for (LookupResult result : results) {
+            Placement placement = placementsByEpoch.get(Math.toIntExact(result.epoch() - firstEpoch));
+            byte[] key = keys.get(result.keyIndex());
+            assertThat(result.owner()).isEqualTo(placement.owner(key).id());
+            assertThat(result.preferenceList()).isEqualTo(PlacementSubject.ids(placement.owners(key, 2)));
         }
     }
 }

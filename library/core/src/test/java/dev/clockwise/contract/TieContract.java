@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Promise 6: where nodes collide nobody is dropped; whoever comes second owns the place when the first leaves. Checked
- * without zones, so that a list is the order of inheritance.
+ * Checks that no node is dropped when nodes collide on a position: the second takes over when the first is removed. The
+ * topologies have no zones, so the preference list is the order of succession.
  */
 public interface TieContract extends PlacementSubject {
 

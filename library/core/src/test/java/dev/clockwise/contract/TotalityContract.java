@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Promise 5: every key and every position has an answer, whatever the nodes. */
+/** Checks that every key and every position has an owner, for any set of nodes. */
 public interface TotalityContract extends PlacementSubject {
 
     @Test
@@ -107,10 +107,10 @@ public interface TotalityContract extends PlacementSubject {
     default void theOnlyNodeOwnsAllInConstantMemory() {
         check("the only node owns all in constant memory", 6, random -> {
             Topology empty = Topology.of(rule(), List.of());
-            Node only = topologies().stranger(random, empty);
+            Node only = topologies().newNode(random, empty);
             Topology topology = empty.plus(only);
             for (int drained = random.nextInt(3); drained > 0; drained--) {
-                topology = topology.plus(topologies().stranger(random, topology).withWeight(0));
+                topology = topology.plus(topologies().newNode(random, topology).withWeight(0));
             }
             Placement placement = Placement.of(topology);
             for (byte[] key : Keys.random(random, 20)) {

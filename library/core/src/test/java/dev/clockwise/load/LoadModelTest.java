@@ -117,10 +117,10 @@ class LoadModelTest {
         }
 
         private void releaseOfNothing(Topologies topologies) {
-            Node stranger = topologies.stranger(random, load.placement().topology());
-            if (model.load(stranger) == 0) {
+            Node newNode = topologies.newNode(random, load.placement().topology());
+            if (model.load(newNode) == 0) {
                 refused++;
-                assertThatThrownBy(() -> load.release(stranger)).isInstanceOf(IllegalStateException.class);
+                assertThatThrownBy(() -> load.release(newNode)).isInstanceOf(IllegalStateException.class);
             }
         }
 
@@ -131,7 +131,7 @@ class LoadModelTest {
             }
             Node any = topology.nodes().get(random.nextInt(topology.nodes().size()));
             return switch (random.nextInt(4)) {
-                case 0 -> Placement.of(topology.plus(topologies.stranger(random, topology)));
+                case 0 -> Placement.of(topology.plus(topologies.newNode(random, topology)));
                 case 1 -> Placement.of(topology.minus(any.id()));
                 case 2 -> Placement.of(topology.with(any.withWeight(0)));
                 default -> Placement.of(topology.with(any.withWeight(1 + random.nextInt(5))));

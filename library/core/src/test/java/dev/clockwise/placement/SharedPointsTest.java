@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Promise 6: points that several nodes have belong to one of them, and pass to the next when it leaves. */
+/** Checks that a point shared by several nodes has one owner, and passes to the next when that node is removed. */
 class SharedPointsTest {
 
     /** All but the nearest, where two nodes own what lies on the two sides of a point that they share. */

@@ -37,7 +37,7 @@ class SlotsRuleTest {
                     ? Node.NONE
                     : next.nodes().get(random.nextInt(next.nodes().size()));
             next = switch (draw) {
-                case 0 -> next.plus(topologies.stranger(random, next));
+                case 0 -> next.plus(topologies.newNode(random, next));
                 case 1 -> next.minus(node.id());
                 case 2 -> next.with(topologies.reweighted(random, node));
                 default -> next.with(node.withWeight(0).withZone("z"));

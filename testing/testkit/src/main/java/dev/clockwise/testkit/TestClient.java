@@ -89,7 +89,7 @@ public final class TestClient implements AutoCloseable {
         return new String(call(splitArguments(line)), ISO_8859_1);
     }
 
-    /** Returns the keys of a server, without the one that holds its mark. Key names must not contain line breaks. */
+    /** Returns the server's keys, except for the reserved replication key. Key names must not contain line breaks. */
     public List<String> userKeys() throws IOException {
         List<String> lines = call("KEYS *").lines().toList();
         return IntStream.rangeClosed(1, Integer.parseInt(lines.get(0).substring(1)))

@@ -11,24 +11,25 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests that reserved ports are free, and unique across JVMs. */
 class LocalPortsTest {
 
     private static final int PORTS_PER_JVM = 800;
 
     @Test
     void anotherJvmGetsNoPortThatThisJvmReserved() throws Exception {
-        List<Integer> own = FreePorts.take(PORTS_PER_JVM);
-        Process other = new ProcessBuilder(
+        List<Integer> ownPorts = FreePorts.take(PORTS_PER_JVM);
+        Process otherJvm = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         LocalPortsTest.class.getName())
                 .start();
-        List<Integer> others =
-                other.inputReader(UTF_8).lines().map(Integer::valueOf).toList();
+        List<Integer> otherPorts =
+                otherJvm.inputReader(UTF_8).lines().map(Integer::valueOf).toList();
 
-        assertThat(other.waitFor()).isZero();
-        assertThat(others).hasSize(PORTS_PER_JVM).doesNotContainAnyElementsOf(own);
+        assertThat(otherJvm.waitFor()).isZero();
+        assertThat(otherPorts).hasSize(PORTS_PER_JVM).doesNotContainAnyElementsOf(ownPorts);
     }
 
     @Test
@@ -39,7 +40,7 @@ class LocalPortsTest {
     }
 
     @Test
-    void aPortIsSkippedWhileItOrItsClusterBusPortIsInUse() throws IOException {
+    void skipsPortIfItOrItsClusterBusPortIsInUse() throws IOException {
         InetAddress host = InetAddress.getLoopbackAddress();
         int port = LocalPorts.reserve();
         int portWithBusyBus = LocalPorts.reserve();
@@ -50,7 +51,7 @@ class LocalPortsTest {
         }
     }
 
-    /** The other JVM: prints the ports that it gets. */
+    /** Runs in the second JVM, and prints the ports that it reserves. */
     public static void main(String[] arguments) {
         FreePorts.take(PORTS_PER_JVM).forEach(System.out::println);
     }

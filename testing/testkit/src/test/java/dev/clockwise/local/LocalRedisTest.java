@@ -16,34 +16,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests starting and stopping a local Redis server, and the selection of its binary. */
 @Timeout(120)
 class LocalRedisTest {
 
     @TempDir
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
-    private Path program(String name, String says) throws IOException {
-        Path file = Files.writeString(folder.resolve(name), "#!/bin/sh\necho '" + says + "'\n");
+    private Path writeFakeBinary(String name, String versionOutput) throws IOException {
+        Path file = Files.writeString(directory.resolve(name), "#!/bin/sh\necho '" + versionOutput + "'\n");
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 
     @Test
-    void aChosenPortMustBeFree() throws Exception {
+    void explicitPortMustBeFree() throws Exception {
         int port;
         try (LocalRedis first = LocalRedis.start()) {
             port = first.port();
             assertThatIOException().isThrownBy(() -> LocalRedis.start(port)).isInstanceOf(BindException.class);
         }
-        try (LocalRedis again = LocalRedis.start(port, "--requirepass", "a b");
-                TestClient talk = new TestClient(port)) {
-            assertThat(talk.call("PING")).startsWith("-NOAUTH");
-            assertThat(Files.getPosixFilePermissions(again.directory()))
+        try (LocalRedis second = LocalRedis.start(port, "--requirepass", "a b");
+                TestClient client = new TestClient(port)) {
+            assertThat(client.call("PING")).startsWith("-NOAUTH");
+            assertThat(Files.getPosixFilePermissions(second.directory()))
                     .isEqualTo(PosixFilePermissions.fromString("rwx------"));
         }
     }
 
     @Test
-    void aStoppedServerIsClosedEvenByAnInterruptedThread() throws Exception {
+    void interruptedThreadCanCloseSuspendedServer() throws Exception {
         LocalRedis redis = LocalRedis.start();
         try (redis) {
             assertThat(new ProcessBuilder(
@@ -59,32 +60,32 @@ class LocalRedisTest {
     }
 
     @Test
-    void theFirstProgramThatIsNewEnoughIsChosen() throws Exception {
-        Map<String, String> environment = Map.of("PATH", ":/nowhere:" + folder);
-        program("redis-server", "Redis server v=6.0.16 sha=0");
+    void selectsFirstBinaryWithSupportedVersion() throws Exception {
+        Map<String, String> environment = Map.of("PATH", ":/nowhere:" + directory);
+        writeFakeBinary("redis-server", "Redis server v=6.0.16 sha=0");
         assertThat(RedisBinary.select(environment).version()).startsWith("6.2.");
-        program("valkey-server", "Valkey server v=8.0.1 sha=0");
+        writeFakeBinary("valkey-server", "Valkey server v=8.0.1 sha=0");
         assertThat(RedisBinary.select(environment)).hasToString("Valkey 8.0.1");
-        program("redis-server", "Redis server v=10.0.0 sha=0");
+        writeFakeBinary("redis-server", "Redis server v=10.0.0 sha=0");
         assertThat(RedisBinary.select(environment)).hasToString("Redis 10.0.0");
     }
 
     @Test
     void environmentVariableSelectsBinary() throws Exception {
-        Path named = program("redis-server", "Redis server v=7.2.0");
-        Map<String, String> environment = Map.of("CLOCKWISE_REDIS", named.toString());
-        assertThat(RedisBinary.select(environment).path()).isEqualTo(named);
-        assertThat(RedisBinary.select(Map.of("CLOCKWISE_REDIS", "bundled", "PATH", folder.toString()))
+        Path binary = writeFakeBinary("redis-server", "Redis server v=7.2.0");
+        Map<String, String> environment = Map.of("CLOCKWISE_REDIS", binary.toString());
+        assertThat(RedisBinary.select(environment).path()).isEqualTo(binary);
+        assertThat(RedisBinary.select(Map.of("CLOCKWISE_REDIS", "bundled", "PATH", directory.toString()))
                         .version())
                 .startsWith("6.2.");
-        program("redis-server", "Redis server v=5.0.7");
+        writeFakeBinary("redis-server", "Redis server v=5.0.7");
         assertThatIOException()
                 .isThrownBy(() -> RedisBinary.select(environment))
                 .withMessageContainingAll("CLOCKWISE_REDIS", "6.2 or newer", "Redis 5.0.7");
     }
 
     @Test
-    void aBundledBinaryThatDoesNotRunGivesWayToTheNext() throws Exception {
+    void skipsBundledBinaryThatCannotRun() throws Exception {
         List<String> resources = new ArrayList<>(List.of("dev/clockwise/local/lacks-a-library"));
         assertThatIOException()
                 .isThrownBy(() -> RedisBinary.unpack(resources))
@@ -95,7 +96,7 @@ class LocalRedisTest {
     }
 
     @Test
-    void theArtifactHasEveryBinaryThatIsNamed() throws Exception {
+    void bundledBinariesExistForEverySupportedPlatform() throws Exception {
         for (String platform : List.of("Linux amd64", "Linux aarch64", "Mac OS X x86_64", "Mac OS X aarch64")) {
             assertThat(RedisBinary.bundledResourcesFor(platform))
                     .allMatch(name -> RedisBinary.class.getResource("/" + name) != null);

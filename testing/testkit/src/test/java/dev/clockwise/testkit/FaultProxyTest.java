@@ -21,40 +21,41 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests each {@link NetworkFault} with a proxy in front of an echo server. */
 @Timeout(60)
 class FaultProxyTest {
 
-    /** How long nothing may come where nothing should. */
+    /** How long to wait before concluding that no data arrives. */
     private static final int SILENCE_MILLIS = 100;
 
     private final List<Thread> threads = new ArrayList<>();
-    private final AtomicInteger echoed = new AtomicInteger();
+    private final AtomicInteger echoedBytes = new AtomicInteger();
     private ServerSocket target;
     private FaultProxy proxy;
 
-    /** A server that sends back what it gets. */
+    /** Starts an echo server and its proxy. */
     @BeforeEach
     void start() throws IOException {
         target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         proxy = FaultProxy.start(target.getLocalPort());
-        begin(() -> {
+        runInBackground(() -> {
             while (true) {
                 Socket socket = target.accept();
-                begin(() -> echo(socket));
+                runInBackground(() -> echo(socket));
             }
         });
     }
 
-    private interface Work {
+    private interface Task {
         void run() throws IOException;
     }
 
-    private void begin(Work work) {
+    private void runInBackground(Task task) {
         Thread thread = new Thread(() -> {
             try {
-                work.run();
-            } catch (IOException ended) {
-                /* As tests end it. */
+                task.run();
+            } catch (IOException closed) {
+                // Expected when the test closes the socket.
             }
         });
         synchronized (threads) {
@@ -69,7 +70,7 @@ class FaultProxyTest {
             for (int count = socket.getInputStream().read(bytes);
                     count >= 0;
                     count = socket.getInputStream().read(bytes)) {
-                echoed.addAndGet(count);
+                echoedBytes.addAndGet(count);
                 socket.getOutputStream().write(bytes, 0, count);
             }
         }
@@ -105,12 +106,12 @@ class FaultProxyTest {
         return new String(socket.getInputStream().readNBytes(count), StandardCharsets.US_ASCII);
     }
 
-    private static String ask(Socket socket, String text) throws IOException {
+    private static String roundTrip(Socket socket, String text) throws IOException {
         send(socket, text);
         return read(socket, text.length());
     }
 
-    private static void assertSilent(Socket socket) throws IOException {
+    private static void assertNothingReceived(Socket socket) throws IOException {
         socket.setSoTimeout(SILENCE_MILLIS);
         assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         socket.setSoTimeout(20_000);
@@ -126,12 +127,12 @@ class FaultProxyTest {
         new SplittableRandom(1).nextBytes(sent);
         try (Socket socket = connect();
                 Socket other = connect()) {
-            begin(() -> {
+            runInBackground(() -> {
                 socket.getOutputStream().write(sent);
                 socket.shutdownOutput();
             });
             assertThat(socket.getInputStream().readAllBytes()).isEqualTo(sent);
-            assertThat(ask(other, "hello")).isEqualTo("hello");
+            assertThat(roundTrip(other, "hello")).isEqualTo("hello");
             assertThat(proxy.acceptedCount()).isEqualTo(2);
         }
     }
@@ -145,17 +146,17 @@ class FaultProxyTest {
     }
 
     @Test
-    void anotherTargetServesNewConnections() throws Exception {
+    void setTargetAffectsOnlyNewConnections() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-                Socket before = connect()) {
-            assertThat(ask(before, "a")).isEqualTo("a");
+                Socket existing = connect()) {
+            assertThat(roundTrip(existing, "a")).isEqualTo("a");
             proxy.setTarget(other.getLocalPort());
             try (Socket after = connect();
                     Socket accepted = other.accept()) {
                 send(accepted, "b");
                 assertThat(read(after, 1)).isEqualTo("b");
             }
-            assertThat(ask(before, "c")).isEqualTo("c");
+            assertThat(roundTrip(existing, "c")).isEqualTo("c");
         }
     }
 
@@ -164,7 +165,7 @@ class FaultProxyTest {
         int port = proxy.port();
         for (int i = 0; i < 20; i++) {
             try (Socket socket = connect()) {
-                assertThat(ask(socket, "a")).isEqualTo("a");
+                assertThat(roundTrip(socket, "a")).isEqualTo("a");
                 proxy.setFault(NetworkFault.REFUSING);
                 assertReset(socket);
                 assertThat(proxy.openConnections()).isZero();
@@ -174,78 +175,78 @@ class FaultProxyTest {
         }
         assertThat(proxy.port()).isEqualTo(port);
         try (Socket socket = connect()) {
-            assertThat(ask(socket, "b")).isEqualTo("b");
+            assertThat(roundTrip(socket, "b")).isEqualTo("b");
         }
     }
 
     @Test
-    void pausedProxyLosesNoData() throws Exception {
-        try (Socket before = connect()) {
-            ask(before, "a");
+    void stalledProxyLosesNoData() throws Exception {
+        try (Socket existing = connect()) {
+            roundTrip(existing, "a");
             proxy.setFault(NetworkFault.STALLED);
-            send(before, "b");
-            try (Socket within = connect()) {
-                send(within, "c");
-                assertSilent(within);
-                assertSilent(before);
-                assertThat(echoed).hasValue(1);
+            send(existing, "b");
+            try (Socket openedDuringFault = connect()) {
+                send(openedDuringFault, "c");
+                assertNothingReceived(openedDuringFault);
+                assertNothingReceived(existing);
+                assertThat(echoedBytes).hasValue(1);
                 proxy.setFault(NetworkFault.NONE);
-                assertThat(read(before, 1)).isEqualTo("b");
-                assertThat(read(within, 1)).isEqualTo("c");
+                assertThat(read(existing, 1)).isEqualTo("b");
+                assertThat(read(openedDuringFault, 1)).isEqualTo("c");
             }
         }
     }
 
     @Test
-    void cutsOneClientOffByItsFirstBytes() throws Exception {
-        try (Socket before = connect()) {
-            ask(before, "a");
+    void isolatesClientIdentifiedByItsFirstBytes() throws Exception {
+        try (Socket existing = connect()) {
+            roundTrip(existing, "a");
             proxy.isolateClient("a");
-            send(before, "x");
-            try (Socket within = connect();
+            send(existing, "x");
+            try (Socket openedDuringFault = connect();
                     Socket other = connect()) {
-                send(within, "a");
-                ask(other, "b");
-                ask(other, "a");
-                assertSilent(within);
-                assertThat(echoed).hasValue(3);
+                send(openedDuringFault, "a");
+                roundTrip(other, "b");
+                roundTrip(other, "a");
+                assertNothingReceived(openedDuringFault);
+                assertThat(echoedBytes).hasValue(3);
                 proxy.setFault(NetworkFault.NONE);
-                assertThat(read(before, 1)).isEqualTo("x");
-                assertThat(read(within, 1)).isEqualTo("a");
+                assertThat(read(existing, 1)).isEqualTo("x");
+                assertThat(read(openedDuringFault, 1)).isEqualTo("a");
             }
         }
     }
 
     @Test
     void connectionStaysBrokenAfterDroppingRequests() throws Exception {
-        try (Socket quiet = connect();
+        try (Socket idle = connect();
                 Socket socket = connect()) {
-            ask(quiet, "a");
+            roundTrip(idle, "a");
             proxy.setFault(NetworkFault.DROP_REQUESTS);
             send(socket, "b");
-            assertSilent(socket);
+            assertNothingReceived(socket);
             proxy.setFault(NetworkFault.NONE);
             send(socket, "c");
-            assertSilent(socket);
-            assertThat(echoed).hasValue(1);
-            assertThat(ask(quiet, "d")).isEqualTo("d");
+            assertNothingReceived(socket);
+            assertThat(echoedBytes).hasValue(1);
+            assertThat(roundTrip(idle, "d")).isEqualTo("d");
         }
     }
 
     @Test
-    void muteForwardsRequestsAndDropsReplies() throws Exception {
+    void dropRepliesStillForwardsRequests() throws Exception {
         try (Socket socket = connect()) {
             proxy.setFault(NetworkFault.DROP_REPLIES);
             send(socket, "abc");
-            assertSilent(socket);
-            assertThat(echoed).hasValue(3);
+            assertNothingReceived(socket);
+            assertThat(echoedBytes).hasValue(3);
         }
     }
 
     @Test
     void halfCloseSendsEofToClient() throws Exception {
         try (Socket socket = connect()) {
-            ask(socket, "a");
+            roundTrip(socket, "a");
             proxy.setFault(NetworkFault.HALF_CLOSED);
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
             send(socket, "b");
@@ -257,9 +258,9 @@ class FaultProxyTest {
     }
 
     @Test
-    void resetsAmidAReply() throws Exception {
+    void resetsConnectionMidReply() throws Exception {
         try (Socket socket = connect()) {
-            ask(socket, "abc");
+            roundTrip(socket, "abc");
             proxy.setFault(NetworkFault.resetAfter(5));
             send(socket, "0123456789");
             /* A reset may overtake what was sent before it. */
@@ -267,7 +268,7 @@ class FaultProxyTest {
                     .isThrownBy(() -> assertThat(read(socket, 10)).hasSizeLessThanOrEqualTo(5))
                     .withMessageContaining("reset");
             try (Socket next = connect()) {
-                assertThat(ask(next, "0123")).isEqualTo("0123");
+                assertThat(roundTrip(next, "0123")).isEqualTo("0123");
                 send(next, "4");
                 assertThatIOException().isThrownBy(() -> read(next, 2)).withMessageContaining("reset");
             }
@@ -275,27 +276,27 @@ class FaultProxyTest {
     }
 
     @Test
-    void stallsAmidAReplyAndLosesNothing() throws Exception {
+    void stallsMidReplyWithoutLosingData() throws Exception {
         try (Socket socket = connect()) {
             proxy.setFault(NetworkFault.stallAfter(4));
             send(socket, "0123456789");
             assertThat(read(socket, 4)).isEqualTo("0123");
-            assertSilent(socket);
+            assertNothingReceived(socket);
             proxy.setFault(NetworkFault.NONE);
             assertThat(read(socket, 6)).isEqualTo("456789");
-            assertThat(ask(socket, "a")).isEqualTo("a");
+            assertThat(roundTrip(socket, "a")).isEqualTo("a");
         }
     }
 
     @Test
     void sendsGarbageOnceInPlaceOfReplies() throws Exception {
         try (Socket socket = connect()) {
-            ask(socket, "a");
+            roundTrip(socket, "a");
             proxy.setFault(NetworkFault.garbage(bytes("#$%")));
-            assertThat(ask(socket, "abc")).isEqualTo("#$%");
+            assertThat(roundTrip(socket, "abc")).isEqualTo("#$%");
             proxy.setFault(NetworkFault.NONE);
             send(socket, "d");
-            assertSilent(socket);
+            assertNothingReceived(socket);
         }
     }
 
@@ -304,31 +305,31 @@ class FaultProxyTest {
         try (Socket socket = connect()) {
             Duration delay = Duration.ofMillis(50);
             proxy.setFault(NetworkFault.slow(delay, 1_000_000));
-            assertThat(timeOf(socket, "abc")).isGreaterThanOrEqualTo(delay.multipliedBy(2));
+            assertThat(roundTripTime(socket, "abc")).isGreaterThanOrEqualTo(delay.multipliedBy(2));
             proxy.setFault(NetworkFault.slow(Duration.ZERO, 100));
-            assertThat(timeOf(socket, "0123456789")).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+            assertThat(roundTripTime(socket, "0123456789")).isGreaterThanOrEqualTo(Duration.ofMillis(200));
             proxy.setFault(NetworkFault.NONE);
-            assertThat(ask(socket, "a")).isEqualTo("a");
+            assertThat(roundTrip(socket, "a")).isEqualTo("a");
         }
     }
 
-    private static Duration timeOf(Socket socket, String text) throws IOException {
-        long begin = System.nanoTime();
-        assertThat(ask(socket, text)).isEqualTo(text);
-        return Duration.ofNanos(System.nanoTime() - begin);
+    private static Duration roundTripTime(Socket socket, String text) throws IOException {
+        long startNanos = System.nanoTime();
+        assertThat(roundTrip(socket, text)).isEqualTo(text);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     @Test
     void resetAllResetsOpenConnections() throws Exception {
         try (Socket one = connect();
                 Socket two = connect()) {
-            ask(one, "a");
-            ask(two, "b");
+            roundTrip(one, "a");
+            roundTrip(two, "b");
             proxy.resetAll();
             assertReset(one);
             assertReset(two);
             try (Socket next = connect()) {
-                assertThat(ask(next, "c")).isEqualTo("c");
+                assertThat(roundTrip(next, "c")).isEqualTo("c");
             }
             assertThat(proxy.acceptedCount()).isEqualTo(3);
         }

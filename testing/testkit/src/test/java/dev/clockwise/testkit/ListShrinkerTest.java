@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that failing lists shrink to a minimal list in a bounded number of attempts. */
 class ListShrinkerTest {
     private static final List<Integer> NUMBERS = IntStream.range(0, 300).boxed().toList();
 
@@ -20,17 +21,17 @@ class ListShrinkerTest {
 
     @Test
     void keepsListIfEveryElementIsNeeded() {
-        List<Integer> whole = NUMBERS.subList(0, 100);
-        assertThat(ListShrinker.shrink(whole, whole::equals)).isEqualTo(whole);
+        List<Integer> original = NUMBERS.subList(0, 100);
+        assertThat(ListShrinker.shrink(original, original::equals)).isEqualTo(original);
     }
 
     @Test
-    void elementsThatMustBeTogetherAreFound() {
+    void keepsElementsThatOnlyFailTogether() {
         Property.check("the culprits are all that is left", 50, random -> {
-            Set<Integer> culprits = new HashSet<>(
+            Set<Integer> required = new HashSet<>(
                     random.ints(1 + random.nextInt(5), 0, 300).boxed().toList());
-            assertThat(ListShrinker.shrink(NUMBERS, list -> new HashSet<>(list).containsAll(culprits)))
-                    .containsExactlyElementsOf(culprits.stream().sorted().toList());
+            assertThat(ListShrinker.shrink(NUMBERS, list -> new HashSet<>(list).containsAll(required)))
+                    .containsExactlyElementsOf(required.stream().sorted().toList());
         });
     }
 
@@ -38,27 +39,27 @@ class ListShrinkerTest {
     void resultIsMinimal() {
         Property.check("minimal by one", 50, random -> {
             List<Integer> numbers = random.ints(60, 0, 100).boxed().toList();
-            List<Integer> smallest = ListShrinker.shrink(numbers, ListShrinkerTest::reaches300);
+            List<Integer> smallest = ListShrinker.shrink(numbers, ListShrinkerTest::sumIsAtLeast300);
             for (int index = 0; index < smallest.size(); index++) {
                 List<Integer> smaller = new ArrayList<>(smallest);
                 smaller.remove(index);
-                assertThat(reaches300(smaller)).isFalse();
+                assertThat(sumIsAtLeast300(smaller)).isFalse();
             }
         });
     }
 
     @Test
     void attemptsAreBounded() {
-        List<Integer> tried = new ArrayList<>();
+        List<Integer> attemptedSizes = new ArrayList<>();
         List<Integer> large = IntStream.range(0, 10_000).boxed().toList();
         ListShrinker.shrink(large, list -> {
-            tried.add(list.size());
+            attemptedSizes.add(list.size());
             return false;
         });
-        assertThat(tried).hasSize(ListShrinker.MAX_ATTEMPTS);
+        assertThat(attemptedSizes).hasSize(ListShrinker.MAX_ATTEMPTS);
     }
 
-    private static boolean reaches300(List<Integer> numbers) {
+    private static boolean sumIsAtLeast300(List<Integer> numbers) {
         return numbers.stream().mapToInt(Integer::intValue).sum() >= 300;
     }
 }

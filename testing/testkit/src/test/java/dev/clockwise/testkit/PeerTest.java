@@ -13,6 +13,7 @@ import org.junit.jupiter.api.util.ClearSystemProperty;
 import org.junit.jupiter.api.util.SetSystemProperty;
 import org.opentest4j.TestAbortedException;
 
+/** Tests how third-party software is located, and what happens to a test if it is missing. */
 class PeerTest {
     private static final String ABSENT = "clockwise-has-no-such-peer";
 
@@ -20,12 +21,12 @@ class PeerTest {
     private Path directory;
 
     @Test
-    void isFoundInTheFirstDirectoryThatHasIt() throws IOException {
+    void findsFirstExecutableOnSearchPath() throws IOException {
         Path empty = Files.createDirectory(directory.resolve("empty"));
         Path bin = Files.createDirectory(directory.resolve("bin"));
         Path sbin = Files.createDirectory(directory.resolve("sbin"));
-        executable(sbin);
-        Path expected = executable(bin);
+        createExecutable(sbin);
+        Path expected = createExecutable(bin);
 
         Peer peer = new Peer("server", String.join(File.pathSeparator, "", "" + empty, "" + bin, "" + sbin), true);
 
@@ -44,14 +45,14 @@ class PeerTest {
     }
 
     @Test
-    void aMissingOneSkipsTheTest() {
+    void missingPeerSkipsTest() {
         assertThatThrownBy(() -> new Peer(ABSENT, "", false).require())
                 .isInstanceOf(TestAbortedException.class)
                 .hasMessageContaining("the peer " + ABSENT + " is not on the PATH");
     }
 
     @Test
-    void aMissingOneFailsTheTestWhenRequired() {
+    void missingRequiredPeerFailsTest() {
         assertThatThrownBy(() -> new Peer(ABSENT, "", true).require())
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("the peer " + ABSENT + " is required");
@@ -78,13 +79,13 @@ class PeerTest {
     }
 
     @Test
-    void namedLooksOnThePath() {
+    void namedSearchesPathVariable() {
         assertThat(Peer.named("sh").require()).isExecutable();
     }
 
     @Test
     @ClearSystemProperty(key = "clockwise.peers")
-    void aLibraryIsFoundByItsHeader() {
+    void missingLibraryIsReportedAsMissingHeader() {
         Peer absent = Peer.library(ABSENT + ".h");
         assertThat(absent.path()).isEmpty();
         assertThatThrownBy(absent::require).hasMessageContaining("not among the headers: install it");
@@ -92,13 +93,13 @@ class PeerTest {
 
     @Test
     @ClearSystemProperty(key = "clockwise.peers")
-    void nodeModuleIsFoundAsDirectory() {
+    void missingNodeModuleIsReported() {
         Peer absent = Peer.module(ABSENT);
         assertThat(absent.path()).isEmpty();
         assertThatThrownBy(absent::require).hasMessageContaining("not among the Node.js modules: install it");
     }
 
-    private static Path executable(Path directory) throws IOException {
+    private static Path createExecutable(Path directory) throws IOException {
         Path file = Files.createFile(directory.resolve("server"));
         assertThat(file.toFile().setExecutable(true)).isTrue();
         return file;

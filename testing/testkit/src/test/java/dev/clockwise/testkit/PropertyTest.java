@@ -17,33 +17,36 @@ import org.junit.jupiter.api.util.ClearSystemProperty;
 import org.junit.jupiter.api.util.SetSystemProperty;
 import org.opentest4j.TestAbortedException;
 
+/** Tests the seeding, replay and shrinking of property checks. */
 @ClearSystemProperty(key = Property.SEED_PROPERTY)
 @ClearSystemProperty(key = Property.CASES_PROPERTY)
 class PropertyTest {
     @Test
     void eachCaseGetsDifferentRandomValues() {
-        assertThat(drawn("a", 1000)).hasSize(1000).doesNotHaveDuplicates();
+        assertThat(generatedValues("a", 1000)).hasSize(1000).doesNotHaveDuplicates();
     }
 
     @Test
     void runsAreReproducible() {
-        assertThat(drawn("a", 100)).isEqualTo(drawn("a", 100)).isNotEqualTo(drawn("b", 100));
+        assertThat(generatedValues("a", 100))
+                .isEqualTo(generatedValues("a", 100))
+                .isNotEqualTo(generatedValues("b", 100));
     }
 
     @Test
     @SetSystemProperty(key = Property.CASES_PROPERTY, value = "20")
     void casesAreMultiplied() {
-        assertThat(drawn("a", 7)).hasSize(140);
+        assertThat(generatedValues("a", 7)).hasSize(140);
     }
 
     @Test
-    void theFirstFailureEndsTheCheck() {
-        List<Integer> ran = new ArrayList<>();
-        AssertionError failure = failure(() -> Property.check("five at most", 100, random -> {
-            ran.add(ran.size());
-            assertThat(ran).hasSizeLessThan(6);
+    void stopsAtFirstFailure() {
+        List<Integer> executedCases = new ArrayList<>();
+        AssertionError failure = catchFailure(() -> Property.check("five at most", 100, random -> {
+            executedCases.add(executedCases.size());
+            assertThat(executedCases).hasSizeLessThan(6);
         }));
-        assertThat(ran).hasSize(6);
+        assertThat(executedCases).hasSize(6);
         assertThat(failure)
                 .hasMessageStartingWith("five at most: case 6 of 100 failed, replay it with -Dclockwise.seed=");
         assertThat(failure).cause().isInstanceOf(AssertionError.class);
@@ -52,7 +55,7 @@ class PropertyTest {
     @Test
     void anyThrowableIsAFailure() {
         IllegalStateException thrown = new IllegalStateException("out of luck");
-        assertThat(failure(() -> Property.check("luck", 1, random -> {
+        assertThat(catchFailure(() -> Property.check("luck", 1, random -> {
                     throw thrown;
                 })))
                 .hasCause(thrown)
@@ -61,26 +64,26 @@ class PropertyTest {
 
     @Test
     @SetSystemProperty(key = Property.SEED_PROPERTY, value = "0")
-    void theNamedSeedReplaysTheFailingCase() {
-        List<Integer> failed = new ArrayList<>();
+    void reportedSeedReplaysFailingCase() {
+        List<Integer> failingInputs = new ArrayList<>();
         Consumer<SplittableRandom> mostlyHolds = random -> {
             int number = random.nextInt(1000);
             if (number < 10) {
-                failed.add(number);
+                failingInputs.add(number);
                 throw new AssertionError(number);
             }
         };
-        String first = message(() -> Property.check("mostly holds", 10_000, mostlyHolds));
-        System.setProperty(Property.SEED_PROPERTY, seedIn(first));
-        String replayed = message(() -> Property.check("mostly holds", 10_000, mostlyHolds));
+        String firstMessage = failureMessage(() -> Property.check("mostly holds", 10_000, mostlyHolds));
+        System.setProperty(Property.SEED_PROPERTY, parseSeed(firstMessage));
+        String replayMessage = failureMessage(() -> Property.check("mostly holds", 10_000, mostlyHolds));
 
-        assertThat(first).doesNotContain("case 1 of");
-        assertThat(replayed).contains("case 1 of").contains("-Dclockwise.seed=" + seedIn(first));
-        assertThat(failed).hasSize(2).containsOnly(failed.get(0));
+        assertThat(firstMessage).doesNotContain("case 1 of");
+        assertThat(replayMessage).contains("case 1 of").contains("-Dclockwise.seed=" + parseSeed(firstMessage));
+        assertThat(failingInputs).hasSize(2).containsOnly(failingInputs.get(0));
     }
 
     @Test
-    void anAbortedCaseAbortsTheCheck() {
+    void abortedCaseAbortsCheck() {
         assertThatThrownBy(() -> Property.check("peer", 3, random -> Assumptions.abort("no peer")))
                 .isInstanceOf(TestAbortedException.class);
         assertThatThrownBy(() -> Property.checkSequence(
@@ -97,18 +100,18 @@ class PropertyTest {
 
     @Test
     @SetSystemProperty(key = Property.SEED_PROPERTY, value = "0x12")
-    void aSeedIsADecimalLong() {
+    void seedMustBeDecimalLong() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Property.check("any", 1, random -> {}))
                 .withMessage("clockwise.seed must be a decimal long (was \"0x12\")");
     }
 
     @Test
-    void aFailingListIsReducedToItsCause() {
-        AssertionError failure = failure(() -> Property.checkSequence(
+    void shrinksFailingList() {
+        AssertionError failure = catchFailure(() -> Property.checkSequence(
                 "no 7 before a 3",
                 200,
-                PropertyTest::digits,
+                PropertyTest::randomDigits,
                 digits -> assertThat(sevenBeforeThree(digits)).isFalse()));
         assertThat(failure.getMessage())
                 .startsWith("no 7 before a 3: case ")
@@ -117,27 +120,27 @@ class PropertyTest {
 
     @Test
     @SetSystemProperty(key = Property.SEED_PROPERTY, value = "0")
-    void theNamedSeedReplaysTheFailingList() {
-        List<List<Integer>> failed = new ArrayList<>();
-        Runnable check = () -> Property.checkSequence("no 7 before a 3", 200, PropertyTest::digits, digits -> {
+    void reportedSeedReplaysFailingList() {
+        List<List<Integer>> failingInputs = new ArrayList<>();
+        Runnable check = () -> Property.checkSequence("no 7 before a 3", 200, PropertyTest::randomDigits, digits -> {
             if (sevenBeforeThree(digits)) {
-                failed.add(digits);
+                failingInputs.add(digits);
                 throw new AssertionError(digits);
             }
         });
-        String first = message(check);
-        List<List<Integer>> tried = List.copyOf(failed);
-        failed.clear();
-        System.setProperty(Property.SEED_PROPERTY, seedIn(first));
+        String firstMessage = failureMessage(check);
+        List<List<Integer>> firstRunInputs = List.copyOf(failingInputs);
+        failingInputs.clear();
+        System.setProperty(Property.SEED_PROPERTY, parseSeed(firstMessage));
 
-        assertThat(failure(check)).hasMessageContaining("case 1 of 200");
-        assertThat(failed).isEqualTo(tried);
+        assertThat(catchFailure(check)).hasMessageContaining("case 1 of 200");
+        assertThat(failingInputs).isEqualTo(firstRunInputs);
     }
 
     @Test
-    void aReducedListFailsInTheSameWay() {
-        AssertionError failure =
-                failure(() -> Property.checkSequence("numbers, then a sum", 1, random -> List.of(1, 2, 3, 4), list -> {
+    void shrinkingPreservesExceptionType() {
+        AssertionError failure = catchFailure(() ->
+                Property.checkSequence("numbers, then a sum", 1, random -> List.of(1, 2, 3, 4), list -> {
                     if (list.isEmpty()) {
                         throw new IllegalStateException("another failure");
                     }
@@ -147,8 +150,8 @@ class PropertyTest {
     }
 
     @Test
-    void aGeneratorThatThrowsIsReplayable() {
-        assertThat(failure(() -> Property.checkSequence(
+    void generatorFailureReportsSeed() {
+        assertThat(catchFailure(() -> Property.checkSequence(
                         "made",
                         1,
                         random -> {
@@ -159,13 +162,13 @@ class PropertyTest {
                 .hasMessageContaining("not made");
     }
 
-    private static List<Long> drawn(String name, int cases) {
-        List<Long> drawn = new ArrayList<>();
-        Property.check(name, cases, random -> drawn.add(random.nextLong()));
-        return drawn;
+    private static List<Long> generatedValues(String name, int cases) {
+        List<Long> values = new ArrayList<>();
+        Property.check(name, cases, random -> values.add(random.nextLong()));
+        return values;
     }
 
-    private static List<Integer> digits(SplittableRandom random) {
+    private static List<Integer> randomDigits(SplittableRandom random) {
         return random.ints(random.nextInt(50), 0, 10).boxed().toList();
     }
 
@@ -174,17 +177,17 @@ class PropertyTest {
         return seven >= 0 && digits.lastIndexOf(3) > seven;
     }
 
-    private static String seedIn(String message) {
+    private static String parseSeed(String message) {
         Matcher seed = Pattern.compile("-Dclockwise\\.seed=(-?\\d+)").matcher(message);
         assertThat(seed.find()).isTrue();
         return seed.group(1);
     }
 
-    private static String message(Runnable check) {
-        return String.valueOf(failure(check).getMessage());
+    private static String failureMessage(Runnable check) {
+        return String.valueOf(catchFailure(check).getMessage());
     }
 
-    private static AssertionError failure(Runnable check) {
+    private static AssertionError catchFailure(Runnable check) {
         return assertThrows(AssertionError.class, check::run);
     }
 }

@@ -9,10 +9,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests the life cycle of a {@link RedisServer}, and how {@link TestClient} reads its replies. */
 class RedisServerTest {
 
     @Test
-    void answersUntilItIsClosed() throws Exception {
+    void servesCommandsUntilClosed() throws Exception {
         RedisServer server = RedisServer.start();
         try (server;
                 TestClient connection = server.connect()) {
@@ -31,7 +32,7 @@ class RedisServerTest {
     }
 
     @Test
-    void keepsItsDirectoryAndRemovesIt() throws Exception {
+    void closeDeletesWorkingDirectory() throws Exception {
         Path directory;
         try (RedisServer server = RedisServer.start("--cluster-enabled", "yes")) {
             directory = server.directory();
@@ -41,7 +42,7 @@ class RedisServerTest {
     }
 
     @Test
-    void severalRunAtOnce() throws Exception {
+    void concurrentServersGetDistinctPorts() throws Exception {
         try (RedisServer one = RedisServer.start();
                 RedisServer other = RedisServer.start()) {
             assertThat(one.port()).isNotEqualTo(other.port());
@@ -65,8 +66,9 @@ class RedisServerTest {
     @Test
     void unexpectedReplyTypeThrows() throws Exception {
         try (RedisServer server = RedisServer.start()) {
-            assertError(server, "expected a reply that starts with : but got \"-ERR unknown command ", "NOSUCH");
-            assertError(server, "expected a reply that starts with : but got \"$-1\"", "GET", "absent");
+            assertReadNumberFails(
+                    server, "expected a reply that starts with : but got \"-ERR unknown command ", "NOSUCH");
+            assertReadNumberFails(server, "expected a reply that starts with : but got \"$-1\"", "GET", "absent");
             try (TestClient connection = server.connect()) {
                 connection.send("GET", "absent");
                 assertThatIOException()
@@ -81,9 +83,10 @@ class RedisServerTest {
         }
     }
 
-    private static void assertError(RedisServer server, String message, String... words) throws IOException {
+    private static void assertReadNumberFails(RedisServer server, String message, String... command)
+            throws IOException {
         try (TestClient connection = server.connect()) {
-            connection.send(words);
+            connection.send(command);
             assertThatIOException().isThrownBy(connection::readNumber).withMessageStartingWith(message);
         }
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Placements of dialects in documents: their parameters, what nodes report, and what is refused. */
+/** Tests reading and writing topology documents that use a dialect: parameters, node attributes and error messages. */
 @Tag("cpu-bound")
 class DialectDocumentTest {
 
@@ -45,11 +45,11 @@ class DialectDocumentTest {
         return document.toString();
     }
 
-    private static void roundTrips(Topology topology) {
+    private static void assertRoundTrips(Topology topology) {
         for (DocumentFormat format : DocumentFormat.values()) {
-            Topology read = parse(TopologyDocument.write(topology, format));
-            assertThat(read).isEqualTo(topology);
-            assertThat(read.documentFingerprint()).isEqualTo(topology.documentFingerprint());
+            Topology parsed = parse(TopologyDocument.write(topology, format));
+            assertThat(parsed).isEqualTo(topology);
+            assertThat(parsed.documentFingerprint()).isEqualTo(topology.documentFingerprint());
         }
     }
 
@@ -67,7 +67,7 @@ class DialectDocumentTest {
     @ParameterizedTest
     @MethodSource("rules")
     void everyDialectRoundTripsWithEveryParameterChoice(DialectRule rule) {
-        roundTrips(Topology.of(rule, List.of()));
+        assertRoundTrips(Topology.of(rule, List.of()));
     }
 
     @Test
@@ -76,8 +76,9 @@ class DialectDocumentTest {
                 "{ dialect: envoy-ring-hash, minimumRingSize: 100, hashFunction: MURMUR_HASH_2 }",
                 "{ id: a, order: 0 }");
         assertThat(TopologyDocument.write(parse(document), DocumentFormat.YAML)).isEqualTo(document);
-        String spelled = document("{ dialect: envoy-ring-hash, minimumRingSize: 1024, hashFunction: XX_HASH }");
-        assertThat(TopologyDocument.write(parse(spelled), DocumentFormat.YAML))
+        String explicitDefaults =
+                document("{ dialect: envoy-ring-hash, minimumRingSize: 1024, hashFunction: XX_HASH }");
+        assertThat(TopologyDocument.write(parse(explicitDefaults), DocumentFormat.YAML))
                 .isEqualTo(document("{ dialect: envoy-ring-hash }"));
     }
 
@@ -91,7 +92,7 @@ class DialectDocumentTest {
         assertThat(topology.nodes().get(1).attributes())
                 .isEqualTo(Map.of("name", "alpha", "order", "0", "server", "10.0.0.1:6379"));
         assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(document);
-        roundTrips(topology);
+        assertRoundTrips(topology);
         assertThat(parse(document.replace("order: 1", "order: \"1\""))).isEqualTo(topology);
     }
 
@@ -103,7 +104,7 @@ class DialectDocumentTest {
         assertThat(topology.nodes().get(1).points())
                 .containsExactly(Position.of(5), Position.of(6), Position.of(7), Position.of(8));
         assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(document);
-        roundTrips(topology);
+        assertRoundTrips(topology);
     }
 
     @Test
@@ -116,14 +117,15 @@ class DialectDocumentTest {
         Topology topology = parse(document);
         assertThat(topology.nodes().get(0).points()).containsExactly(Position.of(0), Position.of(1L << 63));
         assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(document);
-        roundTrips(topology);
+        assertRoundTrips(topology);
         assertThat(parse(document.replace("\"-9223372036854775808,0\"", "'0, -9223372036854775808'")))
                 .isEqualTo(topology);
-        String random = document(
+        String randomPartitioner = document(
                 "{ dialect: cassandra-random }",
                 "{ id: a, tokens: \"0,170141183460469231731687303715884105727\" }",
                 "{ id: b, tokens: \"85070591730234615865843651857942052864\" }");
-        assertThat(TopologyDocument.write(parse(random), DocumentFormat.YAML)).isEqualTo(random);
+        assertThat(TopologyDocument.write(parse(randomPartitioner), DocumentFormat.YAML))
+                .isEqualTo(randomPartitioner);
         assertThat(parse(document("{ dialect: cassandra-random }", "{ id: a, tokens: 12 }"))
                         .nodes()
                         .get(0)
@@ -137,32 +139,32 @@ class DialectDocumentTest {
                 .isEqualTo(parse(document("{ dialect: cassandra-murmur3 }", "{ id: a, tokens: \"-5\" }")));
     }
 
-    /** One name of a field, three ways of writing it: the placement decides, also where it comes last. */
+    /** The notation of {@code tokens} depends on the placement, even if the document declares it after the nodes. */
     @Test
     void nodesMayPrecedePlacement() {
-        String nodes = "clockwise: 1\nnodes: [ { id: a, tokens: \"%s\" } ]\nplacement: { %s }\n";
-        assertThat(parse(String.format(nodes, "-5", "dialect: cassandra-murmur3"))
+        String template = "clockwise: 1\nnodes: [ { id: a, tokens: \"%s\" } ]\nplacement: { %s }\n";
+        assertThat(parse(String.format(template, "-5", "dialect: cassandra-murmur3"))
                         .nodes()
                         .get(0)
                         .points())
                 .containsExactly(Position.of((1L << 63) - 5));
-        assertThat(parse(String.format(nodes, "5", "dialect: cassandra-random"))
+        assertThat(parse(String.format(template, "5", "dialect: cassandra-random"))
                         .nodes()
                         .get(0)
                         .points())
                 .containsExactly(Position.of(5));
-        assertThat(parse(String.format(nodes, "AAAAAAAAAAw", "type: tokens"))
+        assertThat(parse(String.format(template, "AAAAAAAAAAw", "type: tokens"))
                         .nodes()
                         .get(0)
                         .points())
                 .containsExactly(Position.of(12));
     }
 
-    private static String refusal(String placement, String node) {
-        DocumentException refusal =
-                catchThrowableOfType(DocumentException.class, () -> parse(document(placement, node)));
-        assertThat(refusal).as("the document is taken").isNotNull();
-        return String.valueOf(refusal.getMessage()).substring("topology.yaml:".length());
+    /** Parses an invalid document with one node, and returns the error as {@code line:column: message}. */
+    private static String parseError(String placement, String node) {
+        DocumentException error = catchThrowableOfType(DocumentException.class, () -> parse(document(placement, node)));
+        assertThat(error).as("the parse error").isNotNull();
+        return String.valueOf(error.getMessage()).substring("topology.yaml:".length());
     }
 
     @ParameterizedTest
@@ -196,10 +198,10 @@ class DialectDocumentTest {
             dialect: mcrouter-weighted-ch3 | id: a, order: 0, weight: 2 | 6:32: weight of node "a" must be at most 1 (was 2): scale all weights down; nothing was built
             """)
     void invalidDialectDocumentGivesOneLineError(String placement, String node, String message) {
-        assertThat(refusal("{ " + placement + " }", "{ " + node + " }")).isEqualTo(message);
+        assertThat(parseError("{ " + placement + " }", "{ " + node + " }")).isEqualTo(message);
     }
 
-    /** Two nodes at one place in a list: who comes first would be a guess, also where it decides ties only. */
+    /** A duplicate {@code order} makes the server list ambiguous. It is rejected even if the order only breaks ties. */
     @ParameterizedTest
     @ValueSource(strings = {"nginx-hash", "libmemcached-modula", "kafka", "twemproxy-ketama", "haproxy-consistent"})
     void rejectsDuplicateOrder(String dialect) {
@@ -216,12 +218,12 @@ class DialectDocumentTest {
 
     @Test
     void dialectNameUsedAsTypeSuggestsDialectField() {
-        assertThat(refusal("{ type: nginx-hash }", "{ id: a }"))
+        assertThat(parseError("{ type: nginx-hash }", "{ id: a }"))
                 .endsWith(
                         "type of placement must be a native placement type (was nginx-hash): write \"dialect: nginx-hash\"");
     }
 
-    /** The second of two nodes is at fault, on its own line and at the field in question. */
+    /** The second node is invalid, so the error must point to its line and to the column of the invalid field. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             twemproxy-modula | id: a | id: b, weight: 1.5 | 7:22: weight of node "b" must be a whole number
@@ -239,14 +241,14 @@ class DialectDocumentTest {
             nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" is marked down, so its weight must be 0
             """)
     void invalidNodeIsReportedAtItsLine(String dialect, String first, String second, String message) {
-        DocumentException refusal = catchThrowableOfType(
+        DocumentException error = catchThrowableOfType(
                 DocumentException.class,
                 () -> parse(document("{ dialect: " + dialect + " }", "{ " + first + " }", "{ " + second + " }")));
-        assertThat(refusal).as("the document is taken").isNotNull();
-        assertThat(refusal).hasMessageStartingWith("topology.yaml:" + message);
+        assertThat(error).as("the parse error").isNotNull();
+        assertThat(error).hasMessageStartingWith("topology.yaml:" + message);
     }
 
-    /** Whatever a parameter is given, the document is refused in one line, or the rule can be used. */
+    /** Every parameter value must yield either a working placement or a one-line error with a position. */
     @ParameterizedTest
     @MethodSource("parameters")
     void anyParameterValueIsAcceptedOrGivesOneLineError(Dialect dialect, Parameter parameter) {
@@ -271,8 +273,8 @@ class DialectDocumentTest {
                 "yes")) {
             String document = document(
                     "{ dialect: " + dialect.name() + ", " + parameter.name() + ": " + value + " }",
-                    node(dialect, 0),
-                    node(dialect, 1));
+                    nodeYaml(dialect, 0),
+                    nodeYaml(dialect, 1));
             try {
                 assertThat(Placement.of(parse(document)).owner("key").id()).isIn("10.0.0.0:80", "10.0.0.1:80");
             } catch (DocumentException e) {
@@ -281,7 +283,7 @@ class DialectDocumentTest {
         }
     }
 
-    private static String node(Dialect dialect, int number) {
+    private static String nodeYaml(Dialect dialect, int number) {
         StringBuilder node = new StringBuilder("{ id: \"10.0.0." + number + ":80\"");
         dialect.attributes().stream()
                 .filter(attribute -> attribute.name().equals("order"))
@@ -298,19 +300,19 @@ class DialectDocumentTest {
     @Test
     void rejectsWritingTopologyWithNumberingGap() {
         DialectRule guava = Dialects.named("guava").orElseThrow().rule();
-        Topology gap = Topology.of(
+        Topology topologyWithGap = Topology.of(
                 guava,
                 List.of(Node.of("a").withAttribute("order", "0"), Node.of("c").withAttribute("order", "2")));
-        assertThat(Placement.of(gap).owner("key").id()).isIn("a", "c");
+        assertThat(Placement.of(topologyWithGap).owner("key").id()).isIn("a", "c");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> TopologyDocument.write(gap, DocumentFormat.YAML))
+                .isThrownBy(() -> TopologyDocument.write(topologyWithGap, DocumentFormat.YAML))
                 .withMessageStartingWith(
                         "order of node \"c\" must be from 0 to 1, because guava numbers its 2 nodes without gaps");
     }
 
     @Test
     void unknownDialectSuggestsClosestName() {
-        assertThat(refusal("{ dialect: twemproxy-ketma }", "{ id: a }"))
+        assertThat(parseError("{ dialect: twemproxy-ketma }", "{ id: a }"))
                 .startsWith("3:23: dialect must be the name of a dialect (was ")
                 .endsWith(" (was twemproxy-ketma): write twemproxy-ketama");
     }

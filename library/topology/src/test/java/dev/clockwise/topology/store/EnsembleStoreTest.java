@@ -25,13 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faults between a store and its real server. */
+/**
+ * Tests the ZooKeeper and etcd stores under network faults. The store under test connects to a real server through a
+ * fault proxy. A second store connects directly, and acts as another writer.
+ */
 @Tag("long")
 @ParameterizedClass
 @ValueSource(strings = {"zk", "etcd"})
 class EnsembleStoreTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @AutoClose
     private final Ensemble ensemble;
@@ -41,7 +44,7 @@ class EnsembleStoreTest {
 
     private final Store direct;
     private final EnsembleStore proxied;
-    private final Store.Content first;
+    private final Store.Content initialContent;
 
     EnsembleStoreTest(String scheme) throws Exception {
         ensemble = Ensemble.start(scheme, 1);
@@ -49,11 +52,11 @@ class EnsembleStoreTest {
         direct = open(ensemble.storeUri("/site"));
         proxied = (EnsembleStore) open(ensemble.storeUri(List.of(proxy.port()), "/site"));
         write(direct, null, 1, "first");
-        first = proxied.read().orElseThrow();
+        initialContent = proxied.read().orElseThrow();
     }
 
     @AfterEach
-    void closeBeforeTheServer() {
+    void closeStoresBeforeEnsemble() {
         proxied.close();
         direct.close();
     }
@@ -64,79 +67,85 @@ class EnsembleStoreTest {
 
     @Test
     void writeWithLostResponseSucceedsOnceDespiteLaterWrite() throws Exception {
-        // ZooKeeper answers three reads before the write, in 249 bytes.
+        // Let the write reach the server, but stall its response. The ZooKeeper store first makes three reads, whose
+        // responses total 249 bytes, so a limit of 290 lets those through but not the whole response to the write.
         proxy.setFault(NetworkFault.stallAfter(ensemble.scheme().equals("zk") ? 290 : 1));
-        CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
-        await().atMost(PATIENCE).until(() -> direct.versions().contains(2L));
+        CompletableFuture<Boolean> proxiedWrite =
+                CompletableFuture.supplyAsync(() -> write(proxied, initialContent, 2, "ours"));
+        await().atMost(TIMEOUT).until(() -> direct.versions().contains(2L));
         assertThat(write(direct, direct.read().orElseThrow(), 3, "later")).isTrue();
-        assertThat(ours).isNotDone();
+        assertThat(proxiedWrite).isNotDone();
         proxy.setFault(NetworkFault.REFUSING);
         proxy.setFault(NetworkFault.NONE);
 
-        assertThat(ours.get()).isTrue();
+        assertThat(proxiedWrite.get()).isTrue();
         assertThat(direct.read().orElseThrow().bytes()).asString(UTF_8).isEqualTo("later");
     }
 
     @Test
-    void aLostWriteThatWasOvertakenIsAConflict() throws Exception {
-        write(direct, first, 2, "theirs");
+    void writeWithLostResponseConflictsIfAnotherWriterWon() throws Exception {
+        write(direct, initialContent, 2, "theirs");
         proxy.setFault(NetworkFault.resetAfter(1));
-        int before = proxy.acceptedCount();
-        CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
-        await().atMost(PATIENCE).until(() -> proxy.acceptedCount() > before);
+        int connectionsBefore = proxy.acceptedCount();
+        CompletableFuture<Boolean> proxiedWrite =
+                CompletableFuture.supplyAsync(() -> write(proxied, initialContent, 2, "ours"));
+        await().atMost(TIMEOUT).until(() -> proxy.acceptedCount() > connectionsBefore);
         proxy.setFault(NetworkFault.NONE);
 
-        assertThat(ours.get()).isFalse();
+        assertThat(proxiedWrite.get()).isFalse();
     }
 
     @Test
     void unresponsiveWatchIsReplaced() throws Exception {
-        AtomicInteger events = new AtomicInteger();
+        AtomicInteger changeCount = new AtomicInteger();
         Store.Watcher watcher = new Store.Watcher() {
             @Override
             public void onChange() {
-                events.incrementAndGet();
+                changeCount.incrementAndGet();
             }
 
             @Override
             public void onAway(StoreException problem) {}
         };
-        // The test makes the checks itself, so only the watch can report a change.
-        Callable<Boolean> watchTells = () -> {
+        // Calling tryWatch directly starts no background polling, so only the watch can report a change.
+        Callable<Boolean> watchReportsChanges = () -> {
             proxied.tryWatch(watcher);
             for (int i = 0; i < 3; i++) {
-                int before = events.get();
+                int changesBefore = changeCount.get();
                 write(direct, direct.read().orElseThrow(), 2, "again");
                 await().pollInterval(Duration.ofMillis(5))
                         .atMost(Duration.ofMillis(300))
-                        .until(() -> events.get() > before);
+                        .until(() -> changeCount.get() > changesBefore);
             }
             return true;
         };
-        await().atMost(PATIENCE).ignoreExceptions().until(watchTells);
+        await().atMost(TIMEOUT).ignoreExceptions().until(watchReportsChanges);
         proxy.setFault(NetworkFault.DROP_REPLIES);
         for (int i = 0; i < 10; i++) {
             write(direct, direct.read().orElseThrow(), 2, "unheard");
         }
-        proxy.setFault(NetworkFault.NONE); // A connection that lost bytes stays mute.
+        proxy.setFault(NetworkFault.NONE); // Connections that dropped replies stay broken, so the store must open a new
+        // one.
 
-        await().atMost(PATIENCE).ignoreExceptions().until(watchTells);
+        await().atMost(TIMEOUT).ignoreExceptions().until(watchReportsChanges);
     }
 
     @Test
     void oversizedChangeGivesSpecificError() {
-        assertThatThrownBy(() -> write(direct, first, 2, "x".repeat(800_000))).hasMessageContaining("too large");
+        assertThatThrownBy(() -> write(direct, initialContent, 2, "x".repeat(800_000)))
+                .hasMessageContaining("too large");
         assertThat(direct.versions()).containsExactly(1L);
     }
 
     @Test
     void unconfirmedWriteReportsUnknownOutcome() throws IOException {
         proxy.setFault(NetworkFault.resetAfter(1));
-        int before = proxy.acceptedCount();
-        CompletableFuture<Boolean> ours = CompletableFuture.supplyAsync(() -> write(proxied, first, 2, "ours"));
-        await().atMost(PATIENCE).until(() -> proxy.acceptedCount() > before);
+        int connectionsBefore = proxy.acceptedCount();
+        CompletableFuture<Boolean> proxiedWrite =
+                CompletableFuture.supplyAsync(() -> write(proxied, initialContent, 2, "ours"));
+        await().atMost(TIMEOUT).until(() -> proxy.acceptedCount() > connectionsBefore);
         proxied.close();
 
-        assertThatThrownBy(ours::get).hasMessageContaining("may or may not have been applied");
+        assertThatThrownBy(proxiedWrite::get).hasMessageContaining("may or may not have been applied");
     }
 }

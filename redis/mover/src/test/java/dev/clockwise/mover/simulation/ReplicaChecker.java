@@ -146,7 +146,7 @@ final class ReplicaChecker {
             }
             history.unavailableInEpoch =
                     outage.isPresent() ? latestRevision().topology().epoch() : 0;
-            intactServers.forEach(server -> history.glimpse("at " + server, server.keyspace.valueOf(key), now, now));
+            intactServers.forEach(server -> history.observe("at " + server, server.keyspace.valueOf(key), now, now));
             if (!intactServers.isEmpty()) {
                 history.hasDamagedCopy = false;
             } else if (isCache()) {

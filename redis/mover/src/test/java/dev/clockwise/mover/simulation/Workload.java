@@ -411,12 +411,12 @@ final class Workload {
                 }
             } else if (!skipReadCheck.test(key)) {
                 if (routerVersion == store.latest().version()) {
-                    history(key).glimpse("at " + router, text, startNanos, simulator.nanoTime());
+                    history(key).observe("at " + router, text, startNanos, simulator.nanoTime());
                 } else if (runningRouter.fleet().options().replication().lostKeys() == LostKeys.FAIL
                         && store.wasReplacedBefore(routerVersion, startNanos - MAX_STALENESS_NANOS)
                         && startNanos - MAX_STALENESS_NANOS > historyStarts.getOrDefault(key, 0L)) {
                     history(key)
-                            .glimpse(
+                            .observe(
                                     "at the outdated " + router,
                                     text,
                                     startNanos - MAX_STALENESS_NANOS,

@@ -15,47 +15,49 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The keys of the benchmark. Their values are random bytes, which do not compress.
+ * The string keys of a benchmark. Their values are random, so they do not compress.
  *
- * @param bytes of each value
+ * @param count the number of keys
+ * @param valueBytes the size of each value
  */
-record Strings(int count, int bytes) {
+record StringDataset(int count, int valueBytes) {
 
-    private static final int BATCH = 200;
+    private static final int BATCH_SIZE = 200;
 
-    Stream<String> names() {
+    Stream<String> keyNames() {
         return IntStream.range(0, count).mapToObj(i -> "key:" + i);
     }
 
-    /** Commands that overwrite some of them. */
-    List<String> writes(Predicate<String> which) {
-        return names().filter(which)
+    /** Returns SET commands that overwrite up to 100,000 of the matching keys. */
+    List<String> setCommands(Predicate<String> keyFilter) {
+        return keyNames()
+                .filter(keyFilter)
                 .limit(100_000)
-                .map(name -> "SET " + name + " " + "v".repeat(bytes))
+                .map(name -> "SET " + name + " " + "v".repeat(valueBytes))
                 .toList();
     }
 
-    void fill(RedisServer server, Predicate<String> owns) throws IOException {
+    void populate(RedisServer server, Predicate<String> ownsKey) throws IOException {
         SplittableRandom random = new SplittableRandom(1);
-        byte[] value = new byte[bytes];
-        List<String> names = names().filter(owns).toList();
-        send(server, names.size(), i -> {
+        byte[] value = new byte[valueBytes];
+        List<String> names = keyNames().filter(ownsKey).toList();
+        sendInBatches(server, names.size(), i -> {
             random.nextBytes(value);
             return TestClient.request("SETNX".getBytes(UTF_8), names.get(i).getBytes(UTF_8), value);
         });
     }
 
     /** Sends {@code count} requests, and throws if any reply is an error. */
-    static void send(RedisServer server, int count, IntFunction<byte[]> request) throws IOException {
-        try (TestClient talk = server.connect()) {
+    static void sendInBatches(RedisServer server, int count, IntFunction<byte[]> request) throws IOException {
+        try (TestClient client = server.connect()) {
             ByteArrayOutputStream batch = new ByteArrayOutputStream();
-            for (int from = 0; from < count; from += BATCH) {
-                int to = Math.min(count, from + BATCH);
+            for (int from = 0; from < count; from += BATCH_SIZE) {
+                int to = Math.min(count, from + BATCH_SIZE);
                 batch.reset();
                 IntStream.range(from, to).mapToObj(request).forEach(batch::writeBytes);
-                talk.send(batch.toByteArray());
+                client.send(batch.toByteArray());
                 for (int i = from; i < to; i++) {
-                    byte[] reply = talk.read();
+                    byte[] reply = client.read();
                     if (reply[0] == '-') {
                         throw new IOException(new String(reply, UTF_8));
                     }
@@ -66,6 +68,6 @@ record Strings(int count, int bytes) {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%,d of %,d B", count, bytes);
+        return String.format(Locale.ROOT, "%,d of %,d B", count, valueBytes);
     }
 }

@@ -12,16 +12,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Publishes numbered messages through all routers in turn, and checks that channel, pattern, shard and keyspace subscribers of each router receive every one exactly once. */
-final class PubSubTraffic implements AutoCloseable {
+final class PubSubWorkload implements AutoCloseable {
     private final List<TestClient> clients = new ArrayList<>();
     private final CompletableFuture<Void> done;
-    private final Consumer<String> keyWritten;
+    private final Consumer<String> onKeyWritten;
     private volatile boolean stopped;
 
-    PubSubTraffic(List<Integer> ports, Consumer<String> keyWritten) throws IOException {
-        this.keyWritten = keyWritten;
+    PubSubWorkload(List<Integer> ports, Consumer<String> onKeyWritten) throws IOException {
+        this.onKeyWritten = onKeyWritten;
         for (int port : ports) {
-            TestClient client = Replies.connect(port);
+            TestClient client = RespCalls.connect(port);
             clients.add(client);
         }
         List<TestClient> subscribers = new ArrayList<>();
@@ -48,9 +48,9 @@ final class PubSubTraffic implements AutoCloseable {
                     assertThat(publisher.call(command)).doesNotStartWith("-");
                 }
                 for (TestClient subscriber : subscribers) {
-                    assertThat(Replies.next(subscriber)).contains(name + "\r\n");
+                    assertThat(RespCalls.readReply(subscriber)).contains(name + "\r\n");
                 }
-                keyWritten.accept(name);
+                onKeyWritten.accept(name);
                 LockSupport.parkNanos(2_000_000);
             }
         } catch (IOException e) {

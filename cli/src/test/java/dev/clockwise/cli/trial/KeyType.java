@@ -4,10 +4,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The types of keys. The model sees each as a list of items, which is empty if the key is absent. Items are numbers of
- * one length that rise, so their order is the same in every type. Replies are as {@link Replies#flat} gives them.
+ * The types of keys in a {@link KeyspaceModel}, each with a command that adds an item and one that reads the value.
+ *
+ * <p>Every value is modeled as a list of items, which is empty if the key is absent. Items are increasing numbers of
+ * equal length, so insertion, numeric and lexicographic order agree. Expected replies have the format of
+ * {@link RespCalls#flatten}.
  */
-enum Kind {
+enum KeyType {
     COUNTER("INCR $key", "GET $key"),
     TEXT("APPEND $key $item", "GET $key"),
     EXPIRING("SET $key $item GET EX 86400", "GET $key"),
@@ -17,18 +20,18 @@ enum Kind {
     SORTED("ZADD $key $item $item", "ZRANGE $key 0 -1 WITHSCORES"),
     STREAM("XADD $key $item-0 field $item", "XRANGE $key - +");
 
-    private final String adding;
-    private final String reading;
+    private final String addTemplate;
+    private final String readTemplate;
 
-    Kind(String adding, String reading) {
-        this.adding = adding;
-        this.reading = reading;
+    KeyType(String addTemplate, String readTemplate) {
+        this.addTemplate = addTemplate;
+        this.readTemplate = readTemplate;
     }
 
-    Action add(String key, String item) {
-        return Action.of(
-                adding.replace("$key", key).replace("$item", item),
-                items -> new Action.Effect(
+    KeyOperation add(String key, String item) {
+        return KeyOperation.of(
+                addTemplate.replace("$key", key).replace("$item", item),
+                items -> new KeyOperation.Effect(
                         replyToAdd(items, item),
                         Stream.concat(items.stream(), Stream.of(item)).toList()));
     }
@@ -37,17 +40,18 @@ enum Kind {
         return switch (this) {
             case COUNTER, LIST -> List.of("" + (before.size() + 1));
             case TEXT -> List.of("" + (before.size() + 1) * item.length());
-            case EXPIRING -> content(before);
+            case EXPIRING -> replyToRead(before);
             case HASH, SET, SORTED -> List.of("1");
             case STREAM -> List.of(item + "-0");
         };
     }
 
-    Action read(String key) {
-        return Action.of(reading.replace("$key", key), items -> new Action.Effect(content(items), items));
+    KeyOperation read(String key) {
+        return KeyOperation.of(
+                readTemplate.replace("$key", key), items -> new KeyOperation.Effect(replyToRead(items), items));
     }
 
-    private List<String> content(List<String> items) {
+    private List<String> replyToRead(List<String> items) {
         if (items.isEmpty()) {
             return items;
         }
@@ -65,8 +69,8 @@ enum Kind {
         };
     }
 
-    /** Hashes and sets answer in any order. */
-    List<String> ordered(List<String> reply) {
+    /** Sorts the replies for hashes and sets, whose order Redis does not define. */
+    List<String> normalizeOrder(List<String> reply) {
         return this == HASH || this == SET ? reply.stream().sorted().toList() : reply;
     }
 }

@@ -20,36 +20,39 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A process that can be started again. Its output and its errors come as one stream of lines. */
-public final class Program implements AutoCloseable {
+/**
+ * A restartable child process. Tests write lines to its standard input, and read lines from its merged standard output
+ * and error. It is killed on close, or when this JVM exits.
+ */
+public final class ChildProcess implements AutoCloseable {
 
-    /** Only what hangs takes so long.  */
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    /** The timeout for all waits in trials. It is long enough that only a hang exceeds it. */
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    private static final String END = "(the process has ended)";
+    private static final String END_OF_OUTPUT = "(the process has ended)";
 
     private final String name;
     private final ProcessBuilder builder;
-    private final Thread atExit = new Thread(this::kill);
+    private final Thread shutdownHook = new Thread(this::kill);
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
-    private BlockingQueue<String> unread = new LinkedBlockingQueue<>();
+    private BlockingQueue<String> unreadLines = new LinkedBlockingQueue<>();
     private volatile Process process;
 
-    Program(String name, Path folder, List<String> command) throws IOException {
+    ChildProcess(String name, Path directory, List<String> command) throws IOException {
         this.name = name;
         builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("CLOCKWISE_STATE", folder.resolve(name).toString());
+        builder.environment().put("CLOCKWISE_STATE", directory.resolve(name).toString());
         process = start();
-        Runtime.getRuntime().addShutdownHook(atExit);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** The command for a class of this JVM's class path. Many share the machine, so it starts cheaply. */
-    public static List<String> java(Class<?> main, String... options) {
-        return java(System.getProperty("java.class.path"), main, options);
+    /** Returns the command that runs a class on this JVM's class path, tuned for fast startup and low memory use. */
+    public static List<String> javaCommand(Class<?> mainClass, String... jvmOptions) {
+        return javaCommand(System.getProperty("java.class.path"), mainClass, jvmOptions);
     }
 
     /** Returns the same command for another class path. */
-    static List<String> java(String classPath, Class<?> main, String... options) {
+    static List<String> javaCommand(String classPath, Class<?> mainClass, String... jvmOptions) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -59,18 +62,19 @@ public final class Program implements AutoCloseable {
                 "-Xmx512m",
                 "-cp",
                 classPath));
-        command.addAll(List.of(options));
-        command.add(main.getName());
+        command.addAll(List.of(jvmOptions));
+        command.add(mainClass.getName());
         return command;
     }
 
-    public static List<String> with(List<String> command, String... arguments) {
+    public static List<String> withArguments(List<String> command, String... arguments) {
         return Stream.concat(command.stream(), Stream.of(arguments)).toList();
     }
 
-    public static void until(String what, Callable<Boolean> condition) {
-        await(what)
-                .atMost(PATIENCE)
+    /** Polls a condition until it is true, or fails after the timeout. */
+    public static void waitUntil(String description, Callable<Boolean> condition) {
+        await(description)
+                .atMost(TIMEOUT)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(10))
                 .until(condition);
@@ -79,7 +83,7 @@ public final class Program implements AutoCloseable {
     private Process start() throws IOException {
         Process started = builder.start();
         BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        unread = lines;
+        unreadLines = lines;
         Thread reader = new Thread(() -> {
             try (BufferedReader output = started.inputReader(UTF_8)) {
                 for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -89,7 +93,7 @@ public final class Program implements AutoCloseable {
             } catch (IOException killed) {
                 log.add(killed.toString());
             }
-            lines.add(END);
+            lines.add(END_OF_OUTPUT);
         });
         reader.setDaemon(true);
         reader.start();
@@ -113,42 +117,43 @@ public final class Program implements AutoCloseable {
     }
 
     boolean hasUnreadLines() {
-        return !unread.isEmpty();
+        return !unreadLines.isEmpty();
     }
 
-    void report(String line) throws IOException {
+    /** Writes a line to the standard input of the process. */
+    void writeLine(String line) throws IOException {
         process.getOutputStream().write((line + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
     }
 
-    /** Skips lines until one begins with the pattern, and returns that. */
+    /** Skips output until the start of a line matches the regular expression, and returns that line. */
     String awaitLine(String pattern) throws InterruptedException {
-        Pattern wanted = Pattern.compile(pattern);
+        Pattern compiled = Pattern.compile(pattern);
         while (true) {
             String line = nextLine();
-            if (line.equals(END)) {
-                throw new AssertionError("no line began with " + pattern + " before the end of " + this);
+            if (line.equals(END_OF_OUTPUT)) {
+                throw new AssertionError("no output line started with " + pattern + " before the exit of " + this);
             }
-            if (wanted.matcher(line).lookingAt()) {
+            if (compiled.matcher(line).lookingAt()) {
                 return line;
             }
         }
     }
 
-    /** Waits for the exit code 0. Returns the lines that were not read before. */
+    /** Waits for the process to exit, asserts that its exit code is 0, and returns the unread output. */
     String awaitSuccess() throws InterruptedException {
-        StringBuilder rest = new StringBuilder();
-        for (String line = nextLine(); !line.equals(END); line = nextLine()) {
-            rest.append(line).append('\n');
+        StringBuilder remainingOutput = new StringBuilder();
+        for (String line = nextLine(); !line.equals(END_OF_OUTPUT); line = nextLine()) {
+            remainingOutput.append(line).append('\n');
         }
         assertThat(process.waitFor()).as("the exit code of %s", this).isZero();
-        return rest.toString();
+        return remainingOutput.toString();
     }
 
     private String nextLine() throws InterruptedException {
-        String line = unread.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        String line = unreadLines.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (line == null) {
-            throw new AssertionError("nothing more comes from " + this);
+            throw new AssertionError("timed out waiting for output from " + this);
         }
         return line;
     }
@@ -165,7 +170,7 @@ public final class Program implements AutoCloseable {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Its name and its last lines. */
+    /** Returns the name and the last lines of output, for failure messages. */
     @Override
     public String toString() {
         return log.stream()
@@ -176,6 +181,6 @@ public final class Program implements AutoCloseable {
     @Override
     public void close() {
         kill();
-        Runtime.getRuntime().removeShutdownHook(atExit);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
 }

@@ -10,37 +10,40 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Talks to Redis in pipelines, where no value holds a line break or begins like a reply. */
-public final class Replies {
+/**
+ * Pipelining and simple reply parsing for a {@link TestClient}. Values must not contain line breaks or start with a
+ * RESP type marker.
+ */
+public final class RespCalls {
 
-    private Replies() {}
+    private RespCalls() {}
 
-    /** A connection that outwaits every mishap. */
+    /** Opens a connection whose read timeout is longer than any injected fault. */
     static TestClient connect(int port) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        TestClient talk = new TestClient(socket);
-        socket.setSoTimeout((int) Program.PATIENCE.toMillis());
-        return talk;
+        TestClient client = new TestClient(socket);
+        socket.setSoTimeout((int) ChildProcess.TIMEOUT.toMillis());
+        return client;
     }
 
     /** Sends the commands in one write. */
-    public static void request(TestClient talk, List<String> lines) throws IOException {
+    public static void sendAll(TestClient client, List<String> commands) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        lines.forEach(line -> bytes.writeBytes(TestClient.request(TestClient.splitArguments(line))));
-        talk.send(bytes.toByteArray());
+        commands.forEach(command -> bytes.writeBytes(TestClient.request(TestClient.splitArguments(command))));
+        client.send(bytes.toByteArray());
     }
 
     /** Reads the next reply. */
-    public static String next(TestClient talk) throws IOException {
-        return new String(talk.read(), UTF_8);
+    public static String readReply(TestClient client) throws IOException {
+        return new String(client.read(), UTF_8);
     }
 
     /** Sends the commands as one pipeline, and returns their replies. */
     public static List<String> callAll(TestClient client, List<String> commands) throws IOException {
-        request(client, commands);
+        sendAll(client, commands);
         List<String> replies = new ArrayList<>();
         while (replies.size() < commands.size()) {
-            replies.add(next(client));
+            replies.add(readReply(client));
         }
         return replies;
     }
@@ -50,8 +53,8 @@ public final class Replies {
         return reply.matches("(?s)-(NODEDOWN|NOREPLICAS|TRYAGAIN|EXECABORT|CLUSTERDOWN|LOADING) .*");
     }
 
-    /** The strings and numbers of a reply, without arrays and nulls. */
-    public static List<String> flat(String reply) {
+    /** Returns the strings and integers of a reply as a flat list, omitting nulls. */
+    public static List<String> flatten(String reply) {
         return reply.lines()
                 .filter(line -> !line.startsWith("*") && !line.startsWith("$"))
                 .map(line -> line.startsWith(":") ? line.substring(1) : line)
