@@ -134,7 +134,8 @@ class TopologyCommandTest {
         assertThat(run(0, plan).text())
                 .contains(change, "No key moves.")
                 .doesNotContain(SECRET, "Address change", "clockwise move");
-        run(0, plan + " --apply");
+        assertThat(run(0, plan + " --address a=redis://new.example").text()).contains(change, "Address change only", "clockwise move");
+run(0, plan + " --apply");
         assertThat(run(0, "topology history -t STORE").text()).contains(change).doesNotContain(SECRET);
     }
 

@@ -45,8 +45,8 @@ final class TopologyChanges {
      * address.
      */
     PlanReport.Changes report(boolean willBeWritten) {
-        boolean addressesOnly = !allChanges.isEmpty()
-                && allChanges.stream().allMatch(change -> change.attribute().equals("address") && !isRedacted(change));
+        boolean addressesOnly = allChanges.stream().anyMatch(change -> !isRedacted(change))
+ && allChanges.stream().allMatch(change -> change.attribute().equals("address"));
         return new PlanReport.Changes(
                 allChanges, describeChanges(willBeWritten), fromOptions, isRuleChange(), addressesOnly);
     }

@@ -1,5 +1,6 @@
 -- A put has two lists in ARGV. From firstPairIndex on, each string without expiry has a pair: its key and value. From
--- firstRecordIndex on, each other key has a record: its key, encoding, TTL and value, as take.lua returned them.
+-- firstRecordIndex on, each other key has a record: its key, encoding, TTL and value.
+-- A key's guard (K4) is the highest sequence number whose entry in GUARDS lists the key.
 
 -- Returns whether the put would grow a server that is already an eighth and 2 MiB above its maxmemory.
 local function exceedsMemory(firstPairIndex, firstRecordIndex)
@@ -22,20 +23,20 @@ local function exceedsMemory(firstPairIndex, firstRecordIndex)
   return false
 end
 
--- Returns the set of keys that the puts from this sequence number on have written. Also returns the guard of this
+-- Returns the set of keys that the puts from this sequence number on have written. Also returns the entry of this
 -- sequence number, which is not empty if an earlier put had the same number.
 local function readGuards(primary, sequence, highest)
   local fields, keys = {}, {}
   for later = sequence, highest do fields[#fields + 1] = string.format('%s %d', primary, later) end
-  local guards = call('HMGET', GUARDS, unpack(fields))
-  for _, guard in ipairs(guards) do
-    for _, key in ipairs(guard and {cmsgpack.unpack(guard)} or {}) do keys[key] = true end
+  local entries = call('HMGET', GUARDS, unpack(fields))
+  for _, entry in ipairs(entries) do
+    for _, key in ipairs(entry and {cmsgpack.unpack(entry)} or {}) do keys[key] = true end
   end
-  return keys, guards[1] or ''
+  return keys, entries[1] or ''
 end
 
 -- Writes the keys that no newer put has written. Returns 1 if the server is at maxmemory, 0 if not, or an error. After
--- AGAIN, the router repeats the take. Each put adds one guard, but only a delayed put reads the guards.
+-- AGAIN, the router repeats the take. A put adds at most one entry to GUARDS, and only a delayed put reads any.
 local function put(version, primary, sequenceText, firstPairIndex, firstRecordIndex, isFull)
   local MAX_SEQUENCE_LAG, MAX_GUARDED_KEYS = 1024, 4096
   if isFull and exceedsMemory(firstPairIndex, firstRecordIndex) then
@@ -45,13 +46,13 @@ local function put(version, primary, sequenceText, firstPairIndex, firstRecordIn
   local highestText, floorText = unpack(call('HMGET', FLOORS, 'high ' .. primary, 'floor ' .. primary))
   local sequence, highest, floor = tonumber(sequenceText), tonumber(highestText or 0), tonumber(floorText or 0)
   if sequence <= floor or sequence <= highest - MAX_SEQUENCE_LAG then return {err = 'AGAIN floor'} end
-  local isDelayed, hasNewerValue, guard = sequence <= highest, {}, ''
+  local isDelayed, hasNewerValue, entry = sequence <= highest, {}, ''
   if isDelayed then
     if not call('HGET', GUARDS, 'complete') then
       dropGuards()
       return {err = 'AGAIN floor'}
     end
-    hasNewerValue, guard = readGuards(primary, sequence, highest)
+    hasNewerValue, entry = readGuards(primary, sequence, highest)
   elseif firstRecordIndex > firstPairIndex then
     call('MSET', unpack(ARGV, firstPairIndex, firstRecordIndex - 1))
   end
@@ -78,8 +79,8 @@ local function put(version, primary, sequenceText, firstPairIndex, firstRecordIn
     end
   end
 
-  -- The guard comes last: a script that fails is not undone, and a guard without its value would lose a write.
-  if count > 0 then call('HSET', GUARDS, primary .. ' ' .. sequenceText, guard .. cmsgpack.pack(unpack(written))) end
+  -- Guards come last: a script that fails is not undone, and a guard without its value would lose a write.
+  if count > 0 then call('HSET', GUARDS, primary .. ' ' .. sequenceText, entry .. cmsgpack.pack(unpack(written))) end
   if not isDelayed then
     call('HSET', FLOORS, 'high ' .. primary, sequenceText)
     call('HSET', STATE, 'high ' .. primary, version .. sequenceText)
