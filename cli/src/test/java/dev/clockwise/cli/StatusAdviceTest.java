@@ -1,5 +1,7 @@
 package dev.clockwise.cli;
 
+import org.junit.jupiter.api.Tag;
+import java.net.ServerSocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -106,6 +108,14 @@ class StatusAdviceTest {
     }
 
     @Test
+@Tag("long")
+void routerThatTimesOutIsNotAssumedToHaveStopped() throws IOException {
+try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+CommandRun run = CommandRun.of("status", "--admin", "http://127.0.0.1:" + unresponsive.getLocalPort());
+assertThat(run.text() + run.err()).contains("overloaded").doesNotContain("start clockwise up");
+}}
+
+@Test
     void routerThatAloneCannotReachTheStoreIsNamed() throws IOException {
         String healthy = serve(new Response());
         String cutOff = serve(new Response().with("storeAway", TIMEOUT).problem("stale-topology", null, TIMEOUT, 0));

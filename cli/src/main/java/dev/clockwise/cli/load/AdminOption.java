@@ -1,5 +1,6 @@
 package dev.clockwise.cli.load;
 
+import java.net.SocketTimeoutException;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.document.DocumentException;
@@ -135,9 +136,8 @@ public final class AdminOption {
                             + "): check the URL, and specify the CA certificate with --admin-ca",
                     e);
         } catch (IOException e) {
-            throw new CliException(
-                    "could not query " + adminUrl + " (" + e.getMessage()
-                            + "): start clockwise up, or specify a router with --admin",
+            String remedy = e instanceof SocketTimeoutException ? "the router may be overloaded, paused or unreachable, so check its machine and the network" : "start clockwise up, or specify a router with --admin";
+throw new CliException("could not query " + adminUrl + " (" + e.getMessage() + "): " + remedy,
                     e);
         }
     }

@@ -122,8 +122,8 @@ final class PlanText {
         CopyChange copies = report.copies();
         if (copies != null) {
             terminal.println();
-            terminal.println(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesSummary(copies));
-            PlanTables.copiesTable(copies).print(terminal);
+            terminal.println(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesSummary(copies)); if (copies.hasChanges()) {
+            PlanTables.copiesTable(copies).print(terminal);}
         }
     }
 }

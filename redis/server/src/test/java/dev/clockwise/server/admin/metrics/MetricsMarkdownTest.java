@@ -50,6 +50,8 @@ class MetricsMarkdownTest {
             ## Notes
 
             * `clockwise_node_sync_state`, `clockwise_node_hints` and `clockwise_node_refilled_keys` exist only with replication.
+            * With TLS, the gauge `clockwise_certificate_expiry_timestamp_seconds` (labels `cluster` and `file`) has the Unix time at
+              which each configured certificate expires. For a CA file, it has the latest expiry of its certificates.
             * For a Redis Cluster, the move metrics show only `clockwise move`. A scrape reads them from the nodes.
             * `clockwise_move_waits_total` excludes commands pipelined behind a held command.
             * A command that goes to several nodes is counted once per node.
