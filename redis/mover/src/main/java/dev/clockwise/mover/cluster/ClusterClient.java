@@ -153,10 +153,10 @@ public final class ClusterClient {
         return new ClusterSnapshot(members, viewsByServer, errors);
     }
 
-    /** Like {@link #snapshot}, but waits up to two seconds for all nodes to respond and agree. */
+    /** Like {@link #snapshot}, but retries for up to two seconds until all nodes respond and agree. */
     public ClusterSnapshot settledSnapshot(Collection<String> extraServers) {
-        long start = clock.nanoTime();
         ClusterSnapshot snapshot = snapshot(extraServers);
+        long start = clock.nanoTime(); // after the first attempt, so that a reply timeout is retried, too
         while (!(snapshot.problems().isEmpty() && snapshot.disagreeingServers().isEmpty())
                 && clock.nanoTime() - start < TimeUnit.SECONDS.toNanos(2)) {
             clock.sleep(Duration.ofMillis(100));
