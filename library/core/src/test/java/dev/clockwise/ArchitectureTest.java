@@ -34,10 +34,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of the core, held by its compiled classes. */
+/** Checks the architecture rules of the core module against its compiled classes. */
 class ArchitectureTest {
 
-    /** The main classes of this module, which lie where Node does; those of testkit and of tests lie elsewhere. */
+    /** The production classes of this module, selected by having the same code location as Node. */
     private static final JavaClasses CORE = new ClassFileImporter()
             .importUrl(Node.class.getProtectionDomain().getCodeSource().getLocation());
 
@@ -152,7 +152,7 @@ class ArchitectureTest {
         noClasses().should().callMethod(System.class, "nanoTime").check(CORE);
     }
 
-    /** Classes outside the packages above that would bring threads, timers or chance. */
+    /** Forbids the classes for threads, timers and randomness that the package rule above does not cover. */
     private static final class Named extends DescribedPredicate<JavaClass> {
         private static final Set<String> NAMES = Set.of(
                 "java.lang.Thread",
@@ -174,7 +174,7 @@ class ArchitectureTest {
         }
     }
 
-    private static final Pattern VAGUE = Pattern.compile(".*(Manager|Helper|Util|Utils|Impl|Service|Info|Data)");
+    private static final Pattern VAGUE_NAME = Pattern.compile(".*(Manager|Helper|Util|Utils|Impl|Service|Info|Data)");
     private static final Pattern GETTER = Pattern.compile("get[A-Z].*");
 
     @Test
@@ -182,7 +182,7 @@ class ArchitectureTest {
         classes()
                 .should(new Holding<>(
                         "have a name that says something",
-                        type -> !VAGUE.matcher(type.getSimpleName()).matches()))
+                        type -> !VAGUE_NAME.matcher(type.getSimpleName()).matches()))
                 .check(CORE);
     }
 
@@ -236,38 +236,38 @@ class ArchitectureTest {
         }
     }
 
-    /** A signature or an instruction of javap's listing that holds or handles a float or a double. */
-    private static final Pattern FLOATING = Pattern.compile("\\b(float|double)\\b"
+    /** Matches a signature or instruction in javap output that uses a float or a double. */
+    private static final Pattern FLOATING_POINT = Pattern.compile("\\b(float|double)\\b"
             + "|: ([fd](add|sub|mul|div|rem|neg|load|store|const|cmp|return|aload|astore)|[fd]2[ilfd]|[il]2[fd])");
 
-    /** Compiled code is read, so that constants, casts and arithmetic inside methods are seen as well as signatures. */
+    /** Inspects bytecode, to cover constants, casts and arithmetic inside methods as well as signatures. */
     @Test
     void placementHashPlannerAndLoadUseNoFloatingPoint() {
         List<JavaClass> types = CORE.stream()
                 .filter(resideInAnyPackage(PLACEMENT, HASH, PLANNER, LOAD))
                 .toList();
         assertThat(types).hasSizeGreaterThan(20);
-        assertThat(floating(types)).isEmpty();
+        assertThat(floatingPointLines(types)).isEmpty();
     }
 
-    /** The same reading finds the floating point that is there on purpose, so it would find it elsewhere. */
+    /** Positive control: the check must detect intentional uses of floating point. */
     @Test
     void floatingPointCheckDetectsKnownUse() {
         assertThat(Halved.of(5)).isEqualTo(2);
-        assertThat(floating(List.of(CORE.get(Share.class)))).isNotEmpty();
-        assertThat(floating(List.of(new ClassFileImporter().importClass(Halved.class))))
+        assertThat(floatingPointLines(List.of(CORE.get(Share.class)))).isNotEmpty();
+        assertThat(floatingPointLines(List.of(new ClassFileImporter().importClass(Halved.class))))
                 .hasSizeGreaterThan(1);
     }
 
-    /** Floating point within a method only. */
+    /** Uses floating point only inside a method body. */
     private static final class Halved {
         static int of(int number) {
             return (int) (number * 0.5);
         }
     }
 
-    /** The lines of the compiled code of these classes that have to do with floating point. */
-    private static List<String> floating(List<JavaClass> types) {
+    /** Returns the lines of javap output for these classes that use floating point. */
+    private static List<String> floatingPointLines(List<JavaClass> types) {
         List<String> arguments = new ArrayList<>(List.of("-c", "-p"));
         types.forEach(type ->
                 arguments.add(Path.of(type.getSource().orElseThrow().getUri()).toString()));
@@ -278,7 +278,7 @@ class ArchitectureTest {
         assertThat(result).as("%s", listing).isZero();
         return listing.toString()
                 .lines()
-                .filter(line -> FLOATING.matcher(line).find())
+                .filter(line -> FLOATING_POINT.matcher(line).find())
                 .toList();
     }
 }

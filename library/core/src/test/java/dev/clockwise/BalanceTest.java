@@ -83,7 +83,7 @@ class BalanceTest {
         assertThat(Method.values()).extracting(Method::toString).containsExactly("exact", "expected", "counted");
     }
 
-    /** The native ring at its default: how even it is without any planning. */
+    /** Uses the default ring settings and no planner. */
     @Test
     void nativeRingOfTenNodesHasExpectedBalance() {
         Node[] nodes = new Node[10];

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * Faults that rings in the field have shipped, as small inputs with the right answer. Most use the ketama rule: MD5 of
- * {@code id-i} gives 4 points, its little-endian 32-bit words.
+ * Regression cases for bugs that other hash rings have shipped. Most use the ketama rule: the MD5 of {@code id-i} gives
+ * 4 points, one per little-endian 32-bit word.
  */
 class FieldCasesTest {
 
@@ -42,8 +42,8 @@ class FieldCasesTest {
                 Topology.of(rule, List.of(ids).stream().map(Node::of).toList()));
     }
 
-    /** The nodes 10.0.0.1:11211 to 10.0.0.8:11211, their ids spelled by {@code spelling}. */
-    private static Placement eight(PlacementRule rule, UnaryOperator<String> spelling) {
+    /** Places the nodes 10.0.0.1:11211 to 10.0.0.8:11211, with IDs transformed by {@code spelling}. */
+    private static Placement eightNodes(PlacementRule rule, UnaryOperator<String> spelling) {
         return place(
                 rule,
                 IntStream.rangeClosed(1, 8)
@@ -51,8 +51,8 @@ class FieldCasesTest {
                         .toArray(String[]::new));
     }
 
-    /** The share of keys whose owners are named differently. */
-    private static Share differing(Placement a, Placement b, UnaryOperator<String> respelled) {
+    /** Returns the share of keys whose owners differ, after mapping IDs with {@code respelled}. */
+    private static Share remappedShare(Placement a, Placement b, UnaryOperator<String> respelled) {
         long differ = USERS.stream()
                 .filter(key ->
                         !respelled.apply(a.owner(key).id()).equals(b.owner(key).id()))
@@ -60,7 +60,7 @@ class FieldCasesTest {
         return Share.of(differ, USERS.size());
     }
 
-    /** Two servers have a point in common: neither may be dropped, whichever is added first. */
+    /** When two servers share a point, neither may be dropped, regardless of insertion order. */
     @Nested
     class SharedPoint {
 
@@ -102,10 +102,10 @@ class FieldCasesTest {
         }
     }
 
-    /** A port that uses three of the four words of a digest agrees on four keys in five only. */
+    /** An implementation that uses only three of the four digest words agrees on only 80% of keys. */
     @Test
     void usingTwelveOfSixteenDigestBytesRemapsAFifthOfKeys() {
-        Share differ = differing(eight(KETAMA, id -> id), eight(ketama(3, 120), id -> id), UnaryOperator.identity());
+        Share differ = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(ketama(3, 120), id -> id), UnaryOperator.identity());
         assertThat(differ.toPercent(1)).isEqualTo("21.8 %");
     }
 
@@ -115,7 +115,7 @@ class FieldCasesTest {
         private final Topology drained = active.plus(Node.of("C").withWeight(0));
 
         @Test
-        void aDrainedNodeOwnsNothingAndStaysKnown() {
+        void drainedNodeOwnsNothingButStaysInTopology() {
             Placement ring = Placement.of(drained);
             assertThat(Movement.between(Placement.of(active), ring).moved()).isEqualTo(Share.ZERO);
             assertThat(USERS).noneMatch(key -> ring.owner(key).id().equals("C"));
@@ -135,7 +135,7 @@ class FieldCasesTest {
         }
 
         @Test
-        void anUndrainedNodeHasItsKeysAgain() {
+        void undrainedNodeRegainsItsKeys() {
             Placement three = place(KETAMA, "A", "B", "C");
             Placement back = Placement.of(drained.with(Node.of("C")));
             assertThat(Movement.between(three, back).moved()).isEqualTo(Share.ZERO);
@@ -193,7 +193,7 @@ class FieldCasesTest {
             Topology moved = topology.with(Node.of("cache3").withAddress("10.0.1.3:11211"));
             Placement before = Placement.of(topology);
             Placement after = Placement.of(moved);
-            assertThat(differing(before, after, UnaryOperator.identity())).isEqualTo(Share.ZERO);
+            assertThat(remappedShare(before, after, UnaryOperator.identity())).isEqualTo(Share.ZERO);
             assertThat(Movement.between(before, after).moved()).isEqualTo(Share.ZERO);
             assertThat(moved.placementFingerprint()).isEqualTo(topology.placementFingerprint());
             assertThat(moved.documentFingerprint()).isNotEqualTo(topology.documentFingerprint());
@@ -203,14 +203,12 @@ class FieldCasesTest {
                     .doesNotContain("10.0.0.3:11211");
         }
 
-        /**
-         * The eighth server keeps its keys only where both addresses place them on it: owners are compared by server.
-         */
+        /** The eighth server changes its address. A key counts as unmoved if it maps to that server under both. */
         @Test
         void movesAFifthWhereTheAddressIsTheIdentity() {
-            Placement before = eight(KETAMA, id -> id);
-            Placement after = eight(KETAMA, id -> id.replace("10.0.0.8:", "10.0.1.8:"));
-            Share moved = differing(before, after, id -> id.replace("10.0.0.8:", "10.0.1.8:"));
+            Placement before = eightNodes(KETAMA, id -> id);
+            Placement after = eightNodes(KETAMA, id -> id.replace("10.0.0.8:", "10.0.1.8:"));
+            Share moved = remappedShare(before, after, id -> id.replace("10.0.0.8:", "10.0.1.8:"));
             assertThat(moved.toPercent(1)).isEqualTo("21.1 %");
         }
     }
@@ -221,21 +219,21 @@ class FieldCasesTest {
         @Test
         void omittingThePortRemapsMostKeys() {
             UnaryOperator<String> bare = id -> id.replace(":11211", "");
-            Share differ = differing(eight(KETAMA, id -> id), eight(KETAMA, bare), bare);
+            Share differ = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, bare), bare);
             assertThat(differ.toPercent(1)).isEqualTo("86.6 %");
         }
 
         @Test
         void prefixingTheHostNameRemapsMostKeys() {
             UnaryOperator<String> named = id -> "cache" + id.charAt(7) + "/" + id;
-            Share differ = differing(eight(KETAMA, id -> id), eight(KETAMA, named), named);
+            Share differ = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, named), named);
             assertThat(differ.toPercent(1)).isEqualTo("88.5 %");
         }
     }
 
     @Nested
     class Edges {
-        private final Placement ring = eight(KETAMA, id -> id);
+        private final Placement ring = eightNodes(KETAMA, id -> id);
         private final Movement still = Movement.between(ring, ring);
 
         @Test
@@ -334,9 +332,7 @@ class FieldCasesTest {
         }
     }
 
-    /**
-     * Joins, flaps and weights in a long row: each step is one epoch, and each ring is what its nodes alone make it.
-     */
+    /** Each join, leave or weight change must add one epoch and give the same ring as a build from scratch. */
     @Test
     void ringStaysConsistentThroughAThousandUpdates() {
         SplittableRandom random = new SplittableRandom(45_212);
@@ -358,9 +354,9 @@ class FieldCasesTest {
             }
             assertThat(ring.topology().epoch()).isEqualTo(epoch + 1);
             if (update % 25 == 0) {
-                Placement afresh = Placement.of(
+                Placement rebuilt = Placement.of(
                         Topology.of(RingRule.NATIVE, ring.topology().nodes()));
-                assertThat(Movement.between(afresh, ring).moved()).isEqualTo(Share.ZERO);
+                assertThat(Movement.between(rebuilt, ring).moved()).isEqualTo(Share.ZERO);
             }
         }
     }

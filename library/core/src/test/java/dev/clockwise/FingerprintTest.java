@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** What fingerprints cover and how they are written, against their specification. */
+/** Checks the coverage and encoding of fingerprints against the specification. */
 class FingerprintTest {
 
     private static final Topology TOPOLOGY = Topology.of(
@@ -50,7 +50,7 @@ class FingerprintTest {
             assertThat(fingerprint.brief()).isEqualTo(hex.substring(0, 12));
         }
 
-        /** The text between the fences of a block of the specification. */
+        /** Returns the content of a fenced code block in the specification. */
         private static String block(String name) {
             Matcher block = Pattern.compile("```text " + name + "\n(.*?)```", Pattern.DOTALL)
                     .matcher(SPECIFICATION);
@@ -119,7 +119,7 @@ class FingerprintTest {
         assertThat(TOPOLOGY.placementFingerprint()).isNotEqualTo(TOPOLOGY.documentFingerprint());
     }
 
-    /** Names that would run into each other if fields were only joined. */
+    /** These names would collide if fields were simply concatenated. */
     @Test
     void fieldBoundariesAreUnambiguous() {
         assertThat(List.of(

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What the documentation shows first works as it says. */
+/** Runs the introductory examples of the documentation. */
 class FirstLinesTest {
 
     @Test
@@ -43,12 +43,12 @@ class FirstLinesTest {
     }
 
     @Test
-    void anAttributeMakesAnotherNodeOfTheSameId() {
+    void settingAnAttributeCreatesNodeWithSameId() {
         assertThat(Node.of("cache-1").withWeight("2.5").weight()).isEqualTo("2.5");
     }
 
     @Test
-    void aRingIsMadeOfAnyCollectionOfIds() {
+    void ringAcceptsAnyCollectionOfIds() {
         assertThat(Placement.ring(Set.of("b", "a")).topology())
                 .isEqualTo(Placement.ring("a", "b").topology());
     }

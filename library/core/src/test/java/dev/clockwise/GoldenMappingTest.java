@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One checksum pins a whole mapping: the owners and the lists of three of 1,000 fixed keys on three fixed topologies,
- * for each shape of rule and each hash.
+ * Guards against mapping changes. For each rule and hash, a checksum covers the owners and three-node preference lists
+ * of 1,000 fixed keys on three fixed topologies.
  */
 class GoldenMappingTest {
 
@@ -36,9 +36,9 @@ class GoldenMappingTest {
             the change is meant, it needs its reason in docs/design/architecture.md and a new format version beside the old one; \
             the old checksum stays with the old version. Otherwise mend the code, not this table.""";
 
-    /** Shapes of rules, each with every hash. */
+    /** The kinds of rule. Each is tested with every hash. */
     enum Shape {
-        /** The native ring; its own with XXH3. */
+        /** The native ring, which normally uses XXH3. */
         NATIVE {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -46,7 +46,7 @@ class GoldenMappingTest {
                 return RingRule.of(PositionHash.of(hash, Space.bits(8 * bytes)));
             }
         },
-        /** What many write for themselves. */
+        /** A typical home-grown ring. */
         HOME_GROWN {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -57,7 +57,7 @@ class GoldenMappingTest {
                         .withBoundary(Boundary.STRICTLY_AFTER);
             }
         },
-        /** Several points a label, little-endian, the highest id first. */
+        /** Several points per label, little-endian, with ties won by the highest ID. */
         KETAMA {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -69,7 +69,7 @@ class GoldenMappingTest {
                         .withTie(Tie.HIGHEST_ID);
             }
         },
-        /** Crowded, and not a power of two. */
+        /** A small, crowded space whose size is not a power of two. */
         SMALL {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -78,42 +78,39 @@ class GoldenMappingTest {
                         .withPoints(30);
             }
         },
-        /** A draw a node. */
         RENDEZVOUS {
             @Override
             PlacementRule with(HashFunction hash) {
                 return new RendezvousRule(PositionHash.of(hash, Space.bits(Math.min(64, 8 * hash.digestBytes()))));
             }
         },
-        /** The same, kept in a table. */
+        /** Rendezvous hashing, precomputed in a slot table. */
         SLOTS {
             @Override
             PlacementRule with(HashFunction hash) {
                 return SlotsRule.of(PositionHash.of(hash, Space.bits(Math.min(64, 8 * hash.digestBytes()))), 9);
             }
         },
-        /** The same, evened out. */
+        /** Slots with a capacity limit per node. */
         CAPACITY {
             @Override
             PlacementRule with(HashFunction hash) {
                 return ((SlotsRule) SLOTS.with(hash)).withCapacity(new BigDecimal("1.02"));
             }
         },
-        /** A table filled by turns. */
         MAGLEV {
             @Override
             PlacementRule with(HashFunction hash) {
                 return new MaglevRule(PositionHash.of(hash, Space.bits(Math.min(128, 8 * hash.digestBytes()))), 1_009);
             }
         },
-        /** A numbered list. */
         JUMP {
             @Override
             PlacementRule with(HashFunction hash) {
                 return new JumpRule(PositionHash.of(hash, Space.bits(Math.min(64, 8 * hash.digestBytes()))));
             }
         },
-        /** Points in the nodes. */
+        /** A ring with explicit points. */
         TOKENS {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -128,7 +125,7 @@ class GoldenMappingTest {
                         .toList();
             }
         },
-        /** A sliced list. */
+        /** Explicit ranges. */
         RANGE {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -142,7 +139,7 @@ class GoldenMappingTest {
                 return List.of(part(space, 3 * node + 1, 23), part(space, 3 * node + 2, 29));
             }
         },
-        /** A table in the nodes, a part of it unclaimed. */
+        /** Explicitly assigned slots, some of them unclaimed. */
         SLOT_TABLE {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -157,7 +154,6 @@ class GoldenMappingTest {
                         .toList();
             }
         },
-        /** The baseline. */
         MODULO {
             @Override
             PlacementRule with(HashFunction hash) {
@@ -172,10 +168,7 @@ class GoldenMappingTest {
                     space.size().multiply(BigInteger.valueOf(numerator)).divide(BigInteger.valueOf(denominator)));
         }
 
-        /**
-         * The points that the node of that number in a topology of {@code nodes} is given, in the space of given
-         * points.
-         */
+        /** Returns the explicit points of the node at index {@code node} in a topology of size {@code nodes}. */
         List<Position> points(Space space, int node, int nodes) {
             return List.of();
         }
@@ -390,7 +383,7 @@ class GoldenMappingTest {
 
     private static final List<byte[]> KEYS = keys();
 
-    /** Half names, half bytes of a linear congruential generator, whose constants are Knuth's. */
+    /** Half of the keys are names, and half are bytes from a linear congruential generator with Knuth's constants. */
     private static List<byte[]> keys() {
         List<byte[]> keys = new ArrayList<>(Keys.users(500));
         long state = 1;

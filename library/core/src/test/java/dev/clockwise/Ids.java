@@ -8,14 +8,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/**
- * Node ids that have broken rings: prefixes of each other, digits next to counters, separators, controls, long ones.
- */
+/** Generates awkward node IDs: prefixes of each other, trailing digits, separators, control characters, long IDs. */
 public final class Ids {
 
     private static final String KILOBYTE = "x".repeat(1024);
 
-    /** Each is legal, and each pair is easily confused. */
+    /** Valid IDs that are easily confused with each other. */
     public static final List<String> HOSTILE = List.of(
             "0",
             "00",

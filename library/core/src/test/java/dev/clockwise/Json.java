@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A reader of JSON with whole numbers, for test vectors. */
+/** A minimal JSON parser for test vectors. Numbers must be integers. */
 public final class Json {
 
     private final String text;
@@ -15,7 +15,7 @@ public final class Json {
         this.text = text;
     }
 
-    /** The object that {@code text} is: strings, longs, lists and maps. */
+    /** Parses a JSON object into strings, longs, lists and maps. */
     public static Map<String, Object> object(String text) {
         Json json = new Json(text);
         Map<String, Object> object = json.object();
@@ -24,7 +24,7 @@ public final class Json {
         return object;
     }
 
-    /** A member of an object, which must be there and of that type. */
+    /** Returns a required member of the given type. */
     public static <T> T member(Object object, String name, Class<T> type) {
         Object value = ((Map<?, ?>) object).get(name);
         if (value == null) {
@@ -33,12 +33,12 @@ public final class Json {
         return type.cast(value);
     }
 
-    /** A member of an object that is a list. */
+    /** Returns a required array member. */
     public static List<?> list(Object object, String name) {
         return member(object, name, List.class);
     }
 
-    /** A member of an object that is a text. */
+    /** Returns a required string member. */
     public static String text(Object object, String name) {
         return member(object, name, String.class);
     }
@@ -74,7 +74,7 @@ public final class Json {
         return array;
     }
 
-    /** Whether the end of an object or array is next; otherwise steps over the comma before its next part. */
+    /** Returns whether the object or array ends here. If not, skips the comma before the next element. */
     private boolean reached(char end) {
         skipBlanks();
         if (text.charAt(at) == end) {

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A key is its bytes: through whatever entry point it comes, it has the same owner and the same list. */
+/** Checks that all lookup overloads give the same owner and preference list for the same key bytes. */
 class KeyDoorsTest {
 
     private static final int KEYS = 300;
@@ -32,29 +32,29 @@ class KeyDoorsTest {
                 String text = text(random);
                 byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
                 assertThat(Utf8.of(text).toArray()).isEqualTo(bytes);
-                requireSame(RING, text, bytes, random);
-                requireSame(MD5, text, bytes, random);
+                assertOverloadsAgree(RING, text, bytes, random);
+                assertOverloadsAgree(MD5, text, bytes, random);
             }
         });
     }
 
-    private static void requireSame(Placement placement, String text, byte[] bytes, SplittableRandom random) {
+    private static void assertOverloadsAgree(Placement placement, String text, byte[] bytes, SplittableRandom random) {
         Node owner = placement.owner(bytes);
         PreferenceList list = placement.owners(bytes, 3);
         int before = random.nextInt(5);
-        byte[] within = new byte[before + bytes.length + random.nextInt(5)];
-        random.nextBytes(within);
-        System.arraycopy(bytes, 0, within, before, bytes.length);
-        ByteBuffer heap = ByteBuffer.wrap(within, before, bytes.length);
-        ByteBuffer direct = ByteBuffer.allocateDirect(within.length).put(within);
+        byte[] padded = new byte[before + bytes.length + random.nextInt(5)];
+        random.nextBytes(padded);
+        System.arraycopy(bytes, 0, padded, before, bytes.length);
+        ByteBuffer heap = ByteBuffer.wrap(padded, before, bytes.length);
+        ByteBuffer direct = ByteBuffer.allocateDirect(padded.length).put(padded);
         direct.limit(before + bytes.length).position(before);
         assertThat(placement.owner(text)).isEqualTo(owner);
-        assertThat(placement.owner(within, before, bytes.length)).isEqualTo(owner);
+        assertThat(placement.owner(padded, before, bytes.length)).isEqualTo(owner);
         for (ByteBuffer buffer :
                 new ByteBuffer[] {heap, heap.slice(), heap.asReadOnlyBuffer(), direct, direct.slice()}) {
-            ByteBuffer same = buffer.duplicate();
+            ByteBuffer original = buffer.duplicate();
             assertThat(placement.owner(buffer)).isEqualTo(owner);
-            assertThat(buffer).isEqualTo(same);
+            assertThat(buffer).isEqualTo(original);
         }
         Node[] into = new Node[3];
         assertThat(placement.owners(text, into)).isEqualTo(3);
@@ -62,9 +62,7 @@ class KeyDoorsTest {
         assertThat(placement.owners(text, 3)).isEqualTo(list);
     }
 
-    /**
-     * Any char but mostly of one kind: ASCII, Latin-1, one that is a letter in its lower byte, half a surrogate pair.
-     */
+    /** Returns random text of one kind, such as ASCII, Latin-1, chars whose low byte is a letter, or surrogates. */
     private static String text(SplittableRandom random) {
         int kind = random.nextInt(6);
         StringBuilder text = new StringBuilder();

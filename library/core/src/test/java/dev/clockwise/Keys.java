@@ -32,7 +32,7 @@ public final class Keys {
                 "ключ:😀".getBytes(StandardCharsets.UTF_8));
     }
 
-    /** {@code count} random keys: the hostile ones first, then bytes and names in turn, some in braces. */
+    /** Returns {@code count} keys: the edge cases first, then alternating random bytes and names, some in braces. */
     public static List<byte[]> random(SplittableRandom random, int count) {
         List<byte[]> keys = new ArrayList<>(hostile().subList(0, Math.min(count, 3)));
         while (keys.size() < count) {

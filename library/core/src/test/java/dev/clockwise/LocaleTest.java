@@ -11,7 +11,9 @@ import java.util.Locale;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Texts and mappings are the same wherever a machine stands: Turkish has another lower-case I, Arabic other digits. */
+/**
+ * Output and mappings must not depend on the locale. Turkish lowercases I differently, and Arabic has its own digits.
+ */
 class LocaleTest {
 
     private static List<Object> shown() {

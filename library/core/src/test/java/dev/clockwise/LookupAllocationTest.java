@@ -32,7 +32,7 @@ class LookupAllocationTest {
     private static final List<Node> NODES =
             IntStream.range(0, 50).mapToObj(i -> Node.of("node-" + i)).toList();
 
-    /** The bytes that this thread allocates in as many lookups, once all is warm. */
+    /** Returns the bytes that this thread allocates for repeated lookups, after warm-up. */
     private static long allocated(Runnable lookup) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = 0;
@@ -87,7 +87,7 @@ class LookupAllocationTest {
                 .isLessThan(LOOKUPS);
     }
 
-    /** Lists in rings and tables, over nodes without zones, in more zones than copies, and in fewer. */
+    /** Covers rings and tables with no zones, more zones than copies, and fewer zones than copies. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 7, 100})
     void preferenceListLookupDoesNotAllocate(int zones) {
@@ -111,7 +111,7 @@ class LookupAllocationTest {
         assertThat(listed[0]).isEqualTo(6 * LOOKUPS);
     }
 
-    /** As a router asks: ever new keys, the first use of each slot included, also after a change. */
+    /** Mimics a router: every key is new, and the first use of each slot is measured, also after a topology change. */
     @ParameterizedTest
     @CsvSource({"0, 2", "0, 3", "2, 3", "7, 5", "7, 12"})
     @Tag("long")
@@ -122,7 +122,7 @@ class LookupAllocationTest {
                 .toList();
         for (PlacementRule rule : List.of(SlotsRule.NATIVE, SlotTableRule.REDIS_CLUSTER, RingRule.NATIVE)) {
             Placement first = Placement.of(Topology.of(rule, nodes).withReplicas(replicas));
-            allocatedForLists(first); // loads classes, and makes the buffers of this thread
+            allocatedForLists(first); // warms up classes and thread-local buffers
             assertThat(allocatedForLists(Placement.of(first.topology())))
                     .as(rule.type())
                     .isLessThan(LOOKUPS / 10);
@@ -144,7 +144,7 @@ class LookupAllocationTest {
         return allocated;
     }
 
-    /** A short list costs its own bytes, however many nodes there are. */
+    /** Allocation must depend on the length of the list, not on the number of nodes. */
     @Test
     void shortListsOverManyNodesStayWithinAllocationLimit() {
         List<Node> nodes =
@@ -206,7 +206,7 @@ class LookupAllocationTest {
                 .forEach(LookupAllocationTest::assertHashAllocatesNothing);
     }
 
-    /** Functions that read text have a buffer of the thread; the key has bytes that are not UTF-8. */
+    /** The key contains invalid UTF-8. Hash functions that decode text use a thread-local buffer. */
     static void assertHashAllocatesNothing(HashFunction function) {
         PositionHash hash = PositionHash.of(function, Space.modulus(1_000));
         byte[] key = "user:ключ:😀:1234567".getBytes(StandardCharsets.UTF_8);
@@ -217,7 +217,6 @@ class LookupAllocationTest {
         assertThat(sum[0]).isPositive();
     }
 
-    /** The measure itself is seen to measure. */
     @Test
     void measurementDetectsAllocation() {
         Object[] kept = {null};

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many threads look keys up while one publishes topologies by a volatile write. What is asserted holds in every
+ * Many threads look up keys while one publishes topologies through a volatile field. The assertions hold for every
  * interleaving.
  */
 @Tag("long")
@@ -25,16 +25,16 @@ class LookupDuringUpdatesTest {
 
     private static final int THREADS = 8;
     private static final int UPDATES = 1_000;
-    private static final int MOST_NODES = 40;
-    private static final int KEPT = 3_000;
+    private static final int MAX_NODES = 40;
+    private static final int RETAINED_ANSWERS = 3_000;
 
-    /** What a thread was reported: by the snapshot of an epoch, of a key. */
+    /** The result of one lookup, with the epoch of the snapshot that it used. */
     private record Answer(long epoch, String key, List<Node> owners) {}
 
     private volatile Placement published = Placement.ring(Node.of("warm"));
     private volatile boolean done;
 
-    /** After one warm node a burst of changes, and then many random ones. */
+    /** Starts with one node, applies a burst of changes, and then many random ones. */
     @Test
     void everyLookupMatchesAPublishedTopology() throws Exception {
         Map<Long, Topology> history = new HashMap<>();
@@ -82,7 +82,7 @@ class LookupDuringUpdatesTest {
                 String key = "user:" + random.nextInt(1_000_000);
                 int size = snapshot.owners(key, into);
                 assertThat(snapshot.owner(key)).isEqualTo(size == 0 ? Node.NONE : into[0]);
-                if (answers.size() < KEPT && random.nextInt(4) == 0) {
+                if (answers.size() < RETAINED_ANSWERS && random.nextInt(4) == 0) {
                     answers.add(new Answer(epoch, key, List.of(Arrays.copyOf(into, size))));
                 }
             } while (!done);
@@ -95,7 +95,7 @@ class LookupDuringUpdatesTest {
             return topology.plus(Node.of("n" + update));
         }
         Node some = topology.nodes().get(random.nextInt(topology.nodes().size()));
-        return switch (topology.nodes().size() > MOST_NODES ? 2 : random.nextInt(6)) {
+        return switch (topology.nodes().size() > MAX_NODES ? 2 : random.nextInt(6)) {
             case 0, 1 -> topology.plus(Node.of("n" + update).withZone("z" + update % 3));
             case 2 -> topology.minus(some.id());
             case 3 -> topology.with(some.withWeight(random.nextInt(3)));

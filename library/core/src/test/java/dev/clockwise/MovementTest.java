@@ -20,7 +20,7 @@ class MovementTest {
     private final Placement ring = Placement.ring("a", "b", "c");
 
     @Test
-    void aJoinNeedsAtLeastItsIdealShare() {
+    void joinMovesAtLeastIdealShareOfNewNode() {
         Movement movement = Movement.between(ring, ring.plus(Node.of("d")));
         assertThat(movement.before()).isSameAs(ring);
         assertThat(movement.after().topology().nodes()).hasSize(4);
@@ -34,7 +34,7 @@ class MovementTest {
     }
 
     @Test
-    void idealsFollowWeights() {
+    void idealSharesFollowWeights() {
         assertThat(Movement.between(ring, ring.with(Node.of("a").withWeight(2))).ideal())
                 .isEqualTo(Share.of(2, 12));
         assertThat(Movement.between(ring, ring.minus("a")).ideal()).isEqualTo(Share.of(1, 3));
@@ -244,7 +244,7 @@ class MovementTest {
             assertThat(movement.modulo()).contains(Share.of(moved, 256));
         }
 
-        /** Only nine rounds of these moduli fit in the space. Hardly a key moves, so a product of shares is wrong. */
+        /** Only nine periods of these moduli fit in the space. Few keys move, so multiplying shares would be wrong. */
         @Test
         void periodNearSpaceSizeMustBeCounted() {
             Placement before = modulo(
@@ -309,7 +309,7 @@ class MovementTest {
         }
     }
 
-    /** Attributes report one rule what it must know: what another does not ask for is no change of a node. */
+    /** Attributes are specific to a rule, so dropping them along with the rule does not mark a node as changed. */
     @Test
     void attributesAreComparedUnderOneRuleOnly() {
         Node first = Node.of("a").withAttribute("order", "0");

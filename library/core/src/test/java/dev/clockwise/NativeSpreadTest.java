@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Native hashing spreads keys and points as chance would, whatever they look like.
+ * Checks that native hashing distributes keys and points uniformly, whatever their pattern.
  *
- * <p>The chance that any of these tests rejects a perfect hash is {@value #ALPHA}, split evenly over all
- * {@value #TESTS} statistical tests of this class (Bonferroni). Inputs are fixed, so a verdict never changes by itself.
+ * <p>The overall false rejection rate is {@value #ALPHA}, split evenly over the {@value #TESTS} statistical tests in
+ * this class (Bonferroni). Inputs are fixed, so the results are deterministic.
  */
 class NativeSpreadTest {
 
@@ -28,7 +28,7 @@ class NativeSpreadTest {
     private static final int TESTS = 5 * 4 + 3 * 4;
     private static final int KEYS = 50_000;
 
-    /** Keys of a kind. */
+    /** Key patterns. */
     enum Kind {
         /** 16 random bytes. */
         RANDOM,
@@ -76,11 +76,11 @@ class NativeSpreadTest {
         }
     }
 
-    private static void assertChance(double probability) {
+    private static void assertNotSignificant(double probability) {
         assertThat(probability).isGreaterThan(ALPHA / TESTS);
     }
 
-    /** Whether counts agree with expected shares. */
+    /** Returns the p-value of a G-test of the observed counts against the expected shares. */
     private static double gTest(double[] expected, long[] observed) {
         return new GTest().gTest(expected, observed);
     }
@@ -102,19 +102,19 @@ class NativeSpreadTest {
         double[] fractions = Arrays.stream(kind.positions())
                 .mapToDouble(NativeSpreadTest::fraction)
                 .toArray();
-        assertChance(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new UniformRealDistribution(0, 1), fractions));
+        assertNotSignificant(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new UniformRealDistribution(0, 1), fractions));
     }
 
     @ParameterizedTest
     @EnumSource
-    void theHighByteIsEven(Kind kind) {
-        assertChance(gTest(even(256), bytes(kind.positions(), 56)));
+    void highByteIsUniform(Kind kind) {
+        assertNotSignificant(gTest(even(256), bytes(kind.positions(), 56)));
     }
 
     @ParameterizedTest
     @EnumSource
-    void theLowByteIsEven(Kind kind) {
-        assertChance(gTest(even(256), bytes(kind.positions(), 0)));
+    void lowByteIsUniform(Kind kind) {
+        assertNotSignificant(gTest(even(256), bytes(kind.positions(), 0)));
     }
 
     private static long[] bytes(long[] positions, int shift) {
@@ -134,14 +134,14 @@ class NativeSpreadTest {
         KeyBalance counted = Balance.counting(ring);
         IntStream.range(0, KEYS).mapToObj(kind::key).forEach(key -> counted.add(key, 0, key.length));
         List<Balance.NodeShare> shares = Balance.of(ring).nodes();
-        assertChance(gTest(
+        assertNotSignificant(gTest(
                 shares.stream().mapToDouble(each -> each.share().toDouble()).toArray(),
                 shares.stream()
                         .mapToLong(each -> counted.keysOf(each.node().id()))
                         .toArray()));
     }
 
-    /** Ids that differ only in their end. */
+    /** IDs that differ only in their suffix. */
     enum Names {
         NUMBERED,
         ADDRESSES,
@@ -159,7 +159,7 @@ class NativeSpreadTest {
             return Placement.ring(IntStream.range(0, 200).mapToObj(this::name).toArray(String[]::new));
         }
 
-        /** The lengths of the arcs as fractions of the space; the one that wraps is in two pieces, left out. */
+        /** Returns the arc lengths as fractions of the space, excluding the arc that wraps around. */
         private double[] lengths() {
             RingArcs arcs = (RingArcs) ring().ownership();
             return IntStream.range(1, arcs.cells() - 1)
@@ -176,7 +176,7 @@ class NativeSpreadTest {
         int points = 200 * 160;
         double[] lengths = names.lengths();
         assertThat(lengths).hasSize(points - 1);
-        assertChance(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(1, points - 1), lengths));
+        assertNotSignificant(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(1, points - 1), lengths));
     }
 
     /** The share of a node with k of n random points is Beta(k, n - k) distributed. */
@@ -186,7 +186,7 @@ class NativeSpreadTest {
         double[] shares = Balance.of(names.ring()).nodes().stream()
                 .mapToDouble(each -> each.share().toDouble())
                 .toArray();
-        assertChance(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(160, 199 * 160), shares));
+        assertNotSignificant(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(160, 199 * 160), shares));
     }
 
     @ParameterizedTest
@@ -196,10 +196,10 @@ class NativeSpreadTest {
         long[] points = IntStream.range(1, arcs.cells())
                 .mapToLong(cell -> arcs.start(cell).low())
                 .toArray();
-        assertChance(gTest(even(256), bytes(points, 56)));
+        assertNotSignificant(gTest(even(256), bytes(points, 56)));
     }
 
-    /** After which node a node comes is a matter of chance: each of the other 199 alike. */
+    /** Each of the other 199 nodes must be equally likely to precede a node. */
     @ParameterizedTest
     @EnumSource
     void neighboringPointsAreIndependent(Names names) {
@@ -208,10 +208,10 @@ class NativeSpreadTest {
         for (int cell = 1; cell + 1 < arcs.cells(); cell++) {
             steps[Math.floorMod(arcs.ownerNumber(cell + 1) - arcs.ownerNumber(cell), 200) / 10]++;
         }
-        assertChance(gTest(even(20), steps));
+        assertNotSignificant(gTest(even(20), steps));
     }
 
-    /** The tests can reject: a hash that is a little uneven is found out. */
+    /** Positive control: a slightly biased hash must be rejected. */
     @Test
     void checkDetectsUnevenHash() {
         long[] positions = Kind.RANDOM.positions();

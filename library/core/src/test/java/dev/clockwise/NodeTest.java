@@ -134,7 +134,7 @@ class NodeTest {
         });
     }
 
-    /** Where Java's own order of strings differs: its units of 16 bits put 😀 (d83d de00) before U+E000. */
+    /** String.compareTo differs here: it compares UTF-16 units, which puts 😀 (d83d de00) before U+E000. */
     @Test
     void surrogatesSortAboveTheBasicPlane() {
         assertThat("😀".compareTo("\uE000")).isNegative();

@@ -13,9 +13,9 @@ import dev.clockwise.contract.TieContract;
 import dev.clockwise.contract.TotalityContract;
 
 /**
- * What every placement promises, one interface a promise. A test of a placement extends this, names its rule and the
- * topologies to try, and says which promises that kind of placement cannot keep: of those the contract checks that they
- * are not claimed.
+ * The contract tests for all placements, with one interface per guarantee. A subclass supplies the rule and the
+ * topologies, and lists the guarantees that the rule does not provide. For those, the tests check that the placement
+ * does not claim them.
  */
 public abstract class PlacementContract
         implements IdentityContract,

@@ -5,12 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The project's own documents, which tests hold to what they say. */
+/** Reads project files for tests that verify the documentation. */
 public final class ProjectFiles {
 
     private ProjectFiles() {}
 
-    /** The text of a file named from the top of the project, wherever in it the tests run. */
+    /** Reads a file by its path from the project root, regardless of the module in which the test runs. */
     public static String read(String name) {
         Path start = Path.of("").toAbsolutePath();
         for (Path folder = start; folder != null; folder = folder.getParent()) {

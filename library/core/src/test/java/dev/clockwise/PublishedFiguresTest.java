@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Numbers that articles and talks about consistent hashing print, reproduced to the last key with rings as data. */
+/** Uses custom rings to reproduce exactly the figures in articles and talks about consistent hashing. */
 class PublishedFiguresTest {
 
     private static final List<byte[]> USERS = Keys.users(100_000);
@@ -62,7 +62,7 @@ class PublishedFiguresTest {
         }
 
         @Test
-        void aDeadNodeLeavesAllToOneNeighbour() {
+        void removedNodesKeysAllMoveToOneNeighbor() {
             Movement movement = counted(ring, ring.minus("n2"), USERS);
             assertThat(movement.flows()).containsExactly(new Flow(Node.of("n2"), Node.of("n3"), keys(9_866)));
         }
@@ -78,7 +78,7 @@ class PublishedFiguresTest {
         }
 
         @Test
-        void aDeadNodeIsInheritedByAll() {
+        void removedNodesKeysSpreadOverAllOthers() {
             Movement movement = counted(ring, ring.minus("n2"), USERS);
             assertThat(movement.heirs("n2"))
                     .containsExactly(
@@ -103,12 +103,12 @@ class PublishedFiguresTest {
         }
     }
 
-    /** The drawing of a clock face with 100 minutes. */
+    /** The clock-face illustration, with 100 positions. */
     @Nested
     class ClockFace {
         private static final long[] KEYS = {7, 30, 50, 83, 99};
 
-        private final Placement face = Placement.of(Topology.of(
+        private final Placement clockFace = Placement.of(Topology.of(
                 RingRule.TOKENS.withSpace(Space.modulus(100)), List.of(at("A", 12), at("B", 45), at("C", 78))));
 
         private static Node at(String id, long point) {
@@ -123,36 +123,34 @@ class PublishedFiguresTest {
 
         @Test
         void ownersMatchPublishedValues() {
-            assertThat(owners(face)).containsExactly("A", "B", "C", "A", "A");
+            assertThat(owners(clockFace)).containsExactly("A", "B", "C", "A", "A");
         }
 
         @Test
         void aJoinMovesOneKey() {
-            Placement joined = face.plus(at("D", 60));
+            Placement joined = clockFace.plus(at("D", 60));
             assertThat(owners(joined)).containsExactly("A", "B", "D", "A", "A");
-            assertThat(Movement.between(face, joined).flows()).singleElement().satisfies(flow -> {
+            assertThat(Movement.between(clockFace, joined).flows()).singleElement().satisfies(flow -> {
                 assertThat(flow.from().id() + flow.to().id()).isEqualTo("CD");
                 assertThat(flow.share().toPercent(9)).isEqualTo("15.000000000 %");
             });
-            assertThat(Movement.between(face, joined).movedArcs())
+            assertThat(Movement.between(clockFace, joined).movedArcs())
                     .containsExactly(new Arc(Position.of(46), Position.of(60), at("C", 78), at("D", 60)));
         }
 
         @Test
         void moduloMovesAllButOne() {
-            ModuloRule modulo = new ModuloRule(face.keyHash());
-            Placement three = Placement.of(Topology.of(modulo, face.topology().nodes()));
+            ModuloRule modulo = new ModuloRule(clockFace.keyHash());
+            Placement three = Placement.of(Topology.of(modulo, clockFace.topology().nodes()));
             Placement four = three.plus(at("D", 60));
             assertThat(LongStream.of(KEYS).filter(key -> three.ownerAt(key).equals(four.ownerAt(key))))
                     .containsExactly(50L);
         }
 
-        /**
-         * Of 2^64 hash values, which 100 does not divide: the 16 lowest positions are hit once more than the others.
-         */
+        /** Since 100 does not divide 2^64, the 16 lowest positions each get one more hash value than the others. */
         @Test
         void sharesMatchPublishedValues() {
-            List<Share> shares = Balance.of(face).nodes().stream()
+            List<Share> shares = Balance.of(clockFace).nodes().stream()
                     .map(Balance.NodeShare::share)
                     .toList();
             assertThat(shares)
@@ -162,7 +160,7 @@ class PublishedFiguresTest {
         }
     }
 
-    /** A node of twice the weight has twice the points, and about half of all keys beside two others. */
+    /** A node of weight 2 has twice the points, and owns about half of the keys next to two nodes of weight 1. */
     @Nested
     class DoubleWeight {
         private final Placement ring = Placement.of(Topology.of(
@@ -177,9 +175,9 @@ class PublishedFiguresTest {
         }
 
         /*
-         * The share of a node with 200 of 400 random points is Beta(200, 200) distributed: mean 1/2, variance
-         * 1 / (4 * 401), so 0.025 standard deviations. Ours is a fixed draw; within 3 of them is what 997 of 1,000
-         * rings are. Counting 100,000 keys adds 0.0016.
+         * The share of a node with 200 of 400 random points follows Beta(200, 200): mean 1/2, variance 1 / (4 * 401),
+         * standard deviation 0.025. The test allows three standard deviations, which covers 99.7% of rings. Sampling
+         * 100,000 keys adds an error of 0.0016.
          */
         @Test
         void doubleWeightNodeOwnsAboutHalfOfKeys() {

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random topologies of one rule, from 0 to 200 nodes: {@linkplain Ids hostile ids}, weights from 0 to where a ring
- * would grow large, zones on all nodes, some, or none. Most are small, so that many can be tried.
+ * Generates random topologies of 0 to 200 nodes for one rule, with {@linkplain Ids awkward IDs}, varied weights
+ * including 0, and zones on all, some or no nodes. Most are small, to keep tests fast.
  */
 public final class Topologies {
 
-    /** The nodes of topologies that would have more points get weights of 1. */
-    private static final long MOST_POINTS = 10_000;
+    /** If a topology would have more points than this, its weights are reduced to 1. */
+    private static final long MAX_POINTS = 10_000;
 
     private final PlacementRule rule;
     private final BigDecimal largestWeight;
@@ -42,22 +42,22 @@ public final class Topologies {
         this.disjoint = disjoint;
     }
 
-    /** Topologies of any weights that {@code rule} takes, up to 10. */
+    /** Creates a generator that uses any weight up to 10 that {@code rule} accepts. */
     public static Topologies of(PlacementRule rule) {
         return new Topologies(rule, BigDecimal.valueOf(10), false, null, false);
     }
 
-    /** The same with whole weights only, up to {@code largest}. */
+    /** Returns a copy that uses only integer weights up to {@code largest}. */
     public Topologies withWholeWeights(int largest) {
         return new Topologies(rule, BigDecimal.valueOf(largest), true, given, disjoint);
     }
 
-    /** The same with points of its own for each node, from all of {@code space}. */
+    /** Returns a copy that gives each node explicit points anywhere in {@code space}. */
     public Topologies withGivenPoints(Space space) {
         return new Topologies(rule, largestWeight, wholeWeights, space, false);
     }
 
-    /** The same with points of its own for each node, no point for two, and often some of {@code space} for none. */
+    /** Returns a copy that gives the nodes disjoint explicit points, often leaving part of {@code space} unclaimed. */
     public Topologies withDisjointPoints(Space space) {
         return new Topologies(rule, largestWeight, wholeWeights, space, true);
     }
@@ -81,7 +81,7 @@ public final class Topologies {
             nodes.add(zoned ? node.withZone("z" + random.nextInt(zones)) : node);
         }
         Topology topology = Topology.of(rule, disjoint ? divided(random, nodes) : nodes);
-        boolean light = disjoint || rule.footprint(topology).points() <= MOST_POINTS;
+        boolean light = disjoint || rule.footprint(topology).points() <= MAX_POINTS;
         return light ? topology : lighter(nodes);
     }
 
@@ -105,14 +105,14 @@ public final class Topologies {
         return random.nextBoolean() ? claiming : claiming.withZone("z" + random.nextInt(3));
     }
 
-    /** The nodes with all, most, some or none of the space divided among them by chance. */
+    /** Randomly divides all, most, some or none of the space among the nodes. */
     private List<Node> divided(SplittableRandom random, List<Node> nodes) {
-        int ofTen = new int[] {10, 9, 5, 0}[random.nextInt(4)];
+        int claimedTenths = new int[] {10, 9, 5, 0}[random.nextInt(4)];
         List<List<Position>> points = Stream.generate(() -> (List<Position>) new ArrayList<Position>())
                 .limit(nodes.size())
                 .toList();
         for (long slot = 0; slot < given().size().longValueExact() && !nodes.isEmpty(); slot++) {
-            if (random.nextInt(10) < ofTen) {
+            if (random.nextInt(10) < claimedTenths) {
                 points.get(random.nextInt(nodes.size())).add(Position.of(slot));
             }
         }
@@ -125,10 +125,10 @@ public final class Topologies {
     private List<Position> unclaimed(SplittableRandom random, Topology topology) {
         Set<Position> claimed = new HashSet<>();
         topology.nodes().forEach(node -> claimed.addAll(node.points()));
-        int ofTen = random.nextInt(11);
+        int claimedTenths = random.nextInt(11);
         return LongStream.range(0, given().size().longValueExact())
                 .mapToObj(Position::of)
-                .filter(point -> !claimed.contains(point) && random.nextInt(10) < ofTen)
+                .filter(point -> !claimed.contains(point) && random.nextInt(10) < claimedTenths)
                 .toList();
     }
 
@@ -136,7 +136,7 @@ public final class Topologies {
         return Objects.requireNonNull(given);
     }
 
-    /** Another weight for {@code node}, above 0. */
+    /** Returns {@code node} with a different positive weight. */
     public Node reweighted(SplittableRandom random, Node node) {
         BigDecimal weight = weight(random);
         return weight.signum() == 0 || weight.compareTo(node.weight()) == 0
@@ -170,7 +170,7 @@ public final class Topologies {
         };
     }
 
-    /** One to eight points: anywhere, or crowded at the ends of the space, where they meet those of other nodes. */
+    /** Returns one to eight points, either anywhere or clustered at the ends of the space to cause collisions. */
     private static List<Position> points(SplittableRandom random, Space space) {
         BigInteger size = space.size();
         List<Position> points = new ArrayList<>();
@@ -183,7 +183,7 @@ public final class Topologies {
         return points;
     }
 
-    /** Positions worth asking: both ends of the space, the middle, random ones, and those of {@code extra} ± 1. */
+    /** Returns positions to test: both ends of the space, the middle, random ones, and each of {@code extra} ± 1. */
     public static List<Position> probes(SplittableRandom random, Space space, Position... extra) {
         List<BigInteger> values = new ArrayList<>();
         values.add(BigInteger.ZERO);

@@ -57,7 +57,7 @@ class TopologyTest {
     }
 
     @Test
-    void nodesOfARuleAreGivenOneByOneOrAsACollection() {
+    void acceptsNodesAsVarargsOrCollection() {
         assertThat(Topology.of(ModuloRule.NATIVE, Node.of("b"), Node.of("a")))
                 .isEqualTo(Topology.of(ModuloRule.NATIVE, List.of(Node.of("a"), Node.of("b"))));
         assertThat(Topology.of(ModuloRule.NATIVE).nodes()).isEmpty();
@@ -126,7 +126,7 @@ class TopologyTest {
     }
 
     @Test
-    void theLastEpochCannotChange() {
+    void changeAtMaximumEpochIsRejected() {
         Topology last = Topology.of(Node.of("a")).withEpoch(Long.MAX_VALUE);
         String message = "a topology at the maximum epoch, 9223372036854775807, cannot change: set a lower epoch;"
                 + " the topology is unchanged";

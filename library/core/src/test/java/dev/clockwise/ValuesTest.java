@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Positions, spaces and shares against integers of any size. */
+/** Checks positions, spaces and shares against BigInteger arithmetic. */
 class ValuesTest {
 
     private static final BigInteger TWO_128 = BigInteger.ONE.shiftLeft(128);

@@ -6,10 +6,10 @@ import dev.clockwise.dialect.Dialects;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a dialect adds to a fingerprint. */
+/** Tests the fingerprint fields that are specific to dialects. */
 class DialectFingerprintTest {
 
-    /** As docs/formats/fingerprint-v1.md reports them, field by field. */
+    /** The expected fields follow docs/formats/fingerprint-v1.md. */
     @Test
     void fingerprintCoversAttributesAndParameters() {
         Topology topology = Topology.of(

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Native placements keep their promises with the hashes of other systems too. */
+/** Tests native placements with the hash functions of other systems. */
 class DialectHashPlacementTest {
 
     private static final String GOLDEN = """

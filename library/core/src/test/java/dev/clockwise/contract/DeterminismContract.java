@@ -21,7 +21,7 @@ public interface DeterminismContract extends PlacementSubject {
     default void nodeOrderDoesNotAffectPlacement() {
         check("the order of nodes decides nothing", 8, random -> {
             Topology topology = topologies().next(random);
-            assertAlike(random, topology, Topology.of(rule(), shuffled(random, topology.nodes())));
+            assertSamePlacement(random, topology, Topology.of(rule(), shuffled(random, topology.nodes())));
         });
     }
 
@@ -34,22 +34,22 @@ public interface DeterminismContract extends PlacementSubject {
                 grown = grown.plus(node.withWeight(1)).with(node);
             }
             assertThat(grown.epoch()).isEqualTo(1 + 2L * topology.nodes().size());
-            assertAlike(random, topology, grown.withEpoch(topology.epoch()));
+            assertSamePlacement(random, topology, grown.withEpoch(topology.epoch()));
         });
     }
 
     @Test
-    default void nodesTakenAwayLeaveNoTrace() {
+    default void removedNodesDoNotAffectPlacement() {
         check("nodes taken away leave no trace", 6, random -> {
             Topology topology = topologies().next(random);
             Node newNode = topologies().newNode(random, topology);
             Topology returned = topology.plus(newNode).minus(newNode.id());
             assertThat(returned.epoch()).isEqualTo(topology.epoch() + 2);
-            assertAlike(random, topology, returned.withEpoch(topology.epoch()));
+            assertSamePlacement(random, topology, returned.withEpoch(topology.epoch()));
         });
     }
 
-    private static void assertAlike(SplittableRandom random, Topology topology, Topology other) {
+    private static void assertSamePlacement(SplittableRandom random, Topology topology, Topology other) {
         Placement placement = Placement.of(topology);
         Placement same = Placement.of(other);
         List<byte[]> keys = Keys.random(random, 60);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that shares, flows and arcs are exact, and agree with each other and with lookups. */
 public interface ExactnessContract extends PlacementSubject {
 
-    /** Two placements of this rule: one, and what became of it. */
+    /** A placement before and after a topology change. */
     record Change(Placement before, Placement after) {}
 
     private Change change(SplittableRandom random) {
@@ -196,13 +196,13 @@ public interface ExactnessContract extends PlacementSubject {
     default void reverseChangeMovesSameShare() {
         check("the reverse moves the same", 6, random -> {
             Change change = change(random);
-            Movement there = PlacementSubject.movement(change.before(), change.after());
-            Movement back = PlacementSubject.movement(change.after(), change.before());
-            assertThat(back.moved()).isEqualTo(there.moved());
-            assertThat(back.flows())
+            Movement forward = PlacementSubject.movement(change.before(), change.after());
+            Movement reverse = PlacementSubject.movement(change.after(), change.before());
+            assertThat(reverse.moved()).isEqualTo(forward.moved());
+            assertThat(reverse.flows())
                     .extracting(flow -> flow.to().id() + "\n" + flow.from().id() + "\n"
                             + flow.share().toFraction())
-                    .containsExactlyInAnyOrderElementsOf(there.flows().stream()
+                    .containsExactlyInAnyOrderElementsOf(forward.flows().stream()
                             .map(flow -> flow.from().id() + "\n" + flow.to().id() + "\n"
                                     + flow.share().toFraction())
                             .toList());
@@ -239,9 +239,7 @@ public interface ExactnessContract extends PlacementSubject {
         return length.signum() == 0 ? space().size() : length;
     }
 
-    /**
-     * The share of hash values that fall on an arc: those below H whose remainder by the size of the space is in it.
-     */
+    /** Returns the share of hash values that fall in the arc when reduced modulo the size of the space. */
     private static Share measure(Placement placement, Arc arc) {
         BigInteger values = placement.keyHash().range();
         Space space = placement.keyHash().space();

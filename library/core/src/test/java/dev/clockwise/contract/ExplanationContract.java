@@ -73,7 +73,7 @@ public interface ExplanationContract extends PlacementSubject {
 
     private void assertWalk(Explanation explanation) {
         List<Step> walk = explanation.walk();
-        List<Node> met = new ArrayList<>();
+        List<Node> visited = new ArrayList<>();
         Set<String> seen = new HashSet<>();
         int wraps = 0;
         Position last = positionOf(explanation);
@@ -83,7 +83,7 @@ public interface ExplanationContract extends PlacementSubject {
             assertThat(step.verdict()).isEqualTo(verdict(explanation, step.node(), first, listed));
             assertThat(step.name()).isNotEmpty();
             if (first && listed) {
-                met.add(step.node());
+                visited.add(step.node());
             }
             Position at = step.position();
             if (at != null) {
@@ -92,10 +92,10 @@ public interface ExplanationContract extends PlacementSubject {
             }
         }
         assertThat(wraps).as("the walk goes round once at most").isLessThanOrEqualTo(1);
-        assertThat(met).containsExactlyInAnyOrderElementsOf(explanation.owners());
+        assertThat(visited).containsExactlyInAnyOrderElementsOf(explanation.owners());
         if (!walk.isEmpty()) {
             assertThat(walk.get(0).verdict()).isEqualTo(Verdict.OWNER);
-            assertThat(walk.get(walk.size() - 1).node()).isEqualTo(met.get(met.size() - 1));
+            assertThat(walk.get(walk.size() - 1).node()).isEqualTo(visited.get(visited.size() - 1));
         }
     }
 

@@ -28,10 +28,7 @@ public interface FootprintContract extends PlacementSubject {
         });
     }
 
-    /**
-     * The bytes of the arrays of numbers that an object and its parts refer to, headers and padding included; nodes
-     * left out.
-     */
+    /** Returns the size of the numeric arrays reachable from an object, with headers and padding. Excludes nodes. */
     private static long bytesHeld(Object ownership, Set<Object> counted) {
         long bytes = 0;
         for (Field field : ownership.getClass().getDeclaredFields()) {

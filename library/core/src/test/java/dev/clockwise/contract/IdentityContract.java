@@ -35,7 +35,7 @@ public interface IdentityContract extends PlacementSubject {
     }
 
     @Test
-    default void theOwnerCarriesItsPresentAddress() {
+    default void ownerHasItsCurrentAddress() {
         Topology topology = topologies().next(new SplittableRandom(1), 2);
         Node node =
                 PlacementSubject.activeNode(new SplittableRandom(2), topology).withAddress("redis://10.9.9.9:6379");

@@ -27,7 +27,7 @@ public interface MinimalMovementContract extends PlacementSubject {
         checkPromise(Promise.MINIMAL_MOVEMENT, "a join moves keys only to the joiner", 8, random -> {
             Topology topology = topologies().next(random);
             Node joiner = topologies().newNode(random, topology);
-            return breaches(random, topology, topology.plus(joiner), (from, to) -> to.equals(joiner.id()));
+            return violations(random, topology, topology.plus(joiner), (from, to) -> to.equals(joiner.id()));
         });
     }
 
@@ -36,7 +36,7 @@ public interface MinimalMovementContract extends PlacementSubject {
         checkPromise(Promise.MINIMAL_MOVEMENT, "a leave moves keys only from the leaver", 8, random -> {
             Topology topology = topologies().next(random, 1);
             String leaver = PlacementSubject.activeNode(random, topology).id();
-            return breaches(random, topology, topology.minus(leaver), (from, to) -> from.equals(leaver));
+            return violations(random, topology, topology.minus(leaver), (from, to) -> from.equals(leaver));
         });
     }
 
@@ -47,7 +47,7 @@ public interface MinimalMovementContract extends PlacementSubject {
             Node node = PlacementSubject.activeNode(random, topology);
             Node changed = topologies().reweighted(random, node);
             boolean more = changed.weight().compareTo(node.weight()) > 0;
-            return breaches(
+            return violations(
                     random,
                     topology,
                     topology.with(changed),
@@ -56,7 +56,7 @@ public interface MinimalMovementContract extends PlacementSubject {
     }
 
     @Test
-    default void drainingMovesWhatLeavingMoves() {
+    default void drainingMovesSameKeysAsRemoving() {
         check("draining moves what leaving moves", 8, random -> {
             Topology topology = topologies().next(random, 1);
             Node node = PlacementSubject.activeNode(random, topology);
@@ -111,40 +111,40 @@ public interface MinimalMovementContract extends PlacementSubject {
     }
 
     /**
-     * What moves in a way that is not allowed, as shown by keys, by the ends of arcs and by flows; what keys show, flows
-     * must report too.
+     * Describes any disallowed movement found in sample keys, arc endpoints and flows. A violation found in the keys
+     * must also appear in the flows.
      */
-    private static List<String> breaches(
+    private static List<String> violations(
             SplittableRandom random, Topology topology, Topology next, BiPredicate<String, String> allowed) {
         Placement before = Placement.of(topology);
         Placement after = Placement.of(next);
-        BiPredicate<String, String> breach = (from, to) -> !from.equals(to) && !allowed.test(from, to);
-        List<String> breaches = new ArrayList<>();
+        BiPredicate<String, String> isViolation = (from, to) -> !from.equals(to) && !allowed.test(from, to);
+        List<String> violations = new ArrayList<>();
         for (byte[] key : Keys.random(random, 100)) {
             String from = before.owner(key).id();
             String to = after.owner(key).id();
-            if (breach.test(from, to)) {
-                breaches.add("a key moves from \"" + from + "\" to \"" + to + "\"");
+            if (isViolation.test(from, to)) {
+                violations.add("a key moves from \"" + from + "\" to \"" + to + "\"");
             }
         }
         Movement movement = PlacementSubject.movement(before, after);
         List<Flow> flows = movement.flows().stream()
-                .filter(flow -> breach.test(flow.from().id(), flow.to().id()))
+                .filter(flow -> isViolation.test(flow.from().id(), flow.to().id()))
                 .toList();
-        assertThat(flows.isEmpty() && !breaches.isEmpty())
-                .as("flows hide that %s", breaches)
+        assertThat(flows.isEmpty() && !violations.isEmpty())
+                .as("flows hide that %s", violations)
                 .isFalse();
-        flows.forEach(flow -> breaches.add(flow.toString()));
+        flows.forEach(flow -> violations.add(flow.toString()));
         for (Arc arc : movement.arcs()) {
-            if (breach.test(
+            if (isViolation.test(
                             before.ownerAt(arc.from()).id(),
                             after.ownerAt(arc.from()).id())
-                    || breach.test(
+                    || isViolation.test(
                             before.ownerAt(arc.to()).id(),
                             after.ownerAt(arc.to()).id())) {
-                breaches.add(arc.toString());
+                violations.add(arc.toString());
             }
         }
-        return breaches;
+        return violations;
     }
 }

@@ -21,10 +21,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** What a contract is checked on: a rule, topologies for it, and what it cannot promise. */
+/** The subject of the contract tests: a rule, its topologies, and the guarantees that it does not provide. */
 public interface PlacementSubject {
 
-    /** A promise that some kinds of placement cannot keep. */
+    /** A guarantee that not all placements provide. */
     enum Promise {
         /** A change moves keys only to or from the node that changed; re-adding a node restores the mapping. */
         MINIMAL_MOVEMENT,
@@ -39,17 +39,17 @@ public interface PlacementSubject {
     /** The rule under test. */
     PlacementRule rule();
 
-    /** Topologies of {@link #rule()} for which exact movement is to be had. */
+    /** Generates topologies of {@link #rule()} for which exact movement can be computed. */
     default Topologies topologies() {
         return Topologies.of(rule());
     }
 
-    /** The promises that this kind of placement cannot keep. */
+    /** Returns the guarantees that this placement does not provide. */
     default Set<Promise> broken() {
         return Set.of();
     }
 
-    /** Whether this kind of placement keeps a promise. */
+    /** Returns whether this placement provides a guarantee. */
     default boolean keeps(Promise promise) {
         return !broken().contains(promise);
     }
@@ -60,16 +60,16 @@ public interface PlacementSubject {
     }
 
     /**
-     * Checks a promise on seeded random inputs: that no input breaches it, or, for a placement that cannot keep it,
-     * that some do, so that no placement is excused for nothing.
+     * Checks a guarantee on seeded random inputs. If the placement provides it, no input may violate it. Otherwise some
+     * input must, which detects unnecessary exemptions.
      *
-     * @param breaches reports what contradicts the promise for a random input
+     * @param violations returns the violations for a random input
      */
     default void checkPromise(
-            Promise promise, String claim, int cases, Function<SplittableRandom, List<String>> breaches) {
+            Promise promise, String claim, int cases, Function<SplittableRandom, List<String>> violations) {
         AtomicInteger found = new AtomicInteger();
         check(claim, cases, random -> {
-            List<String> these = breaches.apply(random);
+            List<String> these = violations.apply(random);
             found.addAndGet(these.size());
             if (keeps(promise)) {
                 assertThat(these).isEmpty();
@@ -93,7 +93,7 @@ public interface PlacementSubject {
         return keeps(Promise.EXACT) ? Method.EXACT : Method.EXPECTED;
     }
 
-    /** The movement between two placements of one rule, as exact as it is to be had. */
+    /** Returns the movement between two placements of one rule, using the most exact method available. */
     static Movement movement(Placement before, Placement after) {
         return Movement.of(before, after);
     }

@@ -60,7 +60,7 @@ public interface ReplicaContract extends PlacementSubject {
         });
     }
 
-    /** Every first of a zone comes before every second, and so on. */
+    /** Asserts that the first node of every zone precedes the second node of any zone, and so on. */
     private static void assertZonesFillEvenly(List<Node> list) {
         Map<String, Integer> ranks = new HashMap<>();
         int last = 1;
@@ -93,8 +93,8 @@ public interface ReplicaContract extends PlacementSubject {
             int copies = 1 + random.nextInt(5);
             List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
             boolean ordered = zones(active) >= copies || active.stream().allMatch(node -> node.zone() == null);
-            List<String> breaches = new ArrayList<>();
-            for (Node lost : someOf(random, before, active)) {
+            List<String> violations = new ArrayList<>();
+            for (Node lost : nodesToRemove(random, before, active)) {
                 Placement after = before.minus(lost.id());
                 for (Position position : Topologies.probes(random, space())) {
                     List<Node> was = before.ownersAt(position, copies);
@@ -109,16 +109,16 @@ public interface ReplicaContract extends PlacementSubject {
                             && (was.contains(lost) || is.equals(was))
                             && (!ordered || kept.equals(survivors));
                     if (!held) {
-                        breaches.add("without " + lost + " " + was + " becomes " + is);
+                        violations.add("without " + lost + " " + was + " becomes " + is);
                     }
                 }
             }
-            return breaches;
+            return violations;
         });
     }
 
-    /** Up to six nodes, so that losing them is tried: among them those of one list. */
-    private List<Node> someOf(SplittableRandom random, Placement placement, List<Node> active) {
+    /** Picks up to six nodes: the three of one preference list, and three at random. */
+    private List<Node> nodesToRemove(SplittableRandom random, Placement placement, List<Node> active) {
         Position position = space().wrap(BigInteger.valueOf(random.nextLong()));
         List<Node> some = new ArrayList<>(placement.ownersAt(position, 3));
         for (int i = 0; i < 3; i++) {
@@ -140,16 +140,16 @@ public interface ReplicaContract extends PlacementSubject {
             }
             Placement before = Placement.of(topology);
             Placement after = Placement.of(left);
-            List<String> breaches = new ArrayList<>();
+            List<String> violations = new ArrayList<>();
             for (Position position : Topologies.probes(random, space())) {
                 List<Node> survivors = new ArrayList<>(before.ownersAt(position, 3));
                 survivors.removeIf(node -> "zone 1".equals(node.zone()));
                 List<Node> list = after.ownersAt(position, 3);
                 if (!list.subList(0, 2).equals(survivors)) {
-                    breaches.add(survivors + " becomes " + list);
+                    violations.add(survivors + " becomes " + list);
                 }
             }
-            return breaches;
+            return violations;
         });
     }
 

@@ -43,19 +43,19 @@ public interface TieContract extends PlacementSubject {
         checkPromise(Promise.STABLE_LISTS, "the second inherits from the first", 8, random -> {
             Topology topology = withoutZones(topologies().next(random, 4));
             Placement placement = Placement.of(topology);
-            List<String> breaches = new ArrayList<>();
+            List<String> violations = new ArrayList<>();
             for (Position position :
                     Topologies.probes(random, space()).stream().limit(6).toList()) {
-                List<Node> heirs = placement.ownersAt(position, 4);
+                List<Node> successors = placement.ownersAt(position, 4);
                 Placement left = placement;
-                for (int gone = 0; gone < heirs.size(); gone++) {
-                    if (!left.ownerAt(position).equals(heirs.get(gone))) {
-                        breaches.add(position + " passed to " + left.ownerAt(position) + " instead of along " + heirs);
+                for (int gone = 0; gone < successors.size(); gone++) {
+                    if (!left.ownerAt(position).equals(successors.get(gone))) {
+                        violations.add(position + " passed to " + left.ownerAt(position) + " instead of along " + successors);
                     }
-                    left = left.minus(heirs.get(gone).id());
+                    left = left.minus(successors.get(gone).id());
                 }
             }
-            return breaches;
+            return violations;
         });
     }
 }

@@ -40,7 +40,7 @@ public interface TotalityContract extends PlacementSubject {
     }
 
     @Test
-    default void aTextKeyIsItsUtf8Bytes() {
+    default void stringKeyMapsLikeItsUtf8Bytes() {
         check("a text key is its UTF-8 bytes", 4, random -> {
             Placement placement = Placement.of(topologies().next(random, 2));
             List<String> texts = new ArrayList<>(List.of("", "a", "ключ", "😀", "\ud800", "a\udc00b", "\udc00\ud800"));
@@ -55,7 +55,7 @@ public interface TotalityContract extends PlacementSubject {
     }
 
     @Test
-    default void aRangeOfBytesIsAKey() {
+    default void byteRangeCanBeUsedAsKey() {
         check("a range of bytes is a key", 4, random -> {
             Placement placement = Placement.of(topologies().next(random, 2));
             byte[] frame = new byte[200];
@@ -104,7 +104,7 @@ public interface TotalityContract extends PlacementSubject {
     }
 
     @Test
-    default void theOnlyNodeOwnsAllInConstantMemory() {
+    default void singleNodeOwnsAllKeysInConstantMemory() {
         check("the only node owns all in constant memory", 6, random -> {
             Topology empty = Topology.of(rule(), List.of());
             Node only = topologies().newNode(random, empty);

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** What the second implementations of hash functions share, here and in the module of dialects. */
+/** Shared code for the reference hash implementations in this module and the dialects module. */
 public final class HashDefinitions {
 
     private HashDefinitions() {}
@@ -39,7 +39,7 @@ public final class HashDefinitions {
         return Hashing.crc32().hashBytes(bytes).asInt();
     }
 
-    /** The remainder of the bytes, and 16 bits of 0 after them, divided by x^16 + x^12 + x^5 + 1. */
+    /** Appends 16 zero bits and returns the remainder of division by x^16 + x^12 + x^5 + 1. */
     public static byte[] crc16(byte[] bytes) {
         int remainder = 0;
         for (int bit = 0; bit < 8 * bytes.length + 16; bit++) {
@@ -54,7 +54,7 @@ public final class HashDefinitions {
         return Hashing.murmur3_32_fixed(seed).hashBytes(bytes).asInt();
     }
 
-    /** FNV-1 as its authors define it, in integers of any size. */
+    /** Computes FNV-1 from its definition, using BigInteger. */
     public static long fnv1(int bits, LongStream values) {
         return fnv(bits, values, true);
     }

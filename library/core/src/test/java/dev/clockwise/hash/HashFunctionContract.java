@@ -15,14 +15,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What every hash function keeps. */
+/** The contract tests for all hash functions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class HashFunctionContract {
 
     /** The functions to test. */
     protected abstract List<HashFunction> functions();
 
-    /** A second implementation of a function. */
+    /** Returns an independent reference implementation of the function. */
     protected abstract UnaryOperator<byte[]> oracle(HashFunction function);
 
     /** Each length has its own code path in some function: XXH3 alone changes at 4, 9, 17, 129, 241 and 1025 bytes. */
@@ -50,7 +50,7 @@ public abstract class HashFunctionContract {
         });
     }
 
-    /** Digests use their lower bits, each of them, and those above never. */
+    /** Every bit within the declared width must be used, and no bit above it. */
     @ParameterizedTest
     @MethodSource("functions")
     public void digestsUseTheirBits(HashFunction function) {

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each hash function against published vectors and against other people's code. */
+/** Checks each hash function against published vectors and third-party implementations. */
 class HashFunctionTest extends HashFunctionContract {
 
     @Override

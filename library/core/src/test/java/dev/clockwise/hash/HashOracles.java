@@ -15,8 +15,8 @@ import net.openhft.hashing.LongHashFunction;
 import org.apache.commons.codec.digest.XXHash32;
 
 /**
- * Each hash function once more, from bytes to the digest as this project defines it: by other people's code where there
- * is some, else by the definition, in integers that do not overflow and are then taken modulo a power of two.
+ * Reference implementations of the hash functions. They use third-party code where available, and otherwise follow the
+ * definition with overflow-free arithmetic reduced modulo a power of two.
  */
 final class HashOracles {
 
@@ -40,7 +40,7 @@ final class HashOracles {
 
     private HashOracles() {}
 
-    /** The other implementation of a function. */
+    /** Returns the reference implementation of a function. */
     static UnaryOperator<byte[]> of(HashFunction function) {
         UnaryOperator<byte[]> oracle = ALL.get(function);
         if (oracle == null) {

@@ -24,7 +24,7 @@ class HashTagTest {
     private static final List<HashTag> TAGS =
             List.of(HashTag.BRACES, HashTag.parse("[]"), HashTag.parse("$$"), HashTag.parse("}{"), HashTag.parse("/ "));
 
-    /** The part of a whole array; null where the whole of it is hashed. Each opening character is met last to first. */
+    /** Returns the hashed part of the key, or null if the whole key is hashed. Scans from the end. */
     private static byte[] partOf(byte[] key, HashTag tag) {
         int from = -1;
         int to = -1;
@@ -41,7 +41,7 @@ class HashTagTest {
         return from < to ? Arrays.copyOfRange(key, from, to) : key;
     }
 
-    /** A key of few different bytes, so that the characters of its tag come in every order. */
+    /** Returns a key from a small alphabet, so that the tag delimiters occur in every order. */
     private static byte[] key(SplittableRandom random, HashTag tag) {
         byte[] alphabet = {(byte) tag.open(), (byte) tag.close(), 'a', (byte) random.nextInt(256)};
         byte[] key = new byte[random.nextInt(14)];
@@ -76,7 +76,7 @@ class HashTagTest {
         assertThat(parts[0]).as("keys with a part").isGreaterThan(1_000);
     }
 
-    /** Numeric and other digests, narrow and wide spaces: each has a way of its own. */
+    /** Covers numeric and byte digests in narrow and wide spaces, since each has its own code path. */
     @ParameterizedTest
     @CsvSource({
         "crc16, 16384",
@@ -99,7 +99,7 @@ class HashTagTest {
         });
     }
 
-    /** What Java's own regular expression finds, lines and all. */
+    /** The reference is java.util.regex, including its handling of line terminators. */
     @Test
     void reachesOnModeMatchesJedisRegex() {
         PositionHash hash = PositionHash.NATIVE.withTag(new HashTag('{', '}', HashTag.Empty.REACHES_ON));
@@ -117,7 +117,7 @@ class HashTagTest {
         });
     }
 
-    /** By a state machine that hashes as it reads, as the package does. */
+    /** The reference is a state machine that hashes while it reads, like the npm package. */
     @Test
     void skippedModeMatchesNpmPackage() {
         PositionHash hash = PositionHash.NATIVE.withTag(new HashTag('{', '}', HashTag.Empty.SKIPPED));
@@ -159,9 +159,7 @@ class HashTagTest {
         }
     }
 
-    /**
-     * Examples of the Redis Cluster specification, and of the documentation of CLUSTER KEYSLOT, whose slots these are.
-     */
+    /** The keys and slots come from the Redis Cluster specification and the CLUSTER KEYSLOT documentation. */
     @ParameterizedTest
     @CsvSource({
         "somekey,              11058, somekey",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Cuts of digests, taken modulo spaces of every kind, against integers of any size. */
+/** Checks against BigInteger how a cut (a byte range of a digest) is reduced to a position in each kind of space. */
 class PositionHashTest {
 
     private static final Space[] SPACES = {
@@ -126,7 +126,7 @@ class PositionHashTest {
         assertThat(PositionHash.NATIVE).hasToString("xxh3_64[0:8:big] mod 2^64");
     }
 
-    /** In numeric and other functions, narrow and wide spaces, with a tag and without; labels have no prefix. */
+    /** Covers numeric and byte digests, narrow and wide spaces, and hash tags. Labels are not prefixed. */
     @ParameterizedTest
     @MethodSource("dev.clockwise.hash.HashFunction#standard")
     void aPrefixIsHashedBeforeEachKey(HashFunction function) {
@@ -187,7 +187,7 @@ class PositionHashTest {
     }
 
     @Test
-    void signedPositionsStartAtTheLeastNumber() {
+    void signedPositionsStartAtMinimumValue() {
         PositionHash plain = PositionHash.of(HashFunction.CRC16, Space.bits(16));
         PositionHash signed = plain.withSigned(true);
         assertThat(signed.isSigned()).isTrue();

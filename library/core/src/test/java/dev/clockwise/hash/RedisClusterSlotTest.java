@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The slots of Redis Cluster are those that a real server gives. */
+/** Compares computed Redis Cluster slots with those of a real server. */
 class RedisClusterSlotTest {
 
     private static final int KEYS = 100_000;
-    /** Keys asked for before their answers are read; these fit the buffers between. */
-    private static final int AT_ONCE = 1_000;
+    /** Small enough for one batch to fit in the socket buffers. */
+    private static final int PIPELINE_SIZE = 1_000;
 
     private static final PositionHash HASH = PositionHash.REDIS_CLUSTER;
 
@@ -30,10 +30,10 @@ class RedisClusterSlotTest {
         int parts = 0;
         try (RedisServer server = RedisServer.start("--cluster-enabled", "yes");
                 TestClient connection = server.connect()) {
-            for (int done = 0; done < KEYS; done += AT_ONCE) {
+            for (int done = 0; done < KEYS; done += PIPELINE_SIZE) {
                 List<byte[]> keys = keys(random);
                 List<Long> answers = ask(connection, keys);
-                for (int i = 0; i < AT_ONCE; i++) {
+                for (int i = 0; i < PIPELINE_SIZE; i++) {
                     byte[] key = keys.get(i);
                     long slot = HASH.positionAsLong(key, 0, key.length);
                     if (slot != answers.get(i)) {
@@ -66,13 +66,13 @@ class RedisClusterSlotTest {
 
     private static List<byte[]> keys(SplittableRandom random) {
         List<byte[]> keys = new ArrayList<>();
-        while (keys.size() < AT_ONCE) {
+        while (keys.size() < PIPELINE_SIZE) {
             keys.add(key(random));
         }
         return keys;
     }
 
-    /** Up to 23 bytes, a key with its own likelihood of braces, from none to little else. */
+    /** Returns up to 23 bytes. The density of braces varies per key, from none to almost all. */
     private static byte[] key(SplittableRandom random) {
         byte[] key = new byte[random.nextInt(24)];
         random.nextBytes(key);

@@ -14,7 +14,7 @@ class TagPrefixesTest {
     private static final PositionHash TAGGED = PositionHash.NATIVE.withTag(HashTag.BRACES);
     private static final PositionHash GROUPED = TAGGED.withTagPrefixes(List.of("bull:mail:", "rq:", "bull:"));
 
-    /** The key lies between other bytes, which would complete a prefix. */
+    /** Surrounds the key with bytes that would complete a prefix if the bounds were ignored. */
     private static long position(PositionHash hash, String key) {
         byte[] bytes = ("x" + key + ":").getBytes(StandardCharsets.UTF_8);
         long position = hash.positionAsLong(bytes, 1, bytes.length - 2);

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of text keys are those of {@code String.getBytes(UTF_8)}. */
+/** Checks that text keys are encoded like {@code String.getBytes(UTF_8)}. */
 class Utf8Test {
 
     private static void assertBytes(String text) {
@@ -27,7 +27,7 @@ class Utf8Test {
         Property.check("any text", 2_000, random -> assertBytes(text(random, random.nextInt(40))));
     }
 
-    /** Characters of one, two and three bytes, pairs of surrogates, and halves of pairs in any order. */
+    /** Mixes characters of one, two and three bytes, surrogate pairs, and unpaired surrogates. */
     private static String text(SplittableRandom random, int length) {
         StringBuilder text = new StringBuilder();
         while (text.length() < length) {

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Bounded load by hand. Modulo makes the owner plain: position p belongs to node p mod n, then the next in order. */
+/**
+ * Worked examples of bounded load. They use modulo placement for simplicity: position p belongs to node p mod n, and
+ * overflows to the following nodes.
+ */
 class BoundedLoadTest {
 
     private static final Placement ABC = Placement.modulo("a", "b", "c");
@@ -22,7 +25,7 @@ class BoundedLoadTest {
         return Placement.of(Topology.of(ModuloRule.NATIVE, List.of(nodes)));
     }
 
-    /** The ids that as many acquisitions of one position are given. */
+    /** Acquires one position repeatedly, and returns the concatenated IDs of the chosen nodes. */
     private static String acquired(BoundedLoad load, long position, int times) {
         StringBuilder ids = new StringBuilder();
         for (int i = 0; i < times; i++) {
@@ -32,7 +35,7 @@ class BoundedLoadTest {
     }
 
     /** Each node with its load and its capacity. */
-    private static List<String> shown(BoundedLoad load) {
+    private static List<String> describeLoads(BoundedLoad load) {
         return load.loads().stream()
                 .map(each -> each.node().id() + " " + each.load() + "/" + each.capacity())
                 .toList();
@@ -43,7 +46,7 @@ class BoundedLoadTest {
         // Capacities for totals 1, 2, 3 …: 1 1 2 2 3 3 3 4 4 5.
         BoundedLoad load = BoundedLoad.of(ABC, "1.25");
         assertThat(acquired(load, 0, 10)).isEqualTo("abababcaba");
-        assertThat(shown(load)).containsExactly("a 5/5", "b 4/5", "c 1/5");
+        assertThat(describeLoads(load)).containsExactly("a 5/5", "b 4/5", "c 1/5");
         assertThat(load.total()).isEqualTo(10);
     }
 
@@ -53,7 +56,7 @@ class BoundedLoadTest {
     }
 
     @Test
-    void aLargeFactorLeavesAllToTheOwner() {
+    void largeFactorSendsAllLoadToOwner() {
         assertThat(acquired(BoundedLoad.of(ABC, "3"), 2, 50)).isEqualTo("c".repeat(50));
         assertThat(acquired(BoundedLoad.of(ABC, BoundedLoad.MAX_FACTOR), 2, 50)).isEqualTo("c".repeat(50));
     }
@@ -64,7 +67,7 @@ class BoundedLoadTest {
         Placement placement = modulo(Node.of("a"), Node.of("b").withWeight(3));
         BoundedLoad load = BoundedLoad.of(placement, "1");
         assertThat(acquired(load, 0, 9)).isEqualTo("abbbabbba");
-        assertThat(shown(load)).containsExactly("a 3/3", "b 6/7");
+        assertThat(describeLoads(load)).containsExactly("a 3/3", "b 6/7");
     }
 
     @Test
@@ -78,7 +81,7 @@ class BoundedLoadTest {
     }
 
     @Test
-    void theWalkTakesAnotherZoneFirst() {
+    void overflowPrefersAnotherZone() {
         Placement placement = modulo(
                 Node.of("a").withZone("x"),
                 Node.of("b").withZone("x"),
@@ -87,7 +90,7 @@ class BoundedLoadTest {
     }
 
     @Test
-    void theWalkReachesTheLastOfManyNodes() {
+    void overflowReachesLastOfManyNodes() {
         String[] ids =
                 Stream.iterate(10, i -> i + 1).limit(90).map(i -> "n" + i).toArray(String[]::new);
         BoundedLoad load = BoundedLoad.of(Placement.modulo(ids), "1");
@@ -101,18 +104,18 @@ class BoundedLoadTest {
         BoundedLoad load = BoundedLoad.of(ABC, "1");
         assertThat(acquired(load, 0, 3)).isEqualTo("abc");
         load.release(Node.of("b"));
-        assertThat(shown(load)).containsExactly("a 1/1", "b 0/1", "c 1/1");
+        assertThat(describeLoads(load)).containsExactly("a 1/1", "b 0/1", "c 1/1");
         assertThat(acquired(load, 0, 1)).isEqualTo("b");
     }
 
     @Test
-    void aNodeAboveTheCapacityOfASmallerTotalTakesNothing() {
+    void nodeOverCapacityAfterTotalDropsGetsNoNewLoad() {
         BoundedLoad load = BoundedLoad.of(ABC, "1.5");
         assertThat(acquired(load, 0, 4) + acquired(load, 2, 2)).isEqualTo("ababcc");
         for (String id : List.of("b", "b", "c", "c")) {
             load.release(Node.of(id));
         }
-        assertThat(shown(load)).containsExactly("a 2/1", "b 0/1", "c 0/1");
+        assertThat(describeLoads(load)).containsExactly("a 2/1", "b 0/1", "c 0/1");
         assertThat(acquired(load, 0, 1)).isEqualTo("b");
     }
 
@@ -168,7 +171,7 @@ class BoundedLoadTest {
                             "node \"" + node.id()
                                     + "\" has no load to release: call release exactly once per acquire; the loads are unchanged");
         }
-        assertThat(shown(load)).containsExactly("a 0/1", "b 1/1", "c 0/1");
+        assertThat(describeLoads(load)).containsExactly("a 0/1", "b 1/1", "c 0/1");
         assertThat(load.total()).isEqualTo(1);
         assertThat(b.id()).isEqualTo("b");
     }

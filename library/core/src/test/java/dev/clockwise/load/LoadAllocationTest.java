@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Where the owner has room, acquire and release allocate nothing. */
+/** Checks that acquire and release do not allocate while the owner has capacity. */
 class LoadAllocationTest {
 
     private static final int ROUNDS = 50_000;
@@ -22,7 +22,7 @@ class LoadAllocationTest {
     private static final List<Node> NODES =
             IntStream.range(0, 50).mapToObj(i -> Node.of("node-" + i)).toList();
 
-    /** The bytes that this thread allocates in as many rounds, once all is warm. */
+    /** Returns the bytes that this thread allocates for repeated rounds, after warm-up. */
     private static long allocated(Runnable round) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = 0;
@@ -60,7 +60,6 @@ class LoadAllocationTest {
         assertNothingAllocated(Topology.of(ModuloRule.NATIVE, NODES));
     }
 
-    /** Weights of many digits allocate no more than others. */
     @Test
     void acquireWithPreciseWeightsDoesNotAllocate() {
         List<Node> nodes = NODES.stream()
@@ -73,7 +72,7 @@ class LoadAllocationTest {
         assertNothingAllocated(Topology.of(ModuloRule.NATIVE, heavy.subList(0, 5)));
     }
 
-    /** The measure itself is seen to measure: a key that passes its owner allocates a list. */
+    /** Positive control: overflowing to another node allocates a list. */
     @Test
     void fallbackPastFullOwnerAllocates() {
         BoundedLoad load = BoundedLoad.of(Placement.of(Topology.of(RingRule.NATIVE, NODES)), "1");

@@ -8,7 +8,7 @@ import java.math.RoundingMode;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Bounded load as its definition reads: plain counts, whole preference lists, decimals of any length. */
+/** A naive reference model of bounded load, using plain counters, full preference lists and BigDecimal. */
 final class LoadModel {
 
     private final BigDecimal factor;
@@ -35,7 +35,7 @@ final class LoadModel {
         return loads.getOrDefault(node.id(), 0L);
     }
 
-    /** ceil(factor × total × weight / weights), where the topology's own node counts, whatever {@code node} says. */
+    /** Returns ceil(factor × total × weight / total weight). The weight comes from the topology, not the argument. */
     long capacity(Node node, long total) {
         return placement
                 .topology()
@@ -68,7 +68,7 @@ final class LoadModel {
         return true;
     }
 
-    /** What {@link BoundedLoad#loads()} must say: the topology's nodes, and others that hold something. */
+    /** Returns the expected {@link BoundedLoad#loads()}: the current nodes, and removed nodes that still have load. */
     List<String> shown() {
         TreeMap<String, Long> shown = new TreeMap<>(Node.ID_ORDER);
         placement.topology().nodes().forEach(node -> shown.put(node.id(), load(node)));

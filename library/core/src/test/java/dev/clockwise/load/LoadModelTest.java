@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Random acquisitions, releases and changes of topology, each compared with what the definition says. */
+/** Compares random acquisitions, releases and topology changes with {@link LoadModel}. */
 class LoadModelTest {
 
     private static final int STEPS = 120;
     private static final List<String> FACTORS = List.of("1", "1.000000001", "1.1", "1.25", "2", "17.5", "1000");
 
-    private int passedOn;
-    private int without;
-    private int refused;
+    private int overflowedKeys;
+    private int keysWithoutOwner;
+    private int rejectedReleases;
 
     @Test
     void matchesModelOnRings() {
@@ -52,9 +52,9 @@ class LoadModelTest {
             BigDecimal factor = new BigDecimal(FACTORS.get(random.nextInt(FACTORS.size())));
             new Run(BoundedLoad.of(placement, factor), new LoadModel(placement, factor), random).steps(topologies);
         });
-        assertThat(passedOn).as("keys that passed their owner").isGreaterThan(300);
-        assertThat(without).as("keys without owner").isGreaterThan(10);
-        assertThat(refused).as("refused releases").isGreaterThan(50);
+        assertThat(overflowedKeys).as("keys that passed their owner").isGreaterThan(300);
+        assertThat(keysWithoutOwner).as("keys without owner").isGreaterThan(10);
+        assertThat(rejectedReleases).as("refused releases").isGreaterThan(50);
     }
 
     private final class Run {
@@ -81,7 +81,7 @@ class LoadModelTest {
                     assertThat(model.release(node)).isTrue();
                     load.release(node);
                 } else if (draw < 95) {
-                    releaseOfNothing(topologies);
+                    releaseWithoutAcquire(topologies);
                 } else {
                     Placement next = changed(topologies);
                     load.update(next);
@@ -104,7 +104,7 @@ class LoadModelTest {
             Node node = load.acquireAt(position.low());
             assertThat(node).isEqualTo(model.acquire(position));
             if (node.isNone()) {
-                without++;
+                keysWithoutOwner++;
                 return;
             }
             held.add(node);
@@ -113,13 +113,13 @@ class LoadModelTest {
                     .isEqualTo(held.stream()
                             .filter(each -> each.id().equals(node.id()))
                             .count());
-            passedOn += node.equals(load.placement().ownerAt(position)) ? 0 : 1;
+            overflowedKeys += node.equals(load.placement().ownerAt(position)) ? 0 : 1;
         }
 
-        private void releaseOfNothing(Topologies topologies) {
+        private void releaseWithoutAcquire(Topologies topologies) {
             Node newNode = topologies.newNode(random, load.placement().topology());
             if (model.load(newNode) == 0) {
-                refused++;
+                rejectedReleases++;
                 assertThatThrownBy(() -> load.release(newNode)).isInstanceOf(IllegalStateException.class);
             }
         }

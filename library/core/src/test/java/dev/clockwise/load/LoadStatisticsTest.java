@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Seeded traffic over native rings: what the bound holds, and how far keys go for it. */
+/** Runs seeded traffic over native rings to check the load bound and the number of probes per key. */
 class LoadStatisticsTest {
 
     private static Placement ring(int nodes, int seed) {
@@ -23,7 +23,7 @@ class LoadStatisticsTest {
                         .toList()));
     }
 
-    /** So many acquisitions, replaced one at a time by others: keys of which a part are one and the same. */
+    /** Keeps a fixed number of acquisitions open and replaces them one at a time. A percentage uses one hot key. */
     private static final class Traffic {
         private final BoundedLoad load;
         private final SplittableRandom random;
@@ -69,9 +69,9 @@ class LoadStatisticsTest {
         }
     }
 
-    /** Without the bound one of 20 nodes would hold six times the mean and more. */
+    /** Without the bound, one of the 20 nodes would have at least six times the mean load. */
     @Test
-    void aHotKeyOfThirtyPercentOverloadsNobody() {
+    void hotKeyWithThirtyPercentOfTrafficOverloadsNoNode() {
         for (int seed = 0; seed < 20; seed++) {
             Traffic traffic = new Traffic(ring(20, seed), "1.25", 1_000, 30, seed);
             assertThat(traffic.load.loads()).allMatch(each -> each.capacity() == 63 && each.load() <= 63);
@@ -82,7 +82,7 @@ class LoadStatisticsTest {
         }
     }
 
-    /** Probes a key, averaged over seeds: 100 nodes that hold 64 each, every key another. */
+    /** Returns the mean number of probes per key, for 100 nodes with a mean load of 64 and no hot key. */
     private static double probes(String factor, int seeds) {
         long keys = 0;
         long probes = 0;
@@ -99,7 +99,9 @@ class LoadStatisticsTest {
         return probes / (double) keys;
     }
 
-    /** Others published 1.014 to 1.018 and 1.09 to 1.11; fuller nodes need fewer, as chance spreads them less. */
+    /**
+     * Published values are 1.014 to 1.018 and 1.09 to 1.11. Higher loads vary relatively less, so need fewer probes.
+     */
     @Test
     @Tag("long")
     void mostKeysStayWithTheirOwner() {

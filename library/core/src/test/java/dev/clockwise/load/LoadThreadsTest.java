@@ -18,19 +18,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Many threads at once. What is asserted holds in every interleaving; nothing is timed. */
+/** Concurrency tests for bounded load. The assertions hold for every interleaving and do not depend on timing. */
 class LoadThreadsTest {
 
     private static final int THREADS = 8;
     private static final int ROUNDS = 8_000;
 
-    /** A thread goes on until it was granted so many: others may run, and leave no node, while it wants them. */
-    private static final int LEAST_GRANTED = 1_000;
+    /** Each thread runs until this many acquisitions succeed, since they fail while the topology is empty. */
+    private static final int MIN_ACQUISITIONS = 1_000;
 
     private static final List<Node> NODES = IntStream.range(0, 7)
             .mapToObj(i -> Node.of("n" + i).withWeight(i == 3 ? 5 : 1))
             .toList();
-    private static final Placement SEVEN = Placement.of(Topology.of(RingRule.NATIVE, NODES));
+    private static final Placement SEVEN_NODES = Placement.of(Topology.of(RingRule.NATIVE, NODES));
 
     private final ExecutorService pool = Executors.newFixedThreadPool(THREADS);
 
@@ -59,11 +59,11 @@ class LoadThreadsTest {
         }
     }
 
-    /** The total only grows here, so a load that was granted under one total fits into every later one. */
+    /** The total only grows here, so a load that was within capacity when granted stays within capacity. */
     @Test
     void concurrentAcquiresNeverExceedCapacity() throws Exception {
         for (String factor : List.of("1", "1.1")) {
-            BoundedLoad load = BoundedLoad.of(SEVEN, factor);
+            BoundedLoad load = BoundedLoad.of(SEVEN_NODES, factor);
             inAllThreads(thread -> {
                 for (int i = 0; i < ROUNDS; i++) {
                     Node node = load.acquire(i % 3 == 0 ? "hot" : "key-" + thread + "-" + i);
@@ -72,28 +72,28 @@ class LoadThreadsTest {
                 }
             });
             assertThat(load.total()).isEqualTo((long) THREADS * ROUNDS);
-            assertSettled(load);
+            assertLoadsSumToTotal(load);
             assertThat(load.loads()).allMatch(each -> each.load() <= each.capacity());
         }
     }
 
-    /** A thread holds or handles at most {@code most} acquisitions, so the total is never above all threads' most. */
+    /** Each thread has at most {@code maxHeld} acquisitions, so the total never exceeds {@code THREADS * maxHeld}. */
     @Test
     void loadWithReleasesNeverExceedsPeakCapacity() throws Exception {
-        int most = 5;
-        BoundedLoad load = BoundedLoad.of(SEVEN, "1.25");
+        int maxHeld = 5;
+        BoundedLoad load = BoundedLoad.of(SEVEN_NODES, "1.25");
         inAllThreads(thread -> {
             SplittableRandom random = new SplittableRandom(thread);
             List<Node> held = new ArrayList<>();
             for (int i = 0; i < ROUNDS; i++) {
-                if (held.size() < most && random.nextInt(5) < 3) {
+                if (held.size() < maxHeld && random.nextInt(5) < 3) {
                     held.add(load.acquire(random.nextInt(3) == 0 ? "hot" : "key-" + random.nextInt(1000)));
                 } else if (!held.isEmpty()) {
                     load.release(held.remove(random.nextInt(held.size())));
                 }
-                assertThat(load.total()).isBetween((long) held.size(), (long) THREADS * most);
+                assertThat(load.total()).isBetween((long) held.size(), (long) THREADS * maxHeld);
                 Node any = NODES.get(random.nextInt(NODES.size()));
-                assertThat(load.load(any)).isBetween(0L, load.capacity(any, (long) THREADS * most));
+                assertThat(load.load(any)).isBetween(0L, load.capacity(any, (long) THREADS * maxHeld));
                 long mine = held.stream().filter(any::equals).count();
                 assertThat(load.load(any)).isGreaterThanOrEqualTo(mine);
             }
@@ -101,10 +101,10 @@ class LoadThreadsTest {
             load.acquire("hot");
         });
         assertThat(load.total()).isEqualTo(THREADS);
-        assertSettled(load);
+        assertLoadsSumToTotal(load);
     }
 
-    /** With as many places as acquisitions, each thread's search ends, though all but a few places are taken. */
+    /** Factor 1 leaves almost no spare capacity, but every search must still terminate. */
     @Test
     void concurrentAcquireAlwaysFindsCapacityAtFactorOne() throws Exception {
         Placement equal = Placement.ring("a", "b", "c", "d", "e");
@@ -118,31 +118,31 @@ class LoadThreadsTest {
             }
         });
         assertThat(load.total()).isZero();
-        assertSettled(load);
+        assertLoadsSumToTotal(load);
     }
 
-    /** One thread changes the topology, down to nothing and back, while the others acquire and release. */
+    /** One thread changes the topology, sometimes to an empty one, while the others acquire and release. */
     @Test
     void updatesLoseNoLoad() throws Exception {
         List<Placement> placements = List.of(
-                SEVEN,
-                SEVEN.minus("n3"),
+                SEVEN_NODES,
+                SEVEN_NODES.minus("n3"),
                 Placement.of(Topology.of()),
-                SEVEN.with(NODES.get(1).withWeight(0)),
+                SEVEN_NODES.with(NODES.get(1).withWeight(0)),
                 Placement.modulo("n1", "n2", "x"),
                 Placement.ring("n3"));
-        BoundedLoad load = BoundedLoad.of(SEVEN, "1.25");
+        BoundedLoad load = BoundedLoad.of(SEVEN_NODES, "1.25");
         inAllThreads(thread -> {
             SplittableRandom random = new SplittableRandom(thread);
             if (thread == 0) {
                 for (int i = 0; i < ROUNDS; i++) {
                     load.update(placements.get(random.nextInt(placements.size())));
                 }
-                load.update(SEVEN);
+                load.update(SEVEN_NODES);
                 return;
             }
             List<Node> held = new ArrayList<>();
-            for (int i = 0, granted = 0; i < ROUNDS || granted < LEAST_GRANTED; i++) {
+            for (int i = 0, granted = 0; i < ROUNDS || granted < MIN_ACQUISITIONS; i++) {
                 Node node = load.acquire("key-" + random.nextInt(50));
                 if (!node.isNone()) {
                     held.add(node);
@@ -162,7 +162,7 @@ class LoadThreadsTest {
         assertThat(load.trackedNodeCount()).as("nodes kept in mind").isLessThanOrEqualTo(2);
     }
 
-    private static void assertSettled(BoundedLoad load) {
+    private static void assertLoadsSumToTotal(BoundedLoad load) {
         assertThat(load.loads().stream().mapToLong(NodeLoad::load).sum()).isEqualTo(load.total());
     }
 }

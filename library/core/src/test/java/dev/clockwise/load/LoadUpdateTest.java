@@ -8,7 +8,7 @@ import dev.clockwise.Placement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What happens to the loads when the topology changes under them. */
+/** Tests how topology changes affect existing loads. */
 class LoadUpdateTest {
 
     private static final Placement ABC = Placement.modulo("a", "b", "c");
@@ -16,8 +16,8 @@ class LoadUpdateTest {
     private static final Node B = Node.of("b");
     private static final Node C = Node.of("c");
 
-    /** Factor 1 over a, b, c, where each holds two. */
-    private static BoundedLoad twoEach() {
+    /** Uses factor 1 and the nodes a, b and c. */
+    private static BoundedLoad loadOfTwoPerNode() {
         BoundedLoad load = BoundedLoad.of(ABC, "1");
         for (int i = 0; i < 6; i++) {
             Node node = load.acquireAt(0);
@@ -26,7 +26,7 @@ class LoadUpdateTest {
         return load;
     }
 
-    private static List<String> shown(BoundedLoad load) {
+    private static List<String> describeLoads(BoundedLoad load) {
         return load.loads().stream()
                 .map(each -> each.node() + " " + each.load() + "/" + each.capacity())
                 .toList();
@@ -34,35 +34,35 @@ class LoadUpdateTest {
 
     @Test
     void newNodeReceivesOverflowFromFullNodes() {
-        BoundedLoad load = twoEach();
+        BoundedLoad load = loadOfTwoPerNode();
         Placement wider = ABC.plus(Node.of("d"));
         load.update(wider);
         assertThat(load.placement()).isSameAs(wider);
-        assertThat(shown(load)).containsExactly("a 2/2", "b 2/2", "c 2/2", "d 0/2");
+        assertThat(describeLoads(load)).containsExactly("a 2/2", "b 2/2", "c 2/2", "d 0/2");
         assertThat(load.acquireAt(0).id()).isEqualTo("d");
     }
 
     @Test
     void aNodeThatLeftKeepsItsLoadUntilItIsReleased() {
-        BoundedLoad load = twoEach();
+        BoundedLoad load = loadOfTwoPerNode();
         load.update(ABC.minus("c"));
         assertThat(load.total()).isEqualTo(6);
-        assertThat(shown(load)).containsExactly("a 2/3", "b 2/3", "c 2/0");
+        assertThat(describeLoads(load)).containsExactly("a 2/3", "b 2/3", "c 2/0");
         load.release(C);
         assertThat(load.acquireAt(1).id()).isEqualTo("b");
         load.release(C);
         assertThat(load.acquireAt(1).id()).isEqualTo("a");
-        assertThat(shown(load)).containsExactly("a 3/3", "b 3/3");
+        assertThat(describeLoads(load)).containsExactly("a 3/3", "b 3/3");
         assertThatThrownBy(() -> load.release(C)).isInstanceOf(IllegalStateException.class);
         assertThat(load.load(C)).isZero();
         assertThat(load.capacity(C)).isZero();
     }
 
     @Test
-    void aDrainedNodeKeepsItsLoadAndTakesNothing() {
-        BoundedLoad load = twoEach();
+    void drainedNodeKeepsItsLoadAndGetsNoMore() {
+        BoundedLoad load = loadOfTwoPerNode();
         load.update(ABC.with(B.withWeight(0)));
-        assertThat(shown(load)).containsExactly("a 2/3", "b=0 2/0", "c 2/3");
+        assertThat(describeLoads(load)).containsExactly("a 2/3", "b=0 2/0", "c 2/3");
         load.release(B);
         load.release(B);
         for (int i = 0; i < 9; i++) {
@@ -72,33 +72,33 @@ class LoadUpdateTest {
 
     @Test
     void readdedNodeKeepsItsLoad() {
-        BoundedLoad load = twoEach();
+        BoundedLoad load = loadOfTwoPerNode();
         load.update(ABC.minus("a"));
         load.update(ABC.minus("b"));
         load.update(ABC);
-        assertThat(shown(load)).containsExactly("a 2/2", "b 2/2", "c 2/2");
+        assertThat(describeLoads(load)).containsExactly("a 2/2", "b 2/2", "c 2/2");
     }
 
     @Test
-    void aNodeThatComesBackAfterItsLastReleaseStartsAtNothing() {
-        BoundedLoad load = twoEach();
+    void nodeReaddedAfterLastReleaseStartsAtZero() {
+        BoundedLoad load = loadOfTwoPerNode();
         load.update(ABC.minus("a"));
         load.release(A);
         load.release(A);
         load.update(ABC.minus("b"));
         load.update(ABC);
-        assertThat(shown(load)).containsExactly("a 0/2", "b 2/2", "c 2/2");
+        assertThat(describeLoads(load)).containsExactly("a 0/2", "b 2/2", "c 2/2");
         assertThat(load.acquireAt(0)).isEqualTo(A);
         load.release(A);
         assertThat(load.total()).isEqualTo(4);
     }
 
     @Test
-    void anIdleNodeThatLeftAndCameBackTakesKeysAgain() {
+    void readdedIdleNodeReceivesKeysAgain() {
         BoundedLoad load = BoundedLoad.of(ABC, "1.25");
         for (int i = 0; i < 3; i++) {
             load.update(ABC.minus("a"));
-            assertThat(shown(load)).containsExactly("b 0/0", "c 0/0");
+            assertThat(describeLoads(load)).containsExactly("b 0/0", "c 0/0");
             load.update(ABC);
             Node node = load.acquireAt(0);
             assertThat(node).isEqualTo(A);
@@ -107,10 +107,10 @@ class LoadUpdateTest {
     }
 
     @Test
-    void weightsOfTheNewTopologyCount() {
-        BoundedLoad load = twoEach();
+    void updateAppliesNewWeights() {
+        BoundedLoad load = loadOfTwoPerNode();
         load.update(ABC.with(A.withWeight(4)));
-        assertThat(shown(load)).containsExactly("a=4 2/4", "b 2/1", "c 2/1");
+        assertThat(describeLoads(load)).containsExactly("a=4 2/4", "b 2/1", "c 2/1");
         for (int i = 0; i < 4; i++) {
             assertThat(load.acquireAt(5).id())
                     .as("b and c hold more than their part")
@@ -120,14 +120,14 @@ class LoadUpdateTest {
 
     @Test
     void topologyCanBeEmptiedAndRefilled() {
-        BoundedLoad load = twoEach();
+        BoundedLoad load = loadOfTwoPerNode();
         load.update(Placement.modulo());
         assertThat(load.acquireAt(0)).isSameAs(Node.NONE);
         assertThat(load.total()).isEqualTo(6);
-        assertThat(shown(load)).containsExactly("a 2/0", "b 2/0", "c 2/0");
+        assertThat(describeLoads(load)).containsExactly("a 2/0", "b 2/0", "c 2/0");
         load.release(A);
         load.update(ABC);
-        assertThat(shown(load)).containsExactly("a 1/2", "b 2/2", "c 2/2");
+        assertThat(describeLoads(load)).containsExactly("a 1/2", "b 2/2", "c 2/2");
     }
 
     @Test

@@ -52,7 +52,7 @@ class ArcListTest {
     }
 
     @Test
-    void oneOwnerIsOneArc() {
+    void singleOwnerHasOneArc() {
         Placement ring = ring(at("A", 12, 50));
         assertThat(shown(Movement.between(ring, ring).arcs())).containsExactly("0-99 AA");
         Placement none = ring();
@@ -60,9 +60,9 @@ class ArcListTest {
                 .containsExactly(new Arc(Position.of(0), Position.of(99), Node.NONE, at("A", 12, 50)));
     }
 
-    /** Two neighbouring points of one node make one arc, two owners in turn make many. */
+    /** Adjacent points of one node form one arc, while alternating owners form many. */
     @Test
-    void neighboursOfOneOwnerAreJoined() {
+    void adjacentArcsOfSameOwnerAreMerged() {
         Placement ring = ring(at("A", 10, 20, 30), at("B", 40, 60), at("C", 50));
         assertThat(shown(Movement.between(ring, ring).arcs()))
                 .containsExactly("31-40 BB", "41-50 CC", "51-60 BB", "61-30 AA");

@@ -29,10 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The movement of copies against counting the lists of every value of the key hash. */
+/** Checks replica movement against an exhaustive count over all values of the key hash. */
 class CopyMovementTest {
 
-    /** What becomes of a node's copies, in numbers of hash values. */
+    /** The copies that a node creates, keeps and drops, counted in hash values. */
     private static final class Count {
         private int created;
         private int kept;
@@ -61,15 +61,15 @@ class CopyMovementTest {
         List<List<Node>> was = lists(world, before, movement.copies());
         List<List<Node>> is = lists(world, after, movement.copies());
         for (int value = 0; value < world.values(); value++) {
-            Set<String> old = ids(was.get(value % world.size()));
-            Set<String> young = ids(is.get(value % world.size()));
-            Set<String> all = new HashSet<>(old);
-            all.addAll(young);
+            Set<String> oldIds = ids(was.get(value % world.size()));
+            Set<String> newIds = ids(is.get(value % world.size()));
+            Set<String> all = new HashSet<>(oldIds);
+            all.addAll(newIds);
             for (String id : all) {
                 Count count = counts.computeIfAbsent(id, any -> new Count());
-                count.created += old.contains(id) ? 0 : 1;
-                count.dropped += young.contains(id) ? 0 : 1;
-                count.kept += old.contains(id) && young.contains(id) ? 1 : 0;
+                count.created += oldIds.contains(id) ? 0 : 1;
+                count.dropped += newIds.contains(id) ? 0 : 1;
+                count.kept += oldIds.contains(id) && newIds.contains(id) ? 1 : 0;
             }
         }
         assertThat(movement.nodes())
@@ -92,7 +92,7 @@ class CopyMovementTest {
         assertThat(movement.dropped()).isEqualTo(Share.of(dropped, world.values()));
     }
 
-    /** A position's list changes exactly where an arc says so, once, and into what the arc says. */
+    /** Asserts that exactly the positions whose lists change are covered, each by one arc with the correct list. */
     private static void assertArcs(SmallWorld world, CopyMovement movement, Side before, Side after) {
         List<List<Node>> was = lists(world, before, movement.copies());
         List<List<Node>> is = lists(world, after, movement.copies());

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Movement and balance against counting every value of the key hash, in spaces that the number of values fills evenly,
- * unevenly, or not at all.
+ * Checks movement and balance against an exhaustive count over all values of the key hash. The hash values cover the
+ * space evenly, unevenly, or only in part.
  */
 @Tag("long")
 class ExhaustiveMovementTest {
@@ -123,7 +123,7 @@ class ExhaustiveMovementTest {
                 .isEqualTo(movement.arcs().stream().filter(Arc::isMoved).toList());
     }
 
-    /** What modulo would move over the same nodes. */
+    /** Asserts that the baseline equals the movement of modulo placement over the same nodes. */
     private static void assertBaseline(SmallWorld world, Movement movement) {
         Side before = world.modulo(movement.before().topology().nodes());
         Side after = world.modulo(movement.after().topology().nodes());

@@ -24,13 +24,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Needless is what moves between nodes of which nothing else is asked than before, whoever moves it. */
+/** Movement between two unchanged nodes is needless, whether a rule or a planner causes it. */
 class NeedlessMovementTest {
 
     private static final List<PlacementRule> PLANNED =
             List.of(RingRule.TOKENS, SlotTableRule.REDIS_CLUSTER, SlotTableRule.ofSlots(1_024));
 
-    private static final List<PlacementRule> OTHERS = List.of(
+    private static final List<PlacementRule> UNPLANNED = List.of(
             RingRule.NATIVE,
             RingRule.RANGE,
             RingRule.TOKENS.withBoundary(Boundary.AT_OR_AFTER),
@@ -56,19 +56,19 @@ class NeedlessMovementTest {
     }
 
     @Test
-    void justTheRulesThatHaveAPlannerArePlanned() {
+    void ruleIsPlannedExactlyIfItHasAPlanner() {
         for (PlacementRule rule : PLANNED) {
             assertThat(rule.isPlanned()).as("%s", rule).isTrue();
             assertThat(Planner.of(rule)).isPresent();
         }
-        for (PlacementRule rule : OTHERS) {
+        for (PlacementRule rule : UNPLANNED) {
             boolean has = Planner.of(rule).isPresent();
             assertThat(rule.isPlanned()).as("%s", rule).isEqualTo(has);
         }
     }
 
     @Test
-    void aSlotTableMadeEvenMovesSlotsBetweenUnchangedNodes() {
+    void rebalancingSlotTableMovesSlotsBetweenUnchangedNodes() {
         Topology before = Topology.of(
                         SlotTableRule.REDIS_CLUSTER,
                         List.of(
@@ -130,7 +130,7 @@ class NeedlessMovementTest {
         assertThat(movement.needless()).isEqualTo(Share.ZERO);
     }
 
-    /** Points that a rule ignores, and a change of the rule, make no changed node. */
+    /** Neither points that the rule ignores nor a change of rule mark a node as changed. */
     @Test
     void ignoredOrPlannedPointsDoNotMarkNodeAsChanged() {
         Topology ring = Topology.of(Node.of("a"), Node.of("b"));

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What theory expects to move between rendezvous placements, by hand and against what keys do. */
+/** Checks the expected flows between rendezvous placements against worked examples and sample keys. */
 @Tag("long")
 class RendezvousFlowsTest {
 
@@ -49,7 +49,7 @@ class RendezvousFlowsTest {
     }
 
     @Test
-    void aJoinerTakesFromEachByItsShare() {
+    void newNodeTakesFromEachNodeInProportionToItsShare() {
         Placement before = rendezvous(node("a", 3), node("b", 1));
         assertThat(flows(before, before.plus(node("c", 4))))
                 .isEqualTo(Map.of("a>c", Share.of(3, 8), "b>c", Share.of(1, 8)));
@@ -61,18 +61,18 @@ class RendezvousFlowsTest {
         // a goes from 1/3 to 3/5: it gains 4/15, half from each of the others.
         assertThat(flows(before, before.with(node("a", 3))))
                 .isEqualTo(Map.of("b>a", Share.of(2, 15), "c>a", Share.of(2, 15)));
-        // Weights that all grow alike move nothing.
+        // Scaling all weights equally moves nothing.
         assertThat(flows(before, rendezvous(node("a", 7), node("b", 7), node("c", 7))))
                 .isEmpty();
     }
 
     @Test
     void replacingANodeGivesExpectedFlows() {
-        // The new node's draws are its own: what it takes of the leaver's is its part, not all.
+        // The new node has independent scores, so it takes only part of the removed node's keys.
         Placement before = rendezvous(node("a", 1), node("b", 1));
         Placement after = rendezvous(node("b", 1), node("c", 1));
-        // Of three draws each is the best with 1/3. a best (1/3): second b or c, half each. c best: before it was a or
-        // b.
+        // Each of the three nodes scores best with probability 1/3. If a does, the key moves to b or c with equal
+        // probability. If c does, the key came from a or b.
         assertThat(flows(before, after))
                 .isEqualTo(Map.of("a>b", Share.of(1, 6), "a>c", Share.of(1, 3), "b>c", Share.of(1, 6)));
     }
@@ -98,7 +98,7 @@ class RendezvousFlowsTest {
             expected.forEach((pair, share) -> {
                 double p = share.toDouble();
                 double seen = counted.getOrDefault(pair, Share.ZERO).toDouble();
-                // Six deviations and one key: of some thousands of comparisons none should fail by chance.
+                // Allows six standard deviations plus one key, so that thousands of comparisons pass reliably.
                 if (Math.abs(seen - p) > 6 * Math.sqrt(p / keys) + 1.0 / keys) {
                     wrong.add(pair + " expected " + p + " counted " + seen);
                 }
@@ -120,10 +120,10 @@ class RendezvousFlowsTest {
         return rendezvous(nodes.toArray(Node[]::new));
     }
 
-    /** A thousand weights that all change differently: sums are cut, and still come out right. */
+    /** Changing 1,000 weights by different ratios forces sums to be truncated. The result must stay accurate. */
     @Test
     @Tag("exhaustive")
-    void manyRatiosStayExactEnough() {
+    void flowsStayAccurateWithManyWeightRatios() {
         List<Node> before = new ArrayList<>();
         List<Node> after = new ArrayList<>();
         for (int i = 0; i < 300; i++) {

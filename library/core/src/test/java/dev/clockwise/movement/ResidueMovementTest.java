@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Movement to and from placements by residues, in spaces too large to ask every position. */
+/** Tests movement to and from remainder-based placements (modulo, Maglev) in spaces too large to enumerate. */
 @Tag("long")
 class ResidueMovementTest {
 
@@ -47,7 +47,6 @@ class ResidueMovementTest {
         return flows;
     }
 
-    /** What moves between two tables of one size is what their entries say. */
     @Test
     void equalSizeTablesMatchEntryByEntryComparison() {
         Property.check("tables of one size entry by entry", 10, random -> {
@@ -82,7 +81,7 @@ class ResidueMovementTest {
         assertPeriod(runs(2_000_000, 796_203), table, Method.EXPECTED);
     }
 
-    /** The modulus is 7 · 2,396,747, above 2^24, so that residues of 7 meet only their own kind. */
+    /** The modulus, 7 · 2,396,747, exceeds 2^24 but is a multiple of the table size, so the two are not independent. */
     @Test
     void tableSizeDividingLongModulusMustBeCounted() {
         List<Node> few = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
@@ -99,7 +98,7 @@ class ResidueMovementTest {
                 List.of(Node.of("a").withWeight(a), Node.of("b").withWeight(b)));
     }
 
-    /** Flows are what one period says, to within a period of the whole space. */
+    /** Asserts that the flows match a count over one period, allowing for one incomplete period in the space. */
     private static void assertPeriod(Placement before, Placement after, Method method) {
         Residues residuesBefore = (Residues) before.ownership();
         Residues residuesAfter = (Residues) after.ownership();

@@ -34,15 +34,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A space small enough to ask every position, and a key hash of one or two bytes, every value of which is tried. What
- * is said of it is counted, not calculated, and owners come from oracles.
+ * A space and a key hash (one or two bytes) that are small enough to enumerate. Expected values are counted
+ * exhaustively, with owners from reference implementations.
  *
- * @param size how many positions there are
- * @param bytes how many bytes the key hash has
+ * @param size the number of positions
+ * @param bytes the width of the key hash in bytes
  */
 record SmallWorld(int size, int bytes) {
 
-    /** A placement of this world with the oracle's answer for every position. */
+    /** A placement, with the expected owner of every position. */
     record Side(Placement placement, List<Node> owners, Function<BigInteger, ScannedRing> ring) {
 
         List<Node> list(int position, int copies) {
@@ -115,7 +115,7 @@ record SmallWorld(int size, int bytes) {
         });
     }
 
-    /** Maglev with a table of so many entries over {@code nodes}. */
+    /** Maglev over {@code nodes}, with {@code table} entries. */
     Side maglev(List<Node> nodes, int table) {
         DraftedTable oracle = new DraftedTable(nodes, table);
         PlacementRule rule = new MaglevRule(PositionHash.of(HashFunction.MD5, cut(), space()), table);
@@ -135,7 +135,7 @@ record SmallWorld(int size, int bytes) {
         return new Side(Placement.of(Topology.of(rule, nodes)), owners, ring);
     }
 
-    /** A ring, or else, unless {@code rings} asks for rings only, modulo or maglev. */
+    /** Returns a random placement, which is always a ring if {@code rings} is true. */
     Side random(SplittableRandom random, boolean rings) {
         List<Node> nodes = nodes(random);
         if (rings || random.nextInt(3) == 0) {
@@ -148,7 +148,7 @@ record SmallWorld(int size, int bytes) {
         return random.nextBoolean() ? modulo(nodes) : maglev(nodes, tables[random.nextInt(tables.length)]);
     }
 
-    /** Zero to six of the nodes a to h, with points that often meet, weights for modulo, and zones on some. */
+    /** Returns up to six of the nodes a to h, with frequently colliding points, weights, and some zones. */
     List<Node> nodes(SplittableRandom random) {
         List<Node> nodes = new ArrayList<>();
         String[] weights = {"1", "1", "1", "2", "3", "0.5", "1.5", "0", "7"};
@@ -173,7 +173,7 @@ record SmallWorld(int size, int bytes) {
         return points;
     }
 
-    /** What moves, counted over every hash value: from and to as {@code "a b"}. */
+    /** Counts the flows over all hash values. The key for a flow from a to b is {@code "a b"}. */
     Map<String, Share> flows(Side before, Side after) {
         Map<String, Integer> counts = new HashMap<>();
         for (int value = 0; value < values(); value++) {
@@ -201,7 +201,7 @@ record SmallWorld(int size, int bytes) {
         return shares;
     }
 
-    /** A list without what the main code adds to it. */
+    /** Copies the nodes to an ordinary list. */
     static List<Node> plain(PreferenceList list) {
         return new ArrayList<>(list);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The index against a search from the first cell on, at each start and beside it. */
+/** Compares the index with a linear search, at and around the start of each cell. */
 class ArcIndexTest {
 
     private static final int RANDOM_POSITIONS = 200;
@@ -34,7 +34,7 @@ class ArcIndexTest {
             Space.bits(127),
             Space.bits(128));
 
-    /** Where the starts of cells lie. */
+    /** Distributions of cell starts. */
     private enum Starts {
         RANDOM {
             @Override
@@ -67,7 +67,7 @@ class ArcIndexTest {
                 return number(random).mod(size).shiftRight(random.nextInt(128));
             }
         },
-        /** At the bounds of buckets and beside them. */
+        /** At and next to bucket boundaries. */
         REGULAR {
             @Override
             BigInteger next(SplittableRandom random, BigInteger size) {
@@ -98,7 +98,7 @@ class ArcIndexTest {
         });
     }
 
-    /** Codes of so many bits that few or none are left for the cut. */
+    /** With many nodes, the owner code leaves few or no bits of an index entry for the cut position. */
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 255, 16_383, 16_384, 32_767, 32_768, 1_000_000})
     void findsOwnerForAnyNodeCount(int nodes) {

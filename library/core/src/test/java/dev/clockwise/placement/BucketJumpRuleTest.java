@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shares, movement and refusals of jump over buckets. Its owners are pinned by stored documents, in module topology. */
+/**
+ * Tests shares, movement and validation of jump with buckets. Stored documents in the topology module pin its owners.
+ */
 class BucketJumpRuleTest {
 
     private static final int KEYS = 50_000;
@@ -35,7 +37,7 @@ class BucketJumpRuleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {5, 7, 10})
-    void expectedSharesAndFlowsAreThoseOfCountedKeys(int buckets) {
+    void expectedSharesAndFlowsMatchCountedKeys(int buckets) {
         Placement before = place(7, node("a", 0, 6), node("b", 1).withWeight(3), node("c", 2));
         Placement after = place(
                 buckets, node("a", 0, 3), node("b", 1), node("d", buckets - 1).withWeight(2));

@@ -13,16 +13,13 @@ import java.util.stream.IntStream;
 import net.openhft.hashing.LongHashFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An oracle for maglev: the paper's pseudo code with whole permutations, and every round gone through to see whose turn
- * it is.
- */
+/** A reference Maglev table. It follows the paper's pseudocode, with full permutations and every round simulated. */
 public final class DraftedTable {
 
     private final List<Node> nodes;
     private final List<Node> entries;
 
-    /** The table of so many entries over these nodes. */
+    /** Builds a table with {@code size} entries. */
     public DraftedTable(Collection<Node> all, int size) {
         nodes = all.stream()
                 .filter(node -> node.weight().signum() > 0)
@@ -57,9 +54,7 @@ public final class DraftedTable {
                 .longValueExact();
     }
 
-    /**
-     * The owners of entries by the permutation of each node, as the paper populates its table, with turns by weight.
-     */
+    /** Populates the table from the nodes' permutations as in the paper, with turns in proportion to weight. */
     static int[] draft(int[][] permutation, List<BigInteger> weights) {
         int size = permutation[0].length;
         BigInteger greatest = weights.stream().reduce(BigInteger.ZERO, BigInteger::max);
@@ -99,17 +94,14 @@ public final class DraftedTable {
         return position.mod(BigInteger.valueOf(entries.size())).intValueExact();
     }
 
-    /**
-     * The preference list of a position: nodes as they are met, the first of each zone, then the second of each, and so
-     * on.
-     */
+    /** Returns the preference list in table order: the first node of each zone, then the second of each, and so on. */
     public List<Node> list(BigInteger position, int copies) {
-        List<Node> met = new ArrayList<>();
+        List<Node> visited = new ArrayList<>();
         for (int step = 0; step < entries.size(); step++) {
-            met.add(entries.get((entryOf(position) + step) % entries.size()));
+            visited.add(entries.get((entryOf(position) + step) % entries.size()));
         }
-        met.addAll(nodes);
-        List<Node> distinct = met.stream().distinct().toList();
+        visited.addAll(nodes);
+        List<Node> distinct = visited.stream().distinct().toList();
         Map<@Nullable String, Integer> seen = new HashMap<>();
         List<List<Node>> ranks = new ArrayList<>();
         for (Node node : distinct) {

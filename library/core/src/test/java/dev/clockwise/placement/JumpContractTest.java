@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Jump keeps the promises about keys. Only changes at the end of its list move little: see {@link JumpRuleTest}. */
+/** Runs the contract tests for jump. Movement is minimal only at the end of the list: see {@link JumpRuleTest}. */
 class JumpContractTest extends PlacementContract {
 
     @Override

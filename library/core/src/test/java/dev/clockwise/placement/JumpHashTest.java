@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Jump in integers is Guava's jump in floating point, for every key. */
+/** Checks that the integer implementation of jump hash matches Guava's floating-point one. */
 class JumpHashTest {
 
-    private static final long GREATEST_DRAW = 1L << 31;
+    private static final long MAX_DRAW = 1L << 31;
     private static final long MULTIPLIER = 2862933555777941757L;
 
     @Test
@@ -53,26 +53,27 @@ class JumpHashTest {
         }
     }
 
-    /** A test of a pair of n and of a draw m. */
+    /** Visits one jump, from bucket n - 1 with the random draw m. */
     private interface Draws {
         void visit(int n, long m);
     }
 
     /**
-     * Every draw m that divides n * 2^31, for each n up to {@code most}: m is a power of two times an odd divisor of n.
+     * Visits every draw m that divides n * 2^31, for n up to {@code maxN}. Each is a power of two times an odd divisor
+     * of n.
      */
-    private static void exactDivisions(int most, Draws draws) {
-        for (int odd = 1; odd <= most; odd += 2) {
-            for (int n = odd; n <= most; n += odd) {
-                for (long m = odd; m <= GREATEST_DRAW; m *= 2) {
+    private static void exactDivisions(int maxN, Draws draws) {
+        for (int odd = 1; odd <= maxN; odd += 2) {
+            for (int n = odd; n <= maxN; n += odd) {
+                for (long m = odd; m <= MAX_DRAW; m *= 2) {
                     draws.visit(n, m);
                 }
             }
         }
     }
 
-    /** Guava's step, a division of doubles; a key stays where that is negative. */
-    private static int guavaLanding(int n, long m) {
+    /** Computes one jump with doubles, as Guava does. A negative quotient means that the key stays in its bucket. */
+    private static int guavaNextBucket(int n, long m) {
         double fraction = ((double) ((int) (m - 1) + 1)) / 0x1.0p31;
         int next = (int) (n / fraction);
         return next < 0 ? Integer.MAX_VALUE : next;
@@ -87,7 +88,7 @@ class JumpHashTest {
         long[] pairs = {0, 0};
         exactDivisions(10_000, (n, m) -> {
             pairs[0]++;
-            pairs[1] += landing(n, m) == guavaLanding(n, m) ? 1 : 0;
+            pairs[1] += landing(n, m) == guavaNextBucket(n, m) ? 1 : 0;
         });
         assertThat(pairs[0]).isGreaterThan(1_300_000).isEqualTo(pairs[1]);
     }
@@ -96,40 +97,40 @@ class JumpHashTest {
     void nearExactDivisionsMatchDoubleArithmetic() {
         long[] wrong = {0};
         exactDivisions(2_000, (n, m) -> {
-            for (long draw = Math.max(1, m - 2); draw <= Math.min(GREATEST_DRAW, m + 2); draw++) {
-                wrong[0] += landing(n, draw) == guavaLanding(n, draw) ? 0 : 1;
+            for (long draw = Math.max(1, m - 2); draw <= Math.min(MAX_DRAW, m + 2); draw++) {
+                wrong[0] += landing(n, draw) == guavaNextBucket(n, draw) ? 0 : 1;
             }
         });
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 2_000_000; i++) {
             int n = 1 + random.nextInt(JumpHash.MAX_BUCKETS);
-            long m = 1 + (random.nextLong(GREATEST_DRAW) >>> random.nextInt(31));
-            wrong[0] += landing(n, m) == guavaLanding(n, m) ? 0 : 1;
+            long m = 1 + (random.nextLong(MAX_DRAW) >>> random.nextInt(31));
+            wrong[0] += landing(n, m) == guavaNextBucket(n, m) ? 0 : 1;
         }
         assertThat(wrong[0]).isZero();
     }
 
-    /** The program in the paper rounds twice: where a draw divides exactly it may land one lower, and nowhere else. */
+    /** The paper's code rounds twice, so it can be one bucket lower, but only when the division is exact. */
     @Test
     void publishedAlgorithmSometimesGivesOneBucketLower() {
-        assertThat(paperLanding(49, 49)).isEqualTo(GREATEST_DRAW - 1);
-        assertThat(JumpHash.nextBucket(49, 49)).isEqualTo(GREATEST_DRAW);
+        assertThat(paperNextBucket(49, 49)).isEqualTo(MAX_DRAW - 1);
+        assertThat(JumpHash.nextBucket(49, 49)).isEqualTo(MAX_DRAW);
         long[] counts = {0, 0};
         exactDivisions(10_000, (n, m) -> {
-            long less = m == GREATEST_DRAW ? 0 : JumpHash.nextBucket(n, m) - paperLanding(n, m);
+            long less = m == MAX_DRAW ? 0 : JumpHash.nextBucket(n, m) - paperNextBucket(n, m);
             counts[0] += less == 1 ? 1 : 0;
             counts[1] += less == 0 || less == 1 ? 0 : 1;
         });
         assertThat(counts[0]).isEqualTo(36_919);
         assertThat(counts[1]).isZero();
-        assertThat(paperLanding(1, GREATEST_DRAW)).isEqualTo(1);
+        assertThat(paperNextBucket(1, MAX_DRAW)).isEqualTo(1);
     }
 
-    private static long paperLanding(int n, long m) {
-        return (long) (n * ((double) GREATEST_DRAW / (double) m));
+    private static long paperNextBucket(int n, long m) {
+        return (long) (n * ((double) MAX_DRAW / (double) m));
     }
 
-    /** Keys made backwards from their second draw, so that it divides exactly: both sides of every such edge. */
+    /** Derives keys from a second draw that divides exactly, and tests both sides of each such boundary. */
     @Test
     void matchesGuavaWhenDrawDividesExactly() {
         SplittableRandom random = new SplittableRandom(4);
@@ -137,9 +138,9 @@ class JumpHashTest {
         int[] keys = {0};
         exactDivisions(40, (n, m) -> {
             long landing = JumpHash.nextBucket(n, m);
-            if (n > 1 && (landing <= JumpHash.MAX_BUCKETS || m == GREATEST_DRAW)) {
+            if (n > 1 && (landing <= JumpHash.MAX_BUCKETS || m == MAX_DRAW)) {
                 long key = keyOf(random, n, m);
-                int edge = m == GREATEST_DRAW ? n + 1 : (int) landing;
+                int edge = m == MAX_DRAW ? n + 1 : (int) landing;
                 compare(key, Math.max(n, edge - 1), wrong);
                 compare(key, edge, wrong);
                 compare(key, Math.min(JumpHash.MAX_BUCKETS, edge + 1), wrong);
@@ -153,7 +154,7 @@ class JumpHashTest {
 
     /** A key that jumps from bucket 0 to n - 1 and then draws m. */
     private static long keyOf(SplittableRandom random, int n, long m) {
-        long inverse = MULTIPLIER; // correct to 3 bits, and twice as many a step
+        long inverse = MULTIPLIER; // correct to 3 bits; each step doubles the precision
         for (int i = 0; i < 5; i++) {
             inverse *= 2 - MULTIPLIER * inverse;
         }

@@ -42,7 +42,7 @@ class JumpRuleTest {
     }
 
     @Test
-    void aChangeAtTheEndMovesTheLeast() {
+    void changeAtEndOfListMovesMinimum() {
         Placement before = jump(11);
         Placement after = before.plus(Listing.joining(Node.of("a"), before.topology()));
         for (Movement movement : List.of(Movement.of(before, after), Movement.of(after, before))) {

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Jump spreads keys over nodes as chance would, and moves what theory expects.
+ * Checks that jump distributes keys uniformly and moves the theoretically expected share.
  *
- * <p>The chance that any of these tests rejects perfect chance is {@value #ALPHA}, split evenly over all
- * {@value #TESTS} statistical tests of this class (Bonferroni). Inputs are fixed, so a verdict never changes by itself.
+ * <p>The overall false rejection rate is {@value #ALPHA}, split evenly over the {@value #TESTS} statistical tests in
+ * this class (Bonferroni). Inputs are fixed, so the results are deterministic.
  */
 class JumpSpreadTest {
 
@@ -28,7 +28,7 @@ class JumpSpreadTest {
     private static final int TESTS = 4 + 3;
     private static final int KEYS = 100_000;
 
-    private static void assertChance(double[] expected, long[] counts) {
+    private static void assertNotSignificant(double[] expected, long[] counts) {
         assertThat(new GTest().gTest(expected, counts)).isGreaterThan(ALPHA / TESTS);
     }
 
@@ -50,10 +50,10 @@ class JumpSpreadTest {
         }
         double[] even = new double[buckets];
         Arrays.fill(even, 1);
-        assertChance(even, counts);
+        assertNotSignificant(even, counts);
     }
 
-    /** The flows of keys against those of theory, and what stays as one more. */
+    /** Compares counted flows with expected flows, treating unmoved keys as one more category. */
     private static void assertMovesAsExpected(Placement before, Placement after) {
         Movement movement = Movement.expected(before, after);
         List<Double> expected = new ArrayList<>(List.of(1 - movement.moved().toDouble()));
@@ -70,7 +70,7 @@ class JumpSpreadTest {
             assertThat(pair).as("%s to %s is expected", from, to).isNotNegative();
             counts[pair]++;
         }
-        assertChance(expected.stream().mapToDouble(each -> each).toArray(), counts);
+        assertNotSignificant(expected.stream().mapToDouble(each -> each).toArray(), counts);
     }
 
     @Test

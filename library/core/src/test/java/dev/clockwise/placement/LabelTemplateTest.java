@@ -53,7 +53,7 @@ class LabelTemplateTest {
         assertThat(HexFormat.of().formatHex(label("{id}{i:le32}", "a", index))).isEqualTo(hex);
     }
 
-    /** Two labels of the native ring are equal only where id and number are. */
+    /** Two native labels are equal only if both the ID and the index are equal. */
     @Test
     void nativeLabelsAreInjective() {
         Property.check("native labels are injective", 500, random -> {
@@ -68,7 +68,7 @@ class LabelTemplateTest {
     }
 
     @Test
-    void oneWriterWritesManyLabels() {
+    void writerIsReusable() {
         int[] indexes = {100_000, 7, Integer.MAX_VALUE, 10, 0, 12};
         int slots = 3;
         LabelWriter writer = LabelTemplate.parse("{id}-{i}/{i:le32}{id}")
@@ -143,7 +143,7 @@ class LabelTemplateTest {
         assertThat(speller.display(Node.of("a:11211"), 7)).isEqualTo("a-7");
     }
 
-    /** Fingerprints cover the text, so it must not be that of other alternatives. */
+    /** Fingerprints hash the template text, so different alternatives must not have the same text. */
     @Test
     void alternativesMustHaveUnambiguousText() {
         assertThat(LabelTemplate.parse("{id} or {i}").alternatives()).containsExactly("{id} or {i}");

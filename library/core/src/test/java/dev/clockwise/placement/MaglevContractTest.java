@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
 
-/** Maglev keeps every promise but that of moving the minimum, and says what it moves beyond it. */
+/** Runs the contract tests for Maglev, which does not guarantee minimal movement but reports the excess. */
 class MaglevContractTest {
 
     abstract static class Contract extends PlacementContract {

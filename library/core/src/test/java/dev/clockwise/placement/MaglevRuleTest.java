@@ -34,8 +34,9 @@ class MaglevRuleTest {
     }
 
     /**
-     * Of 7 entries a prefers 1 0 6 5 4 3 2, b 4 1 5 2 6 3 0 and c 0 6 5 4 3 2 1; b takes a turn in every second round.
-     * Turns: a 1, c 0; a 6 (0 is taken), b 4, c 5 (6 is); a 3 (5 and 4 are), c 2 (4 and 3 are).
+     * With 7 entries, the permutations are a: 1 0 6 5 4 3 2, b: 4 1 5 2 6 3 0, and c: 0 6 5 4 3 2 1. Node b has a turn
+     * in every second round. Round 1: a takes 1, c takes 0. Round 2: a takes 6, b takes 4, c takes 5. Round 3: a takes
+     * 3, c takes 2.
      */
     @Test
     void matchesHandComputedTable() {
@@ -106,7 +107,7 @@ class MaglevRuleTest {
     }
 
     @Test
-    void theGreatestTableIsTheLastPrimeBefore2To22() {
+    void maxTableSizeIsLargestPrimeBelow2To22() {
         assertThat(IntStream.range(2, 2_048).noneMatch(divisor -> MaglevRule.MAX_TABLE % divisor == 0))
                 .isTrue();
         for (int table = MaglevRule.MAX_TABLE + 1; table < 1 << 22; table++) {
@@ -150,7 +151,7 @@ class MaglevRuleTest {
         assertThat(Placement.of(many.minus("n1").minus("n2")).footprint()).isEqualTo(new Footprint(65_539, 131_096));
     }
 
-    /** The greatest weight takes a turn in every round, the least one in the thousand-millionth. */
+    /** The heaviest node has a turn in every round, while the lightest would have its first in round 10^9. */
     @Test
     void aNodeOfTinyWeightOwnsNothingAndComesLastInLists() {
         Placement maglev = maglev(
@@ -196,7 +197,7 @@ class MaglevRuleTest {
     }
 
     @Test
-    void theOnlyNodeIsExplainedByItsEntry() {
+    void explanationForSingleNodeNamesItsEntry() {
         Placement maglev = maglev(7, Node.of("a"));
         assertThat(maglev.explainAt(Position.of(10), 2).walk())
                 .extracting(step -> step.name() + ": " + step.node().id())

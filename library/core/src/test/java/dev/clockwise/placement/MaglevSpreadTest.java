@@ -17,13 +17,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How even maglev is, and what its changes move needlessly, over many sets of ids. */
+/** Measures the balance and needless movement of Maglev over many sets of IDs. */
 @Tag("long")
 class MaglevSpreadTest {
 
     private static final int SEEDS = 200;
 
-    /** Random ids, and for each seed one of them that changes. */
+    /** Nodes with random IDs, and the node that the test changes. */
     private record Sample(List<Node> nodes, Node changing) {
         static Sample of(int seed, int count) {
             SplittableRandom random = new SplittableRandom(seed);
@@ -42,12 +42,12 @@ class MaglevSpreadTest {
         }
     }
 
-    /** Ten nodes of one weight, for each seed. */
-    private static final List<Sample> TEN =
+    /** Ten nodes of equal weight for each seed. */
+    private static final List<Sample> TEN_NODE_SAMPLES =
             IntStream.range(0, SEEDS).mapToObj(seed -> Sample.of(seed, 10)).toList();
 
-    private static final List<Placement> PLACED =
-            TEN.stream().map(Sample::placement).toList();
+    private static final List<Placement> PLACEMENTS =
+            TEN_NODE_SAMPLES.stream().map(Sample::placement).toList();
 
     private static int[] entries(Placement placement) {
         ResidueTable table = (ResidueTable) placement.ownership();
@@ -58,10 +58,10 @@ class MaglevSpreadTest {
         return entries;
     }
 
-    /** Equal weights take turns, so entries differ by one at most; the greatest share follows, whatever the ids. */
+    /** Nodes of equal weight take turns, so their entry counts differ by at most one, regardless of the IDs. */
     @Test
     void equalWeightsDifferByOneEntry() {
-        PLACED.forEach(MaglevSpreadTest::assertEven);
+        PLACEMENTS.forEach(MaglevSpreadTest::assertEven);
         for (int seed = 0; seed < 20; seed++) {
             assertEven(Sample.of(seed, 2 + seed * seed).placement());
         }
@@ -75,8 +75,8 @@ class MaglevSpreadTest {
     }
 
     /**
-     * T rounds give a node of weight w between ⌊(T − 1)·w/W⌋ and ⌊T·w/W⌋ entries. They sum to 65,537, so that (T −
-     * 1)·S/W − n is less than that, and T·S/W not, S being the sum of the n weights and W the greatest.
+     * Let S be the sum of the n weights and W the largest. After T rounds, a node of weight w has between ⌊(T − 1)·w/W⌋
+     * and ⌊T·w/W⌋ entries. The entries total 65,537, which is therefore above (T − 1)·S/W − n and at most T·S/W.
      */
     @Test
     void weightsAreMetToWithinAFewEntries() {
@@ -100,10 +100,10 @@ class MaglevSpreadTest {
         }
     }
 
-    /** The share that changes move needlessly, by seed, sorted. */
+    /** Returns the needlessly moved share for each seed, sorted. */
     private static double[] needless(Function<Sample, Topology> change) {
         return IntStream.range(0, SEEDS)
-                .mapToDouble(seed -> needless(PLACED.get(seed), change.apply(TEN.get(seed))))
+                .mapToDouble(seed -> needless(PLACEMENTS.get(seed), change.apply(TEN_NODE_SAMPLES.get(seed))))
                 .sorted()
                 .toArray();
     }
@@ -118,10 +118,11 @@ class MaglevSpreadTest {
     }
 
     /**
-     * The mean lies within four standard errors of that of 2,000 other seeds, which chance misses once in 10,000 times.
+     * Asserts that the mean is within four standard errors of a reference measured on 2,000 other seeds. The false
+     * failure rate is about 1 in 10,000.
      *
-     * @param mean that of the other seeds
-     * @param deviation the standard deviation of one seed among them
+     * @param mean the reference mean
+     * @param deviation the reference standard deviation for a single seed
      */
     private static void assertMean(double[] needless, double mean, double deviation) {
         double error = deviation / Math.sqrt(SEEDS);

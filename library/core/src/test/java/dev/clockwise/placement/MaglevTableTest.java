@@ -36,7 +36,7 @@ class MaglevTableTest {
      * … Turns: B1 0; B0 3, B1 2; B1 4; B0 1 (0 and 4 are taken), B1 6; B1 5 (1 and 3 are taken).
      */
     @Test
-    void twiceTheWeightTwiceTheTurns() {
+    void doubleWeightGetsTwiceAsManyTurns() {
         assertThat(table(new int[] {3, 0}, new int[] {4, 2}, 1, 2)).containsExactly(1, 0, 1, 0, 1, 1, 1);
     }
 
@@ -100,7 +100,7 @@ class MaglevTableTest {
                 .toArray();
     }
 
-    /** By rounds t, as many turns as ⌊t·w/greatest⌋. */
+    /** After t rounds, a node of weight w has had ⌊t·w/greatest⌋ turns. */
     @Test
     void turnCountsFollowWeights() {
         Property.check("turns are as many as weights allow", 100, random -> {
@@ -109,16 +109,16 @@ class MaglevTableTest {
             BigInteger greatest =
                     BigInteger.valueOf(Arrays.stream(weights).max().orElseThrow());
             WeightedRoundRobin turns = new WeightedRoundRobin(weights, 200);
-            int asked = 0;
-            for (int round = 1; asked < 200; round++) {
-                for (int node = 0; node < nodes && asked < 200; node++) {
+            int turnsTaken = 0;
+            for (int round = 1; turnsTaken < 200; round++) {
+                for (int node = 0; node < nodes && turnsTaken < 200; node++) {
                     BigInteger weight = BigInteger.valueOf(weights[node]);
                     BigInteger due = weight.multiply(BigInteger.valueOf(round)).divide(greatest);
                     BigInteger had =
                             weight.multiply(BigInteger.valueOf(round - 1L)).divide(greatest);
                     for (long turn = due.subtract(had).longValueExact(); turn > 0; turn--) {
                         assertThat(turns.next()).isEqualTo(node);
-                        asked++;
+                        turnsTaken++;
                     }
                 }
             }

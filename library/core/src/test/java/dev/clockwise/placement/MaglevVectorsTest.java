@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The specification of maglev and its vectors, which other languages follow, against this implementation. */
+/** Checks this implementation against the Maglev specification and its published test vectors. */
 class MaglevVectorsTest {
 
     private static final Vectors VECTORS = Vectors.of("maglev-v1");
@@ -92,7 +92,7 @@ class MaglevVectorsTest {
         }
     }
 
-    /** Each row of the worked example in the text is the first table of the vectors. */
+    /** The worked example in the specification must match the first table in the vectors. */
     @Test
     void workedExampleMatchesVectors() {
         Object vector = VECTORS.list("tables").findFirst().orElseThrow();

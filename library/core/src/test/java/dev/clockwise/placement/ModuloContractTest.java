@@ -11,7 +11,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
 
-/** Modulo keeps every promise but that of moving little, and says what it moves. */
+/** Runs the contract tests for modulo, which does not guarantee minimal movement but reports the excess. */
 class ModuloContractTest {
 
     abstract static class Contract extends PlacementContract {
@@ -26,7 +26,7 @@ class ModuloContractTest {
             return rule;
         }
 
-        /** Of small whole weights, so that residues repeat soon enough for movement to be exact. */
+        /** Small integer weights keep the period short enough to compute exact movement. */
         @Override
         public Topologies topologies() {
             return Topologies.of(rule).withWholeWeights(5);

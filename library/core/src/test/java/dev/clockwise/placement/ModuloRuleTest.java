@@ -114,7 +114,8 @@ class ModuloRuleTest {
         for (int i = 0; i < nodes.length; i++) {
             nodes[i] = Node.of("n" + i).withWeight("999999999.99999999" + (i % 2 == 0 ? 9 : 7));
         }
-        // Ten of them in the order of ids, n0, n1, n10, n2 to n8, of which n1, n3, n5 and n7 are 2 short.
+        // The sum overflows at the tenth node in ID order (n0, n1, n10, n2 to n8). The scaled weights of n1, n3, n5 and
+        // n7 are each 2 less than the others.
         BigInteger sum = new BigInteger("9999999999999999990").subtract(BigInteger.valueOf(8));
         assertThat(sum.bitLength()).isGreaterThan(63);
         assertThatIllegalArgumentException()

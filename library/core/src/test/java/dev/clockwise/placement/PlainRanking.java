@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * An oracle: a plain account of how nodes are ranked for a number, by the JDK's random numbers, big integers and a full
- * sort. It shares nothing with the main code but {@link Node} and the hash of ids.
+ * A reference rendezvous ranking that uses the JDK's random numbers, BigInteger and a full sort. It shares only
+ * {@link Node} and the ID hash with the production code.
  */
 public final class PlainRanking {
 
@@ -26,7 +26,7 @@ public final class PlainRanking {
         return new BigInteger(Long.toUnsignedString(bits));
     }
 
-    /** -log2(x / 2^64) by squaring in big integers, each cut to 64 bits. */
+    /** Computes -log2(x / 2^64) by repeated squaring, truncating to 64 bits at each step. */
     static BigInteger negatedLog(BigInteger x) {
         int zeros = 64 - x.bitLength();
         BigInteger mantissa = x.shiftLeft(zeros);

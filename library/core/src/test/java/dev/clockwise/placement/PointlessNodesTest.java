@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nodes so light that other systems' arithmetic gives them no point. */
+/** Tests nodes whose weight is so low that other systems' rounding gives them no points. */
 class PointlessNodesTest {
 
     private static final Node LIGHT = Node.of("a").withWeight("0.01");

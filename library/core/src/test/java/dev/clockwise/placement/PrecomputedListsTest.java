@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Lists that are kept are those that are worked out. */
+/** Checks that precomputed preference lists equal those computed on demand. */
 class PrecomputedListsTest {
 
     private static final int COPIES = 3;
@@ -44,31 +44,31 @@ class PrecomputedListsTest {
     @MethodSource("rules")
     void precomputedListsEqualComputedLists(PlacementRule rule) {
         Placement plain = Placement.of(Topology.of(rule, NODES));
-        Placement kept = plain.withLists(COPIES);
+        Placement precomputed = plain.withLists(COPIES);
         int cells = ((Partition) plain.ownership()).cells();
-        assertThat(kept.footprint().bytes())
+        assertThat(precomputed.footprint().bytes())
                 .isEqualTo(plain.footprint().bytes() + Footprint.array(2L * COPIES * cells, 1));
-        requireSame(plain, kept);
-        requireSame(plain.minus("n3"), kept.minus("n3"));
-        requireSame(plain, kept.withLists(2).withLists(COPIES));
+        assertSameLists(plain, precomputed);
+        assertSameLists(plain.minus("n3"), precomputed.minus("n3"));
+        assertSameLists(plain, precomputed.withLists(2).withLists(COPIES));
     }
 
-    private static void requireSame(Placement plain, Placement kept) {
+    private static void assertSameLists(Placement plain, Placement precomputed) {
         for (int i = 0; i < 2_000; i++) {
             String key = "user:" + i;
             long hash = i * 0x9e3779b97f4a7c15L;
-            assertThat(kept.owner(key)).isEqualTo(plain.owner(key));
-            assertThat(kept.ownerAt(hash)).isEqualTo(plain.ownerAt(hash));
+            assertThat(precomputed.owner(key)).isEqualTo(plain.owner(key));
+            assertThat(precomputed.ownerAt(hash)).isEqualTo(plain.ownerAt(hash));
             for (int copies = 1; copies <= COPIES + 1; copies++) {
                 Node[] expected = new Node[copies];
                 Node[] into = new Node[copies];
-                assertThat(kept.owners(key, copies)).isEqualTo(plain.owners(key, copies));
-                assertThat(kept.owners(key, into)).isEqualTo(plain.owners(key, expected));
+                assertThat(precomputed.owners(key, copies)).isEqualTo(plain.owners(key, copies));
+                assertThat(precomputed.owners(key, into)).isEqualTo(plain.owners(key, expected));
                 assertThat(into).isEqualTo(expected);
-                assertThat(kept.ownersAt(hash, into)).isEqualTo(plain.ownersAt(hash, expected));
+                assertThat(precomputed.ownersAt(hash, into)).isEqualTo(plain.ownersAt(hash, expected));
                 assertThat(into).isEqualTo(expected);
                 Position position = Position.of(i * 7L);
-                assertThat(kept.ownersAt(position, copies)).isEqualTo(plain.ownersAt(position, copies));
+                assertThat(precomputed.ownersAt(position, copies)).isEqualTo(plain.ownersAt(position, copies));
             }
         }
     }

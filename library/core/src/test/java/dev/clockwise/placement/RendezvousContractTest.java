@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
 
-/** Rendezvous keeps every promise about keys, and knows its shares by expectation only. */
+/** Runs the contract tests for rendezvous, whose shares are expected values rather than exact. */
 class RendezvousContractTest {
 
     abstract static class Contract extends PlacementContract {

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The ranking of nodes against a plain account of the rule: JDK random numbers, big integers, a full sort. */
+/** Compares the node ranking with the reference implementation, {@link PlainRanking}. */
 class RendezvousScoresTest {
 
     private static ActiveNodes members(SplittableRandom random, boolean weighted) {
@@ -91,7 +91,7 @@ class RendezvousScoresTest {
     }
 
     @Test
-    void aGreaterNumberNeverHasAGreaterNegatedLogarithm() {
+    void negatedLogarithmIsNonIncreasing() {
         Property.check("logarithms are monotone", 400, random -> {
             long x = (random.nextLong() >>> random.nextInt(63)) | 1;
             long step = 1 + random.nextInt(3) * 2L;

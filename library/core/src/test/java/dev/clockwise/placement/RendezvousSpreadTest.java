@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Draws spread slots and positions over nodes as chance would, by weight.
+ * Checks that rendezvous distributes slots and positions randomly, in proportion to weight.
  *
- * <p>The chance that any of these tests rejects perfect chance is {@value #ALPHA}, split evenly over all
- * {@value #TESTS} statistical tests of this class (Bonferroni). Inputs are fixed, so a verdict never changes by itself.
+ * <p>The overall false rejection rate is {@value #ALPHA}, split evenly over the {@value #TESTS} statistical tests in
+ * this class (Bonferroni). Inputs are fixed, so the results are deterministic.
  */
 @Tag("long")
 class RendezvousSpreadTest {
@@ -33,7 +33,7 @@ class RendezvousSpreadTest {
     private static final int SEEDS = 200;
     private static final List<String> WEIGHTS = List.of("1", "2", "0.5", "0.125", "3.000000001", "1.1");
 
-    private static void assertChance(double probability) {
+    private static void assertNotSignificant(double probability) {
         assertThat(probability).isGreaterThan(ALPHA / TESTS);
     }
 
@@ -54,7 +54,7 @@ class RendezvousSpreadTest {
         return Placement.of(Topology.of(SlotsRule.ofBits(bits), nodes));
     }
 
-    /** The probability of counts as far from what weights ask for as these. */
+    /** Returns the p-value of a G-test of the counts against the weights. */
     private static double gTest(Placement placement, long[] counts) {
         double[] expected = Balance.of(placement).nodes().stream()
                 .mapToDouble(each -> each.ideal().toDouble())
@@ -71,9 +71,9 @@ class RendezvousSpreadTest {
         return counts;
     }
 
-    /** Over seeds, probabilities of chance are spread evenly; a pattern in the draws would crowd them at either end. */
+    /** Asserts that p-values are uniform across seeds. Biased scores would cluster them near 0 or 1. */
     private static void assertUniform(double[] probabilities) {
-        assertChance(
+        assertNotSignificant(
                 new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new UniformRealDistribution(0, 1), probabilities));
     }
 
@@ -114,16 +114,16 @@ class RendezvousSpreadTest {
         assertUniform(IntStream.range(0, SEEDS)
                 .mapToDouble(seed -> {
                     Partition slots = (Partition) slots(14, nodes(seed, 6)).ownership();
-                    long[] heirs = new long[5];
+                    long[] successors = new long[5];
                     for (int slot = 0; slot < slots.cells(); slot++) {
                         if (slots.ownerNumber(slot) == 0) {
                             Node second = slots.owners(slot, 2).get(1);
-                            heirs[slots.nodes().indexOf(second) - 1]++;
+                            successors[slots.nodes().indexOf(second) - 1]++;
                         }
                     }
                     double[] even = new double[5];
                     Arrays.fill(even, 1);
-                    return new GTest().gTest(even, heirs);
+                    return new GTest().gTest(even, successors);
                 })
                 .toArray());
     }
@@ -146,7 +146,7 @@ class RendezvousSpreadTest {
         long heavy = IntStream.range(0, 10_000)
                 .filter(i -> placement.owner("key-" + i).id().equals("heavy"))
                 .count();
-        assertChance(new GTest().gTest(new double[] {1, 1}, new long[] {heavy, 10_000 - heavy}));
+        assertNotSignificant(new GTest().gTest(new double[] {1, 1}, new long[] {heavy, 10_000 - heavy}));
     }
 
     private static long[] keyCounts(Placement placement, int keys) {
@@ -158,7 +158,7 @@ class RendezvousSpreadTest {
         return counts;
     }
 
-    /** Ten nodes in 128 KB: at most 1.02 on average over seeds; no slot moves but to the joiner. */
+    /** With a 128 KB table, max/mean averages at most 1.02 across seeds, and slots move only to a new node. */
     @Test
     @Tag("exhaustive")
     void tenNodesAreBalancedOver65536Slots() {
@@ -172,9 +172,9 @@ class RendezvousSpreadTest {
         assertThat(Arrays.stream(most).max().orElseThrow()).isLessThan(1.06);
     }
 
-    /** A capacity is never passed by more than the rounding of one slot, and moves a little more than the least. */
+    /** The capacity is rounded up to a whole slot. */
     @Test
-    void capacityHoldsAndCostsLittle() {
+    void capacityIsRespectedWithLittleExtraMovement() {
         SlotsRule rule = SlotsRule.ofBits(16).withCapacity(new BigDecimal("1.02"));
         double excess = 0;
         for (int seed = 0; seed < 20; seed++) {

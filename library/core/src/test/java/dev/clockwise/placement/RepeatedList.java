@@ -9,12 +9,11 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/** An oracle for modulo: the list in which each node stands as often as its weight asks, looked up by remainder. */
+/** A reference modulo placement: a list that repeats each node in proportion to its weight, indexed by remainder. */
 public final class RepeatedList {
 
     private final List<Node> list = new ArrayList<>();
 
-    /** The list of these nodes. */
     public RepeatedList(Collection<Node> nodes) {
         List<Node> active = nodes.stream()
                 .filter(node -> node.weight().signum() > 0)
@@ -37,7 +36,6 @@ public final class RepeatedList {
         }
     }
 
-    /** How long the list is. */
     public int size() {
         return list.size();
     }

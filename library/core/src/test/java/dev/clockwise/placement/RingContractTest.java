@@ -5,7 +5,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Topologies;
 import org.junit.jupiter.api.Nested;
 
-/** Rings of every make keep every promise. */
+/** Runs the contract tests for each kind of ring. */
 class RingContractTest {
 
     abstract static class Contract extends PlacementContract {

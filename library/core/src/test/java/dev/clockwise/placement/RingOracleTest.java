@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rings of every make answer what a scan of all points answers. */
+/** Compares lookups on each kind of ring with a linear scan of all points. */
 @Tag("long")
 class RingOracleTest {
 
@@ -45,7 +45,7 @@ class RingOracleTest {
         });
     }
 
-    /** Every position of the small spaces, so every boundary and every tie. */
+    /** Enumerating the space covers every boundary and every tie. */
     @ParameterizedTest
     @EnumSource(
             names = {
@@ -92,12 +92,12 @@ class RingOracleTest {
         assertThat(Placement.of(topology).footprint().points()).isEqualTo(points);
     }
 
-    /** Small enough to scan again and again; each twelfth larger. */
+    /** Returns a topology that is small enough to scan repeatedly. One in twelve may be larger. */
     private static Topology topology(SampleRing ring, SplittableRandom random) {
-        int most = random.nextInt(12) == 0 ? 4_000 : 700;
+        int maxPoints = random.nextInt(12) == 0 ? 4_000 : 700;
         while (true) {
             Topology topology = ring.topologies().next(random);
-            if (ring.rule.footprint(topology).points() <= most) {
+            if (ring.rule.footprint(topology).points() <= maxPoints) {
                 return topology;
             }
         }

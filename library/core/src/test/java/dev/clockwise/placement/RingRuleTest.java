@@ -37,7 +37,7 @@ class RingRuleTest {
     }
 
     @Test
-    void pointsAndCapLeaveARingNative() {
+    void ringStaysNativeWithCustomPointCountOrLimit() {
         RingRule capped = RingRule.NATIVE.withMaxPoints(10);
         assertThat(capped.type()).isEqualTo("ring");
         assertThat(RingRule.ofPoints(40).type()).isEqualTo("ring");
@@ -76,7 +76,7 @@ class RingRuleTest {
     }
 
     @Test
-    void givenPointsThatStartSlicesAreARange() {
+    void explicitStartPointsHaveTypeRange() {
         assertThat(RingRule.RANGE.type()).isEqualTo("range");
         assertThat(RingRule.RANGE.canonical())
                 .containsExactly(
@@ -100,10 +100,10 @@ class RingRuleTest {
     }
 
     /**
-     * Three slices; the leaver's passes to the neighbour below, and what lies below the lowest start is the highest's.
+     * A removed node's range goes to its lower neighbor. Positions below the lowest start belong to the highest range.
      */
     @Test
-    void aRangeIsSlicedFromEachStartOn() {
+    void eachRangeExtendsUpwardFromItsStart() {
         RingRule rule = RingRule.TOKENS.withSpace(Space.modulus(100)).withBoundary(Boundary.AT_OR_BEFORE);
         Placement slices = Placement.of(Topology.of(
                 rule,
@@ -210,7 +210,6 @@ class RingRuleTest {
         assertThat(rule.allOptions().get(4)).isEqualTo("max-points=5000");
     }
 
-    /** Labels are not used where points are given, so they make no difference there. */
     @Test
     void explicitPointsIgnoreLabelSettings() {
         assertThat(RingRule.NATIVE.withLabel("{id}/{i}").withGivenPoints()).isEqualTo(RingRule.TOKENS);
@@ -256,7 +255,7 @@ class RingRuleTest {
         }
 
         @Test
-        void wideSpacesHaveTwoWordsAPointAndNoIndex() {
+        void wideSpacesUseTwoWordsPerPointAndNoIndex() {
             RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
                     .withPoints(3)
                     .withMaxPoints(5);
@@ -271,7 +270,7 @@ class RingRuleTest {
             Topology topology = Topology.of(
                     rule, List.of(Node.of("a"), Node.of("b"), Node.of("c").withWeight(0)));
             assertThat(Placement.of(topology).footprint())
-                    .isEqualTo(new Footprint(8, array(9 * 8) + array(9 * 4) + array(42 * 4) + array(2 * 4)));
+                    .isEqualTo(new Footprint(8, arrayFootprint(9 * 8) + arrayFootprint(9 * 4) + arrayFootprint(42 * 4) + arrayFootprint(2 * 4)));
         }
 
         @Test
@@ -283,12 +282,11 @@ class RingRuleTest {
         }
     }
 
-    /** The bytes of an array of so many bytes: with its header, in words of eight. */
-    private static int array(int bytes) {
+    /** Returns the heap size of an array with this payload, including its header and 8-byte alignment. */
+    private static int arrayFootprint(int bytes) {
         return (16 + bytes + 7) / 8 * 8;
     }
 
-    /** One node of nearly all the weight beside one of nearly none. */
     @Test
     void handlesHugeAndTinyWeightTogether() {
         Node tiny = Node.of("tiny").withWeight("0.000000001");
@@ -297,7 +295,7 @@ class RingRuleTest {
         assertThat(ring.owners("user:42", 2)).hasSize(2);
         assertThat(ring.ownersAt(Position.of(0), 2)).contains(tiny);
         assertThat(Placement.ring(Node.of("huge").withWeight(6_000)).footprint())
-                .isEqualTo(new Footprint(0, array(8) + array(4) + array(4) + array(2 * 4)));
+                .isEqualTo(new Footprint(0, arrayFootprint(8) + arrayFootprint(4) + arrayFootprint(4) + arrayFootprint(2 * 4)));
     }
 
     @Nested

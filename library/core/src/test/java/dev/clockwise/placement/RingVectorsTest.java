@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The specification of the native ring and its vectors, which other languages follow, against this implementation. */
+/** Checks this implementation against the native ring specification and its published test vectors. */
 class RingVectorsTest {
 
     private static final Vectors VECTORS = Vectors.of("ring-v1");
@@ -71,7 +71,7 @@ class RingVectorsTest {
         return VECTORS.list("pointCounts");
     }
 
-    /** Beside a node of weight 1, because a node that is alone needs no points. */
+    /** Adds a second node of weight 1, because a single-node ring has no points. */
     @ParameterizedTest
     @MethodSource("pointCounts")
     void pointCountsMatchVectors(Object vector) {
@@ -154,7 +154,7 @@ class RingVectorsTest {
         });
     }
 
-    /** Each row of the worked example in the text is the first ring of the vectors. */
+    /** The worked example in the specification must match the first ring in the vectors. */
     @Test
     void workedExampleMatchesVectors() {
         Object vector = VECTORS.list("rings").findFirst().orElseThrow();

@@ -12,8 +12,8 @@ import dev.clockwise.placement.ScannedRing.Neighbour;
 import dev.clockwise.placement.ScannedRing.Sketch;
 import java.math.BigInteger;
 
-/** Rings of every make, each described twice: as a rule for the main code and as a sketch for the oracle. */
-@SuppressWarnings("ImmutableEnumChecker") // rules and sketches are immutable; the checker knows annotations only
+/** Ring variants, each defined twice: as a production rule, and as a sketch for the reference {@link ScannedRing}. */
+@SuppressWarnings("ImmutableEnumChecker") // rules and sketches are immutable, but not annotated as such
 public enum SampleRing {
     /** The native ring, version 1. */
     NATIVE(
@@ -28,13 +28,13 @@ public enum SampleRing {
                     false,
                     Neighbour.AT_OR_AFTER,
                     false)),
-    /** What many write for themselves: the first 4 bytes of MD5. */
+    /** A typical home-grown ring: the first 4 bytes of MD5. */
     MD5_32(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
                     .withLabel("{id}#{i}")
                     .withPoints(40),
             sketch(two(32), md5(0, 4, false), ScannedRing.text("", "#", "", 0), 1, 40, false, false)),
-    /** The ketama rule: 4 points a digest, little-endian. */
+    /** The ketama rule: 4 points per digest, little-endian. */
     KETAMA(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
                     .withLabel("{id}-{i}")
@@ -68,7 +68,7 @@ public enum SampleRing {
                     .withLabel("<{id}/{i}>")
                     .withPoints(3),
             sketch(BigInteger.valueOf(100), md5(0, 8, false), ScannedRing.text("<", "/", ">", 0), 1, 3, false, false)),
-    /** Every position is a point of someone, strictly after, the highest id first. */
+    /** Every position has a point. A key belongs to the point strictly after it, and the highest ID wins ties. */
     CROWDED(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.modulus(10)))
                     .withLabel("{i}{id}")
@@ -102,7 +102,7 @@ public enum SampleRing {
                     10,
                     false,
                     false)),
-    /** Points named by the nodes themselves, keys by another hash than labels would have. */
+    /** Explicit points, with a key hash that differs from the label hash. */
     GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
@@ -140,7 +140,7 @@ public enum SampleRing {
                     .withLabel("{id}-{i}")
                     .withPoints(5),
             sketch(BigInteger.valueOf(100), md5(0, 1, false), ScannedRing.text("", "-", "", 0), 1, 5, false, false)),
-    /** A sliced list: nodes name the starts of their slices. */
+    /** Each node lists the starts of its ranges. */
     RANGE(
             RingRule.RANGE,
             new Sketch(
@@ -153,7 +153,7 @@ public enum SampleRing {
                     true,
                     Neighbour.AT_OR_BEFORE,
                     false)),
-    /** The ring mirrored, on few positions, the highest id first. */
+    /** A descending ring in a small space. The highest ID wins ties. */
     DOWN_12(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(12)))
                     .withLabel("{id}{i}")
@@ -162,7 +162,7 @@ public enum SampleRing {
                     .withTie(Tie.HIGHEST_ID),
             sketch(two(12), md5(0, 4, false), ScannedRing.text("", "", "", 0), 1, 20, false, true)
                     .ownedFromBelow()),
-    /** Mirrored, with points that meet at both ends of the space. */
+    /** A descending ring with explicit points that collide at both ends of the space. */
     DOWN_GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
@@ -179,7 +179,7 @@ public enum SampleRing {
                     true,
                     Neighbour.AT_OR_BEFORE,
                     false)),
-    /** Mirrored, and every position is a point of someone. */
+    /** A descending ring with a point at every position. */
     DOWN_CROWDED(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.modulus(10)))
                     .withLabel("{i}{id}")
@@ -187,7 +187,7 @@ public enum SampleRing {
                     .withBoundary(Boundary.AT_OR_BEFORE),
             sketch(BigInteger.TEN, md5(0, 1, false), (id, number) -> Keys.bytes(number + id), 1, 4, false, false)
                     .ownedFromBelow()),
-    /** Mirrored, in two machine words. */
+    /** A descending ring with 128-bit positions. */
     DOWN_128(
             RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
                     .withLabel("{id}-{i}")
@@ -195,7 +195,7 @@ public enum SampleRing {
                     .withBoundary(Boundary.AT_OR_BEFORE),
             sketch(two(128), md5(0, 16, false), ScannedRing.text("", "-", "", 0), 1, 16, false, false)
                     .ownedFromBelow()),
-    /** The nearest point, on few positions, so that many meet; as HAProxy looks up. */
+    /** Nearest-point lookup, as in HAProxy, in a small space with many collisions. */
     NEAREST_12(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(12)))
                     .withLabel("{id}{i}")
@@ -204,7 +204,7 @@ public enum SampleRing {
                     .withTie(Tie.HIGHEST_ID),
             sketch(two(12), md5(0, 4, false), ScannedRing.text("", "", "", 0), 1, 20, false, true)
                     .owned(Neighbour.NEAREST)),
-    /** The nearest point, where every position is a point of someone. */
+    /** Nearest-point lookup with a point at every position. */
     NEAREST_CROWDED(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.modulus(10)))
                     .withLabel("{i}{id}")
@@ -212,7 +212,7 @@ public enum SampleRing {
                     .withBoundary(Boundary.NEAREST),
             sketch(BigInteger.TEN, md5(0, 1, false), (id, number) -> Keys.bytes(number + id), 1, 4, false, false)
                     .owned(Neighbour.NEAREST)),
-    /** The nearest of points that nodes name, which may all be one. */
+    /** Nearest-point lookup with explicit points, which may all coincide. */
     NEAREST_GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
@@ -220,7 +220,7 @@ public enum SampleRing {
                             PositionHash.of(HashFunction.SHA256, new DigestCut(28, 4, Order.BIG), Space.modulus(1_000)))
                     .withBoundary(Boundary.NEAREST),
             given(Neighbour.NEAREST)),
-    /** The nearest point in two machine words. */
+    /** Nearest-point lookup with 128-bit positions. */
     NEAREST_128(
             RingRule.of(PositionHash.of(HashFunction.MD5, Space.bits(128)))
                     .withLabel("{id}-{i}")
@@ -228,7 +228,7 @@ public enum SampleRing {
                     .withBoundary(Boundary.NEAREST),
             sketch(two(128), md5(0, 16, false), ScannedRing.text("", "-", "", 0), 1, 16, false, false)
                     .owned(Neighbour.NEAREST)),
-    /** What lies beyond the last point stays with it, on few positions. */
+    /** A small space without wraparound: positions after the last point belong to that point. */
     NO_WRAP_12(
             RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(12)))
                     .withLabel("{id}{i}")
@@ -236,7 +236,7 @@ public enum SampleRing {
                     .withBoundary(Boundary.AT_OR_AFTER_OR_LAST),
             sketch(two(12), md5(0, 4, false), ScannedRing.text("", "", "", 0), 1, 20, false, false)
                     .owned(Neighbour.AT_OR_AFTER_OR_LAST)),
-    /** The same with points that meet at both ends of the space. */
+    /** No wraparound, with explicit points that collide at both ends of the space. */
     NO_WRAP_GIVEN(
             RingRule.TOKENS
                     .withSpace(Space.modulus(1_000))
@@ -262,7 +262,7 @@ public enum SampleRing {
         return rule.spaceOfGivenPoints().map(topologies::withGivenPoints).orElse(topologies);
     }
 
-    /** Points that nodes name among 1,000 positions. */
+    /** Describes a ring of explicit points in a space of 1,000 positions. */
     private static Sketch given(Neighbour owner) {
         return new Sketch(
                 BigInteger.valueOf(1_000),

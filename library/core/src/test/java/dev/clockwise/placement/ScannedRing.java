@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An oracle: a ring looked up by scanning every point of every node, in integers of any size. It shares nothing with
- * the main code but {@link Node}.
+ * A reference ring that scans every point of every node, using BigInteger. It shares only {@link Node} with the
+ * production code.
  */
 public final class ScannedRing {
 
-    /** A hash function from bytes to a row of bytes. */
+    /** A hash function that returns a byte array. */
     public interface Digest {
         byte[] of(byte[] bytes);
     }
@@ -42,7 +42,7 @@ public final class ScannedRing {
         }
     }
 
-    /** How the label of a node's {@code number}th digest is spelled. */
+    /** Builds the label for a node's {@code number}th digest. */
     public interface Label {
         byte[] of(String id, int number);
     }
@@ -68,12 +68,12 @@ public final class ScannedRing {
             Neighbour owner,
             boolean highestId) {
 
-        /** The same ring mirrored. */
+        /** Returns a copy in which a position belongs to the point below it. */
         Sketch ownedFromBelow() {
             return owned(Neighbour.AT_OR_BEFORE);
         }
 
-        /** The same points with other owners. */
+        /** Returns a copy with a different ownership rule. */
         Sketch owned(Neighbour by) {
             return new Sketch(size, keys, points, label, perLabel, perWeight, given, by, highestId);
         }
@@ -86,7 +86,6 @@ public final class ScannedRing {
     private final Sketch sketch;
     private final List<Point> points = new ArrayList<>();
 
-    /** The ring of these nodes. */
     public ScannedRing(Sketch sketch, Collection<Node> nodes) {
         this.sketch = sketch;
         for (Node node : nodes) {
@@ -110,12 +109,11 @@ public final class ScannedRing {
         }
     }
 
-    /** How many points there are. */
+    /** Returns the number of points. */
     public int count() {
         return points.size();
     }
 
-    /** Where a key lies. */
     public BigInteger position(byte[] key) {
         return sketch.keys.number(key, 0).mod(sketch.size);
     }
@@ -126,7 +124,7 @@ public final class ScannedRing {
         return walk.isEmpty() ? Node.NONE : walk.get(0).node;
     }
 
-    /** Every point in the order in which it is met from a position. */
+    /** Returns all points in the order that a lookup from this position visits them. */
     private List<Point> walk(BigInteger position) {
         if (points.isEmpty()) {
             return points;
@@ -142,7 +140,7 @@ public final class ScannedRing {
         return points.stream().sorted(order(position)).toList();
     }
 
-    /** From the nearer of the two points around a position upwards. */
+    /** Walks upward, starting at the nearer of the two points around the position. */
     private List<Point> nearest(List<Point> ring, int firstAbove, BigInteger position) {
         int next = firstAbove % ring.size();
         int before = (next + ring.size() - 1) % ring.size();
@@ -151,7 +149,7 @@ public final class ScannedRing {
         return from(ring, down.compareTo(up) <= 0 ? before : next);
     }
 
-    /** From the point above upwards; where none is above, from the first of those of the last position. */
+    /** Walks upward from the next point or, if there is none, from the first point at the highest position. */
     private static List<Point> orLast(List<Point> ring, int firstAbove) {
         int start = firstAbove;
         if (start == ring.size()) {
@@ -169,16 +167,16 @@ public final class ScannedRing {
         return walk;
     }
 
-    /** The preference list: every node in the order in which its first point comes, by its rank within its zone. */
+    /** Returns the preference list: nodes sorted by rank within their zone, then by first appearance in the walk. */
     public List<Node> owners(BigInteger position, int copies) {
-        List<Node> met = walk(position).stream().map(Point::node).distinct().toList();
+        List<Node> visited = walk(position).stream().map(Point::node).distinct().toList();
         Map<String, Integer> inZone = new HashMap<>();
         Map<Node, Integer> ranks = new HashMap<>();
-        for (Node node : met) {
+        for (Node node : visited) {
             String zone = node.zone();
             ranks.put(node, zone == null ? 1 : inZone.merge(zone, 1, Integer::sum));
         }
-        return met.stream()
+        return visited.stream()
                 .sorted(Comparator.comparing(ranks::get))
                 .limit(copies)
                 .toList();

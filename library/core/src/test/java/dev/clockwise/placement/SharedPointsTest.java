@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that a point shared by several nodes has one owner, and passes to the next when that node is removed. */
 class SharedPointsTest {
 
-    /** All but the nearest, where two nodes own what lies on the two sides of a point that they share. */
-    private static final Set<Boundary> ONE_OWNER_A_POINT = EnumSet.complementOf(EnumSet.of(Boundary.NEAREST));
+    /** Excludes nearest-point lookup, where the two sides of a shared point have different owners. */
+    private static final Set<Boundary> SINGLE_OWNER_BOUNDARIES = EnumSet.complementOf(EnumSet.of(Boundary.NEAREST));
 
     private static RingRule rule(Boundary boundary, Tie tie) {
         return RingRule.TOKENS
@@ -49,17 +49,17 @@ class SharedPointsTest {
 
     @ParameterizedTest
     @EnumSource
-    void theLowestIdOwnsAndTheNextInherits(Boundary boundary) {
-        assertHeirs(boundary, Tie.LOWEST_ID, List.of("a", "b", "c"));
+    void lowestIdWinsTieAndNextTakesOver(Boundary boundary) {
+        assertTakeoverOrder(boundary, Tie.LOWEST_ID, List.of("a", "b", "c"));
     }
 
     @ParameterizedTest
     @EnumSource
-    void theHighestIdOwnsAndTheNextInherits(Boundary boundary) {
-        assertHeirs(boundary, Tie.HIGHEST_ID, List.of("c", "b", "a"));
+    void highestIdWinsTieAndNextTakesOver(Boundary boundary) {
+        assertTakeoverOrder(boundary, Tie.HIGHEST_ID, List.of("c", "b", "a"));
     }
 
-    private static void assertHeirs(Boundary boundary, Tie tie, List<String> order) {
+    private static void assertTakeoverOrder(Boundary boundary, Tie tie, List<String> order) {
         long at = boundary == Boundary.STRICTLY_AFTER ? 49 : 50;
         Placement ring = ring(boundary, tie, node("b", 50), node("c", 50), node("a", 50), node("d", 10, 90));
         for (int left = 0; left < order.size(); left++) {
@@ -82,8 +82,8 @@ class SharedPointsTest {
     }
 
     @Test
-    void theLosersAreCountedAndNamed() {
-        for (Boundary boundary : ONE_OWNER_A_POINT) {
+    void tieLosersAreCountedAndNamed() {
+        for (Boundary boundary : SINGLE_OWNER_BOUNDARIES) {
             Placement ring = ring(
                     boundary,
                     Tie.LOWEST_ID,
@@ -101,10 +101,10 @@ class SharedPointsTest {
         assertThat(((RingArcs) Placement.ring("a").ownership()).losers()).isZero();
     }
 
-    /** A node that owns no position still holds copies, and is known to every list that is long enough. */
+    /** A node that owns no position still stores copies, so it appears in every list that is long enough. */
     @Test
     void aNodeThatLosesEveryTieIsInEveryList() {
-        for (Boundary boundary : ONE_OWNER_A_POINT) {
+        for (Boundary boundary : SINGLE_OWNER_BOUNDARIES) {
             for (long shared : new long[] {0, 1, 50, 98, 99}) {
                 Placement ring = ring(boundary, Tie.LOWEST_ID, node("a", shared), node("b", shared));
                 assertThat(Balance.of(ring).nodes())
@@ -119,9 +119,9 @@ class SharedPointsTest {
         }
     }
 
-    /** Were losers met only when the winner leaves, b and d would both come in when a does. */
+    /** If lookups skipped the losers of ties, removing a would add both b and d to the list. */
     @Test
-    void losingTheWinnerOfTwoTiesLetsInOneNode() {
+    void removingWinnerOfTwoTiesAddsOneNodeToList() {
         Placement ring = ring(
                 Boundary.AT_OR_AFTER,
                 Tie.LOWEST_ID,
@@ -137,7 +137,7 @@ class SharedPointsTest {
     }
 
     @Test
-    void anExplanationNamesTheLosersInTheirOrder() {
+    void explanationListsTieLosersInOrder() {
         Placement ring = ring(
                 Boundary.AT_OR_AFTER, Tie.HIGHEST_ID, node("a", 50), node("b", 50), node("c", 50, 60), node("d", 60));
         Explanation explanation = ring.explainAt(Position.of(50), 4);
@@ -167,7 +167,7 @@ class SharedPointsTest {
         assertThat(ring.ownersAt(Position.of(49), 4)).extracting(Node::id).containsExactly("c", "d", "a", "b");
     }
 
-    /** Walking from any position, every point of every node is met, in the order of points and ties. */
+    /** A walk from any position visits all points, sorted by position and then by the tie rule. */
     @ParameterizedTest
     @EnumSource
     void fullWalkVisitsEveryPoint(Boundary boundary) {
@@ -175,14 +175,14 @@ class SharedPointsTest {
             Tie tie = random.nextBoolean() ? Tie.LOWEST_ID : Tie.HIGHEST_ID;
             Placement ring = ring(boundary, tie, crowd(random));
             Position position = Position.of(random.nextInt(100));
-            List<Node> met = ring.ownersAt(position, 50);
-            assertThat(met).containsExactlyInAnyOrderElementsOf(ring.topology().nodes());
+            List<Node> visited = ring.ownersAt(position, 50);
+            assertThat(visited).containsExactlyInAnyOrderElementsOf(ring.topology().nodes());
             Explanation explanation = ring.explainAt(position, 50);
             assertThat(explanation.walk())
                     .extracting(step -> step.position() + " " + step.node().id())
                     .doesNotHaveDuplicates();
             assertThat(explanation.walk().stream().map(Explanation.Step::node).distinct())
-                    .containsExactlyElementsOf(met);
+                    .containsExactlyElementsOf(visited);
         });
     }
 
@@ -234,7 +234,7 @@ class SharedPointsTest {
     }
 
     @Test
-    void tiesAndBoundariesAreNamedAsDocumentsDo() {
+    void tieAndBoundaryNamesMatchDocumentFormat() {
         assertThat(Tie.values())
                 .extracting(Tie::toString)
                 .containsExactly("lowest-id", "highest-id", "first-listed", "last-listed", "by-position");

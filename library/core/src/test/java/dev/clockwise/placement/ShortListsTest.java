@@ -27,12 +27,12 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Lists that are selected or kept against the plain account: rank all nodes, then spread the zones. */
+/** Compares optimized and cached preference lists with a reference that ranks all nodes and then spreads the zones. */
 class ShortListsTest {
 
     private static final int[] COPIES = {0, 1, 2, 3, 4, 5, 10, 20, 64, 65, 100};
 
-    /** Equal or unequal weights; no zones, few or many, of unequal sizes, and some nodes outside them. */
+    /** Returns nodes with equal or unequal weights, in zero or more zones of unequal size. Some may have no zone. */
     private static List<Node> nodes(SplittableRandom random) {
         int zones = random.nextInt(3) == 0 ? 0 : 1 + random.nextInt(8);
         boolean weighted = random.nextBoolean();
@@ -59,15 +59,15 @@ class ShortListsTest {
                 .toList();
     }
 
-    private static List<Node> plainList(Placement placement, Node owner, long number) {
+    private static List<Node> referenceList(Placement placement, Node owner, long number) {
         List<Node> order = new ArrayList<>(PlainRanking.of(placement.topology().nodes(), number));
         order.remove(owner);
         order.add(0, owner);
         return spread(order);
     }
 
-    /** Asks for every length, from a random one on, so that any may be the first. */
-    private static void requireLists(Placement placement, long position, List<Node> whole, SplittableRandom random) {
+    /** Requests each list length, starting at a random one so that any length can be the first to be cached. */
+    private static void assertLists(Placement placement, long position, List<Node> whole, SplittableRandom random) {
         int first = random.nextInt(COPIES.length);
         for (int i = 0; i < COPIES.length; i++) {
             int copies = COPIES[(first + i) % COPIES.length];
@@ -81,10 +81,10 @@ class ShortListsTest {
         }
     }
 
-    private static void requireSlots(Placement placement, SplittableRandom random) {
+    private static void assertSlots(Placement placement, SplittableRandom random) {
         Slots slots = (Slots) placement.ownership();
         for (int slot = 0; slot < slots.cells(); slot++) {
-            requireLists(placement, slots.start(slot).low(), plainList(placement, slots.owner(slot), slot), random);
+            assertLists(placement, slots.start(slot).low(), referenceList(placement, slots.owner(slot), slot), random);
         }
     }
 
@@ -96,10 +96,10 @@ class ShortListsTest {
             Topology topology = Topology.of(rules.get(random.nextInt(rules.size())), nodes(random))
                     .withReplicas(new int[] {1, 2, 3, 5, Topology.MAX_REPLICAS}[random.nextInt(5)]);
             Placement placement = Placement.of(topology);
-            requireSlots(placement, random);
-            requireSlots(placement.minus("n1"), random);
-            requireSlots(placement.with(Node.of("n2").withZone("z0")), random);
-            requireSlots(placement.withLists(4), random);
+            assertSlots(placement, random);
+            assertSlots(placement.minus("n1"), random);
+            assertSlots(placement.with(Node.of("n2").withZone("z0")), random);
+            assertSlots(placement.withLists(4), random);
         });
     }
 
@@ -109,7 +109,7 @@ class ShortListsTest {
             List<Node> nodes = nodes(random);
             Placement placement = Placement.of(Topology.of(RendezvousRule.NATIVE, nodes));
             for (long position : random.longs(5).toArray()) {
-                requireLists(placement, position, spread(PlainRanking.of(nodes, position)), random);
+                assertLists(placement, position, spread(PlainRanking.of(nodes, position)), random);
             }
         });
     }
@@ -123,7 +123,7 @@ class ShortListsTest {
             Placement placement = Placement.of(Topology.of(JumpRule.NATIVE, listed));
             for (long position : random.longs(5).toArray()) {
                 Collections.rotate(listed, -listed.indexOf(placement.ownerAt(position)));
-                requireLists(placement, position, spread(listed), random);
+                assertLists(placement, position, spread(listed), random);
             }
         });
     }
@@ -134,7 +134,7 @@ class ShortListsTest {
         Topology topology = Topology.of(SlotsRule.ofBits(10), nodes(new SplittableRandom(1)));
         Placement plain = Placement.of(topology);
         List<List<Node>> expected = IntStream.range(0, 1 << 10)
-                .mapToObj(slot -> plainList(plain, ((Slots) plain.ownership()).owner(slot), slot)
+                .mapToObj(slot -> referenceList(plain, ((Slots) plain.ownership()).owner(slot), slot)
                         .subList(0, 3))
                 .toList();
         ExecutorService pool = Executors.newFixedThreadPool(threads);
@@ -168,8 +168,8 @@ class ShortListsTest {
         Topology large = Topology.of(SlotsRule.ofBits(20), nodes);
         assertThat(bytesOfLists(large, 10)).isEqualTo(Footprint.array(16 << 20, 1));
         Placement capped = Placement.of(large.withReplicas(10));
-        List<Node> last = plainList(capped, capped.ownerAt(-1L), (1 << 20) - 1);
-        requireLists(capped, -1L, last, new SplittableRandom(1));
+        List<Node> last = referenceList(capped, capped.ownerAt(-1L), (1 << 20) - 1);
+        assertLists(capped, -1L, last, new SplittableRandom(1));
     }
 
     private static long bytesOfLists(Topology topology, int replicas) {

@@ -10,7 +10,7 @@ import dev.clockwise.hash.PositionHash;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** A slot table keeps every promise, whatever part of it is claimed. */
+/** Runs the contract tests for fully and partly claimed slot tables. */
 @Tag("long")
 class SlotTableContractTest {
 

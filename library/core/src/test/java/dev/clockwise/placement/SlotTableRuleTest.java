@@ -33,8 +33,10 @@ class SlotTableRuleTest {
         return Topology.of(SlotTableRule.ofSlots(slots), List.of(nodes));
     }
 
-    /** The claimant first, if there is one, then all nodes as ranked; then by rank in their zones. */
-    private static List<Node> plainList(Topology topology, long slot) {
+    /**
+     * Lists the node that claims the slot, if any, then the others in rendezvous order, and sorts by rank within zone.
+     */
+    private static List<Node> referenceList(Topology topology, long slot) {
         List<Node> order = new ArrayList<>(PlainRanking.of(topology.nodes(), slot));
         for (Node node : List.copyOf(order)) {
             if (node.points().contains(Position.of(slot))) {
@@ -60,7 +62,7 @@ class SlotTableRuleTest {
             Topology topology = topologies.next(random);
             Placement placement = Placement.of(topology);
             for (int slot = 0; slot < rule.slots(); slot++) {
-                List<Node> list = plainList(topology, slot);
+                List<Node> list = referenceList(topology, slot);
                 int copies = random.nextInt(6);
                 assertThat(placement.ownerAt(slot)).isEqualTo(list.isEmpty() ? Node.NONE : list.get(0));
                 assertThat(placement.ownersAt(Position.of(slot), copies))
@@ -94,7 +96,7 @@ class SlotTableRuleTest {
     }
 
     @Test
-    void aSlotWhoseOwnerIsGoneFallsToTheSecondOfItsList() {
+    void slotOfRemovedOwnerGoesToSecondNodeInList() {
         Placement placement = Placement.of(table(
                 16, claiming("a", 0, 1, 2, 3, 4, 5), claiming("b", 6, 7, 8, 9, 10), claiming("c", 11, 12, 13, 14, 15)));
         Placement left = placement.minus("a");
@@ -102,9 +104,9 @@ class SlotTableRuleTest {
                 placement.with(placement.topology().node("a").orElseThrow().withWeight(0));
         for (int slot = 0; slot < 16; slot++) {
             List<Node> list = placement.ownersAt(Position.of(slot), 2);
-            Node heir = list.get(0).id().equals("a") ? list.get(1) : list.get(0);
-            assertThat(left.ownerAt(slot)).isEqualTo(heir);
-            assertThat(drained.ownerAt(slot)).isEqualTo(heir);
+            Node successor = list.get(0).id().equals("a") ? list.get(1) : list.get(0);
+            assertThat(left.ownerAt(slot)).isEqualTo(successor);
+            assertThat(drained.ownerAt(slot)).isEqualTo(successor);
         }
     }
 
@@ -169,7 +171,7 @@ class SlotTableRuleTest {
     }
 
     @Test
-    void twoTablesAreEqualWhenTheirKeyHashesAre() {
+    void tablesWithEqualKeyHashesAreEqual() {
         SlotTableRule rule = new SlotTableRule(PositionHash.REDIS_CLUSTER.withTag(null));
         assertThat(rule).isNotEqualTo(SlotTableRule.REDIS_CLUSTER).isNotEqualTo(SlotTableRule.ofSlots(16_384));
         assertThat(rule.canonical()).containsExactly("key-hash=crc16[0:2:big] mod 2^14");

@@ -11,7 +11,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
 
-/** Slots keep every promise; with a capacity they move more than the minimum, and say so. */
+/** Runs the contract tests for slots. With a capacity, movement is not minimal, and the excess must be reported. */
 class SlotsContractTest {
 
     abstract static class Contract extends PlacementContract {

@@ -57,11 +57,11 @@ class SlotsRuleTest {
             for (int step = 0; step < 5; step++) {
                 Topology next = changed(random, topologies, patched.topology());
                 patched = patched.changedTo(next);
-                Placement afresh = Placement.of(next);
+                Placement rebuilt = Placement.of(next);
                 assertThat(patched.topology()).isSameAs(next);
-                assertThat(owners(patched)).isEqualTo(owners(afresh));
-                assertThat(patched.footprint()).isEqualTo(afresh.footprint());
-                assertThat(patched.owners("user:42", 3)).isEqualTo(afresh.owners("user:42", 3));
+                assertThat(owners(patched)).isEqualTo(owners(rebuilt));
+                assertThat(patched.footprint()).isEqualTo(rebuilt.footprint());
+                assertThat(patched.owners("user:42", 3)).isEqualTo(rebuilt.owners("user:42", 3));
             }
         });
     }
@@ -87,7 +87,7 @@ class SlotsRuleTest {
         assertThat(slots.end(65_535).low()).isEqualTo(-1);
     }
 
-    /** With a capacity of 1 and as many slots as weights ask for, all shares are ideal. */
+    /** With a capacity of 1 and weights that divide the slots exactly, all shares are ideal. */
     @Test
     void capacityOneGivesBestPossibleBalance() {
         List<Node> nodes =
@@ -97,7 +97,7 @@ class SlotsRuleTest {
         assertThat(Balance.of(placement).minOverMean()).isEqualTo(Share.of(1, 1));
     }
 
-    /** Deferred acceptance is stable: no slot and node would both rather have each other. */
+    /** Deferred acceptance is stable: no slot and node both prefer each other to their current assignment. */
     @Test
     void capacityAssignmentIsAStableMatching() {
         Property.check("no slot and node would rather have each other", 40, random -> {
@@ -115,18 +115,18 @@ class SlotsRuleTest {
                         ? draw
                         : leastDraw[owner];
             }
-            List<String> envious = new ArrayList<>();
+            List<String> blockingPairs = new ArrayList<>();
             for (int slot = 0; slot < slots.cells(); slot++) {
                 for (int node = 0; node < nodes; node++) {
-                    boolean slotWould = scores.ranksBefore(slot, node, slots.ownerNumber(slot));
-                    boolean nodeWould = loads[node] < limit(rule, slots, node)
+                    boolean slotPrefersNode = scores.ranksBefore(slot, node, slots.ownerNumber(slot));
+                    boolean nodePrefersSlot = loads[node] < limit(rule, slots, node)
                             || Long.compareUnsigned(scores.draw(slot, node), leastDraw[node]) > 0;
-                    if (slotWould && nodeWould) {
-                        envious.add("slot " + slot + " and " + slots.nodes().get(node));
+                    if (slotPrefersNode && nodePrefersSlot) {
+                        blockingPairs.add("slot " + slot + " and " + slots.nodes().get(node));
                     }
                 }
             }
-            assertThat(envious).isEmpty();
+            assertThat(blockingPairs).isEmpty();
             for (int node = 0; node < nodes; node++) {
                 assertThat(loads[node]).isLessThanOrEqualTo((int) limit(rule, slots, node));
             }

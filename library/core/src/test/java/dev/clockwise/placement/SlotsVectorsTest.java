@@ -23,9 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The specification of rendezvous and slots and its vectors, which other languages follow, against this implementation.
- */
+/** Checks this implementation against the specification of rendezvous and slots and its published test vectors. */
 class SlotsVectorsTest {
 
     private static final Vectors VECTORS = Vectors.of("slots-v1");

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The vectors of a format, which other languages follow, and how their members are read. */
+/** Reads the published test vectors of a format. */
 record Vectors(Map<String, Object> members) {
 
-    /** Those of {@code docs/formats/NAME-vectors.json}. */
+    /** Loads {@code docs/formats/NAME-vectors.json}. */
     static Vectors of(String name) {
         return new Vectors(Json.object(ProjectFiles.read("docs/formats/" + name + "-vectors.json")));
     }

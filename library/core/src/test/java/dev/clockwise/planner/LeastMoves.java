@@ -12,11 +12,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * An oracle: the fewest pieces that can move so that each node and each zone has its part rounded down or up.
+ * Computes the minimum number of pieces (such as slots) that must move so that every node and zone has its ideal share,
+ * rounded down or up.
  *
- * <p>In a zone that is to have Q pieces, every node below its part rounded down must be filled up to it, and what Q has
- * beyond what the nodes may keep must come from elsewhere: the greater of the two sums. Which zones are rounded up is
- * tried by dynamic programming. {@link #tried} tries every assignment there is.
+ * <p>Within a zone, each node must first be filled to its rounded-down share. If the zone's total exceeds what its
+ * nodes can then keep, the remainder must also move in. Dynamic programming chooses which zones to round up.
+ * {@link #bruteForceCount} finds the same result by exhaustive search.
  */
 final class LeastMoves {
 
@@ -24,14 +25,14 @@ final class LeastMoves {
     private final Map<String, Integer> held;
     private final int pieces;
 
-    /** The change from what nodes hold now, by id, to the parts of {@code nodes}, all of positive weight. */
+    /** Takes the target nodes, all of positive weight, and the current piece counts by node ID. */
     LeastMoves(List<Node> nodes, Map<String, Integer> held, int pieces) {
         this.nodes = nodes;
         this.held = held;
         this.pieces = pieces;
     }
 
-    /** The nodes of each zone; one without a zone is alone. */
+    /** Groups the nodes by zone. A node without a zone forms its own group. */
     Collection<List<Node>> zones() {
         Map<String, List<Node>> zones = new LinkedHashMap<>();
         for (Node node : nodes) {
@@ -41,30 +42,30 @@ final class LeastMoves {
         return zones.values();
     }
 
-    /** The part of these nodes together, rounded down. */
-    int floor(List<Node> some) {
-        return divided(some)[0].intValueExact();
+    /** Returns the group's ideal number of pieces, rounded down. */
+    int floor(List<Node> group) {
+        return divided(group)[0].intValueExact();
     }
 
-    /** The part of these nodes together, rounded up. */
-    int ceiling(List<Node> some) {
-        return floor(some) + divided(some)[1].signum();
+    /** Returns the group's ideal number of pieces, rounded up. */
+    int ceiling(List<Node> group) {
+        return floor(group) + divided(group)[1].signum();
     }
 
-    private BigInteger[] divided(List<Node> some) {
-        return weight(some).multiply(BigInteger.valueOf(pieces)).divideAndRemainder(weight(nodes));
+    private BigInteger[] divided(List<Node> group) {
+        return weight(group).multiply(BigInteger.valueOf(pieces)).divideAndRemainder(weight(nodes));
     }
 
-    private static BigInteger weight(List<Node> some) {
-        BigDecimal sum = some.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+    private static BigInteger weight(List<Node> group) {
+        BigDecimal sum = group.stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         return sum.movePointRight(Node.MAX_WEIGHT_DECIMALS).toBigIntegerExact();
     }
 
-    /** The fewest moves, by reasoning. */
+    /** Returns the minimum number of moves, using dynamic programming. */
     int count() {
         Collection<List<Node>> zones = zones();
         int up = pieces - zones.stream().mapToInt(this::floor).sum();
-        long[] least = new long[up + 1]; // by how many zones are rounded up
+        long[] least = new long[up + 1]; // indexed by the number of zones rounded up
         Arrays.fill(least, 1, least.length, Integer.MAX_VALUE);
         for (List<Node> zone : zones) {
             for (int raised = up; raised >= 0; raised--) {
@@ -78,25 +79,25 @@ final class LeastMoves {
         return Math.toIntExact(least[up]);
     }
 
-    /** The fewest pieces that come into a zone's nodes so that it has {@code total}. */
+    /** Returns the minimum number of pieces that the zone's nodes must receive to end up with {@code total}. */
     private int moves(List<Node> zone, int total) {
-        int lacking = 0;
+        int deficit = 0;
         int fitting = 0;
         for (Node node : zone) {
             int has = held.getOrDefault(node.id(), 0);
             int least = floor(List.of(node));
-            lacking += Math.max(0, least - has);
+            deficit += Math.max(0, least - has);
             fitting += Math.max(least, Math.min(has, ceiling(List.of(node))));
         }
-        return lacking + Math.max(0, total - fitting);
+        return deficit + Math.max(0, total - fitting);
     }
 
-    /** The fewest moves of all assignments of pieces, whose owners now are given by id, within the roundings. */
-    int tried(List<String> owners) {
+    /** Returns the minimum number of moves over all valid assignments, given the current owner ID of each piece. */
+    int bruteForceCount(List<String> owners) {
         int least = Integer.MAX_VALUE;
         int[] assigned = new int[pieces];
         do {
-            if (isWithin(assigned)) {
+            if (isWithinRounding(assigned)) {
                 int moved = (int) IntStream.range(0, pieces)
                         .filter(piece -> !nodes.get(assigned[piece]).id().equals(owners.get(piece)))
                         .count();
@@ -116,15 +117,15 @@ final class LeastMoves {
         return false;
     }
 
-    private boolean isWithin(int[] assigned) {
-        return nodes.stream().allMatch(node -> isWithin(List.of(node), assigned))
-                && zones().stream().allMatch(zone -> isWithin(zone, assigned));
+    private boolean isWithinRounding(int[] assigned) {
+        return nodes.stream().allMatch(node -> isWithinRounding(List.of(node), assigned))
+                && zones().stream().allMatch(zone -> isWithinRounding(zone, assigned));
     }
 
-    private boolean isWithin(List<Node> some, int[] assigned) {
+    private boolean isWithinRounding(List<Node> group, int[] assigned) {
         long has = IntStream.of(assigned)
-                .filter(number -> some.contains(nodes.get(number)))
+                .filter(number -> group.contains(nodes.get(number)))
                 .count();
-        return has >= floor(some) && has <= ceiling(some);
+        return has >= floor(group) && has <= ceiling(group);
     }
 }

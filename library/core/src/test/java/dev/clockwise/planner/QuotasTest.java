@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 
 class QuotasTest {
 
-    private static List<Node> nodes(SplittableRandom random, int most) {
+    private static List<Node> nodes(SplittableRandom random, int maxNodes) {
         List<Node> nodes = new ArrayList<>();
         int zones = 1 + random.nextInt(4);
         boolean alike = random.nextInt(3) == 0;
-        for (int i = 1 + random.nextInt(most); i > 0; i--) {
+        for (int i = 1 + random.nextInt(maxNodes); i > 0; i--) {
             Node node = Node.of("n" + i).withWeight(alike ? BigDecimal.ONE : weight(random));
             nodes.add(random.nextInt(4) == 0 ? node : node.withZone("z" + random.nextInt(zones)));
         }
@@ -35,7 +35,7 @@ class QuotasTest {
         };
     }
 
-    /** What the nodes hold: nothing, anything, or about what they are to have. */
+    /** Returns the current piece counts: all zero, random, or close to the ideal shares. */
     private static int[] held(SplittableRandom random, List<Node> nodes, int pieces) {
         LeastMoves parts = new LeastMoves(nodes, Map.of(), pieces);
         int[] held = new int[nodes.size()];
@@ -79,7 +79,7 @@ class QuotasTest {
         });
     }
 
-    /** The oracle against every assignment there is. */
+    /** Validates the reference implementation by brute force. */
     @Test
     void moveCountIsMinimalOverAllAssignments() {
         Property.check("the fewest moves are the fewest of all assignments", 60, random -> {
@@ -91,7 +91,7 @@ class QuotasTest {
             Map<String, Integer> held = new HashMap<>();
             owners.forEach(owner -> held.merge(owner, 1, Integer::sum));
             LeastMoves oracle = new LeastMoves(nodes, held, pieces);
-            assertThat(oracle.count()).isEqualTo(oracle.tried(owners));
+            assertThat(oracle.count()).isEqualTo(oracle.bruteForceCount(owners));
         });
     }
 
@@ -123,9 +123,9 @@ class QuotasTest {
                 Node.of("a").withWeight("0.9"),
                 Node.of("b").withWeight("0.9"),
                 Node.of("new").withWeight("0.2"));
-        // Parts of 4.05, 4.05 and 0.9: the new one is raised to 1; were a or b, as much would move.
+        // The ideal shares are 4.05, 4.05 and 0.9. The new node is rounded up, although a or b would cost the same.
         assertThat(Quotas.of(nodes, 9, new int[] {4, 4, 0})).containsExactly(4, 4, 1);
-        // Parts of 0.9, 0.9, 0.2 and one piece too many for whoever holds two.
+        // The ideal shares are 0.9, 0.9 and 0.2, so the node with two pieces must give one up.
         assertThat(Quotas.of(nodes, 2, new int[] {2, 0, 0})).containsExactly(1, 1, 0);
     }
 }

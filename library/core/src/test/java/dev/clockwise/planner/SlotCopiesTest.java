@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What planning a table does to the copies of its slots. */
+/** Tests how slot table planning affects replicas. */
 class SlotCopiesTest {
 
     private static final SlotTableRule RULE = SlotTableRule.ofSlots(4_096);
@@ -29,17 +29,17 @@ class SlotCopiesTest {
         return PLANNER.plan(Topology.of(RULE, List.of()), Topology.of(RULE, all).withReplicas(copies));
     }
 
-    private static Topology joined(Topology topology, String id) {
+    private static Topology addNode(Topology topology, String id) {
         return PLANNER.plan(topology, topology.plus(Node.of(id)));
     }
 
-    private static Topology left(Topology topology, SplittableRandom random) {
+    private static Topology removeRandomNode(Topology topology, SplittableRandom random) {
         List<Node> nodes = topology.nodes();
         return PLANNER.plan(
                 topology, topology.minus(nodes.get(random.nextInt(nodes.size())).id()));
     }
 
-    /** Each node's copies, as often as it is in a list. */
+    /** Counts the preference lists in which each node appears. */
     private static Map<String, Integer> loads(Topology topology) {
         Placement placement = Placement.of(topology);
         Map<String, Integer> loads = new HashMap<>();
@@ -52,8 +52,7 @@ class SlotCopiesTest {
     }
 
     /**
-     * 16 to 24 nodes, 60 joins and leaves: a node has within a quarter of its part of all copies, which are 170 or
-     * more.
+     * After 60 joins and leaves among 16 to 24 nodes, each node is within 25% of its fair share (170 or more copies).
      */
     @Test
     void copiesStayEvenThroughJoinsAndLeaves() {
@@ -62,7 +61,7 @@ class SlotCopiesTest {
             for (int change = 0; change < 60; change++) {
                 int nodes = topology.nodes().size();
                 boolean joins = nodes < 16 || (nodes < 24 && random.nextBoolean());
-                topology = joins ? joined(topology, "new-" + change) : left(topology, random);
+                topology = joins ? addNode(topology, "new-" + change) : removeRandomNode(topology, random);
             }
             int each = RULE.slots() * topology.replicas() / topology.nodes().size();
             assertThat(loads(topology)).hasSameSizeAs(topology.nodes());
@@ -71,56 +70,53 @@ class SlotCopiesTest {
     }
 
     /**
-     * Whoever takes over from a node that is gone has the keys already, as far as those who have them lack slots: of
-     * the most that could be so, nine in ten, and with two copies all. Nodes in the leaver's zone have no copies of its
-     * slots.
+     * A removed node's slots should go to nodes that already have a copy, as far as their quotas allow. The planner
+     * must reach 90% of the possible maximum, or 100% with two copies. Nodes in the removed node's zone have no copies
+     * of its slots.
      */
     @Test
-    void aLeaversSlotsGoToTheirCopies() {
+    void removedNodesSlotsGoToTheirReplicas() {
         Property.check("a leaver's slots go to their copies", 6, random -> {
             int copies = 2 + random.nextInt(2);
             Topology topology = planned(12, random.nextBoolean() ? 0 : 3, copies);
-            Topology after = left(topology, random);
+            Topology after = removeRandomNode(topology, random);
             Placement was = Placement.of(topology);
             Placement is = Placement.of(after);
             Map<String, Integer> taken = new HashMap<>();
             Map<String, Integer> offered = new HashMap<>();
             int moved = 0;
-            int held = 0;
+            int movedToReplica = 0;
             for (int slot = 0; slot < RULE.slots(); slot++) {
                 Node owner = was.ownerAt(slot);
-                String taker = is.ownerAt(slot).id();
-                if (!owner.id().equals(taker)) {
+                String newOwner = is.ownerAt(slot).id();
+                if (!owner.id().equals(newOwner)) {
                     List<String> list = was.ownersAt(Position.of(slot), copies).stream()
                             .skip(1)
                             .map(Node::id)
                             .toList();
                     list.forEach(id -> offered.merge(id, 1, Integer::sum));
-                    taken.merge(taker, 1, Integer::sum);
-                    held += list.contains(taker) ? 1 : 0;
+                    taken.merge(newOwner, 1, Integer::sum);
+                    movedToReplica += list.contains(newOwner) ? 1 : 0;
                     moved++;
                 }
             }
-            int most = taken.entrySet().stream()
+            int maxPossible = taken.entrySet().stream()
                     .mapToInt(each -> Math.min(each.getValue(), offered.getOrDefault(each.getKey(), 0)))
                     .sum();
             assertThat(moved).isGreaterThan(300);
-            assertThat(most).isGreaterThan(moved * 6 / 10);
-            assertThat(held).isBetween(copies == 2 ? most : most * 9 / 10, most);
+            assertThat(maxPossible).isGreaterThan(moved * 6 / 10);
+            assertThat(movedToReplica).isBetween(copies == 2 ? maxPossible : maxPossible * 9 / 10, maxPossible);
         });
     }
 
-    /**
-     * An even load takes a joiner its part of all copies, and no table moves less: what is created is within a tenth of
-     * it.
-     */
+    /** Any balanced table must create the new node's fair share of copies. The planner must be within 10% of that. */
     @Test
-    void aJoinCreatesLittleMoreThanTheJoinersPart() {
+    void joinCreatesCloseToMinimumNumberOfCopies() {
         Property.check("a join creates little more than the joiner's part", 4, random -> {
             int copies = 2 + random.nextInt(2);
             int nodes = 10 + random.nextInt(10);
             Topology topology = planned(nodes, 0, copies);
-            Topology after = joined(topology, "new");
+            Topology after = addNode(topology, "new");
             double created = Movement.between(Placement.of(topology), Placement.of(after))
                     .copies(copies)
                     .created()

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * How even the quotas of planned tables are after joins, leaves and weight changes, over 200 seeds: max/mean of shares.
- */
+/** Measures the balance (max/mean) of planned quotas after joins, leaves and weight changes, over 200 seeds. */
 @Tag("long")
 class SlotEvennessTest {
 
@@ -56,7 +54,7 @@ class SlotEvennessTest {
         weightsFromHalfToFourAreBalanced(slots, nodes, mean, p95, worst);
     }
 
-    /** The greatest quota over its exact part for each seed, ascending. */
+    /** Returns the largest ratio of quota to ideal share for each seed, in ascending order. */
     private static double[] ratios(int slots, int nodes, boolean weighted) {
         SplittableRandom seeds = new SplittableRandom(slots + nodes);
         double[] ratios = new double[SEEDS];

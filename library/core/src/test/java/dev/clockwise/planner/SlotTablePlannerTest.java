@@ -60,7 +60,9 @@ class SlotTablePlannerTest {
                 .reduce("", (a, b) -> a.isEmpty() ? b : a + " " + b);
     }
 
-    /** A table with its operations: joins, leaves, drains, weights, zones, copies, one or several at once. */
+    /**
+     * Applies random changes to a table, singly or combined: joins, leaves, drains, weights, zones and replica counts.
+     */
     private static final class Fleet {
         private final SplittableRandom random;
         private Topology topology;
@@ -71,7 +73,7 @@ class SlotTablePlannerTest {
             this.topology = topology;
         }
 
-        /** What is wanted next; nothing is planned yet. */
+        /** Returns the next desired topology, before planning. */
         Topology wanted() {
             Topology wanted = topology;
             for (int left = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 1; left > 0; left--) {
@@ -120,7 +122,8 @@ class SlotTablePlannerTest {
                 if (!lost) {
                     assertOnlyRoundingIsNeedless(fleet.topology, after);
                 }
-                // Now and then a node vanishes without a plan, and its slots fall to others until the next one.
+                // Occasionally remove a node without planning, so that its slots use fallback owners until the next
+                // plan.
                 lost = random.nextInt(6) == 0 && !after.nodes().isEmpty();
                 fleet.topology = lost
                         ? after.minus(after.nodes()
@@ -155,7 +158,7 @@ class SlotTablePlannerTest {
                                 .mapToInt(node -> node.points().size())
                                 .sum())
                         .isBetween(oracle.floor(zone), oracle.ceiling(zone)));
-        assertLeastMovement(was, is, oracle.count());
+        assertMinimalMovement(was, is, oracle.count());
     }
 
     private static void assertAsWanted(Topology wanted, Topology after) {
@@ -172,7 +175,7 @@ class SlotTablePlannerTest {
         return topology.nodes().stream().map(node -> node.withPoints(List.of())).toList();
     }
 
-    private static void assertLeastMovement(Placement was, Placement is, int least) {
+    private static void assertMinimalMovement(Placement was, Placement is, int least) {
         int slots = slots(is.topology());
         long moved = IntStream.range(0, slots)
                 .filter(slot -> !was.ownerAt(slot).id().equals(is.ownerAt(slot).id()))
@@ -186,19 +189,19 @@ class SlotTablePlannerTest {
         if (Integer.bitCount(slots) == 1) {
             assertThat(movement.moved()).isEqualTo(Share.of(moved, slots));
         }
-        Set<String> givers = new HashSet<>();
-        Set<String> takers = new HashSet<>();
+        Set<String> sources = new HashSet<>();
+        Set<String> targets = new HashSet<>();
         for (Flow flow : movement.flows()) {
-            givers.add(flow.from().id());
-            takers.add(flow.to().id());
+            sources.add(flow.from().id());
+            targets.add(flow.to().id());
         }
-        assertThat(Collections.disjoint(givers, takers))
+        assertThat(Collections.disjoint(sources, targets))
                 .as("no node gives some and takes others")
                 .isTrue();
     }
 
     /**
-     * The parts of all nodes that stay as they are grow, or all shrink, so that rounding takes or gives a slot of each.
+     * The shares of unchanged nodes all grow or all shrink, so only rounding moves slots between them: one per node.
      */
     private static void assertOnlyRoundingIsNeedless(Topology before, Topology after) {
         Placement was = Placement.of(before);
@@ -216,7 +219,7 @@ class SlotTablePlannerTest {
         assertThat(movement.needless().isZero()).isEqualTo(needless == 0);
     }
 
-    /** With equal weights and without zones, rounding never asks a node that stays to take from another that stays. */
+    /** With equal weights and no zones, rounding never moves a slot between two unchanged nodes. */
     @Test
     void withEqualWeightsOnlyAddedOrRemovedNodesExchangeSlots() {
         Property.check("of equal nodes only joiners take and only leavers give", 60, random -> {
@@ -244,7 +247,7 @@ class SlotTablePlannerTest {
         });
     }
 
-    /** The same with the joiners as nodes that do not stand out. */
+    /** Renames the "new-" nodes to "old-", so that they no longer count as newly added. */
     private static Topology renamed(Topology topology) {
         Topology renamed = topology;
         for (Node node : topology.nodes()) {
@@ -257,7 +260,7 @@ class SlotTablePlannerTest {
     }
 
     @Test
-    void theFirstPlanGivesEachNodeARun() {
+    void firstPlanGivesEachNodeAContiguousRange() {
         Topology topology = planned(16_384, "a", "b", "c");
         assertThat(topology.node("a").orElseThrow().points())
                 .isEqualTo(LongStream.range(0, 5_462).mapToObj(Position::of).toList());
@@ -270,7 +273,7 @@ class SlotTablePlannerTest {
     }
 
     @Test
-    void aJoinerTakesTheLastSlotsOfEach() {
+    void newNodeTakesLastSlotsOfEachNode() {
         Topology topology = planned(12, "a", "b");
         assertThat(numbers(topology, "a")).isEqualTo("0 1 2 3 4 5");
         Topology joined = plan(topology, topology.plus(Node.of("c")));
@@ -339,7 +342,7 @@ class SlotTablePlannerTest {
     }
 
     @Test
-    void aPlannedTableStaysAsItIs() {
+    void replanningLeavesTableUnchanged() {
         Property.check("a planned table stays as it is", 30, random -> {
             Fleet fleet = new Fleet(random, none(1 + random.nextInt(300)));
             for (int i = 0; i < 6; i++) {
@@ -376,7 +379,7 @@ class SlotTablePlannerTest {
     }
 
     @Test
-    void moreNodesThanSlotsLeaveSomeWithout() {
+    void someNodesGetNoSlotIfNodesOutnumberSlots() {
         Topology topology = planned(2, "a", "b", "c");
         assertThat(numbers(topology, "a") + "/" + numbers(topology, "b") + "/" + numbers(topology, "c"))
                 .isEqualTo("0/1/");

@@ -13,8 +13,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A ring of given points worked out the plain way, from the nodes' points alone: who owns what, what moves, and what
- * any placement within a band has to move. Sums are exact, in positions of 2^64.
+ * A reference implementation for token rings. It computes ownership, movement, and the minimum movement for a balance
+ * tolerance from the nodes' points alone. Amounts are exact numbers of positions out of 2^64.
  */
 final class TokenOracle {
 
@@ -26,7 +26,7 @@ final class TokenOracle {
     private final List<String> owners = new ArrayList<>();
     private final Map<String, BigInteger> shares = new HashMap<>();
 
-    /** A ring, of which no two active nodes may have one token. */
+    /** Requires that no two active nodes share a token. */
     TokenOracle(Topology topology) {
         this.topology = topology;
         NavigableMap<BigInteger, String> tokens = new TreeMap<>();
@@ -50,12 +50,12 @@ final class TokenOracle {
         return ends.size();
     }
 
-    /** What each node owns, by id. */
+    /** Returns the number of positions owned, by node ID. */
     Map<String, BigInteger> shares() {
         return shares;
     }
 
-    /** The positions that go from one node to another, or stay, by the ids of both. */
+    /** Returns the number of positions for each pair of old and new owner IDs, including unmoved positions. */
     Map<List<String>, BigInteger> flows(TokenOracle after) {
         Map<List<String>, BigInteger> flows = new HashMap<>();
         BigInteger from = BigInteger.ZERO;
@@ -72,7 +72,7 @@ final class TokenOracle {
         return flows;
     }
 
-    /** What changes owner. */
+    /** Returns the number of positions that change owner. */
     static BigInteger moved(Map<List<String>, BigInteger> flows) {
         BigInteger moved = BigInteger.ZERO;
         for (Map.Entry<List<String>, BigInteger> flow : flows.entrySet()) {
@@ -82,7 +82,7 @@ final class TokenOracle {
         return moved;
     }
 
-    /** What nodes have more than before, all together: half the sum of the differences. */
+    /** Returns the total growth of all shares, which is half the sum of the absolute differences. */
     BigInteger gained(TokenOracle after) {
         Map<String, BigInteger> before = shares;
         BigInteger gained = BigInteger.ZERO;
@@ -93,7 +93,7 @@ final class TokenOracle {
         return gained;
     }
 
-    /** The flows between nodes that are before and after, active, with the same weight and zone. */
+    /** Returns the flows between nodes that are active in both rings with the same weight and zone. */
     List<List<String>> needless(TokenOracle after, Map<List<String>, BigInteger> flows) {
         List<List<String>> needless = new ArrayList<>();
         for (List<String> flow : flows.keySet()) {
@@ -112,7 +112,7 @@ final class TokenOracle {
                 .isPresent();
     }
 
-    /** The sum of the weights, and each node's, as integers in proportion. */
+    /** Returns the total weight, scaled to an integer. */
     private static BigInteger weight(Topology topology) {
         return topology.nodes().stream().map(TokenOracle::weight).reduce(BigInteger.ZERO, BigInteger::add);
     }
@@ -122,28 +122,28 @@ final class TokenOracle {
     }
 
     /**
-     * The least that any placement of {@code wanted} moves whose shares are within so many thousandths of the ideal:
-     * the greater of what lacks to the floors and of what is above the ceilings; rounded down.
+     * Returns the minimum movement that brings every share of {@code wanted} within the tolerance, rounded down. This
+     * is the larger of the total deficit below the lower bounds and the total excess above the upper bounds.
      */
     BigInteger least(Topology wanted, int thousandths) {
         BigInteger unit = weight(wanted).multiply(THOUSAND);
-        BigInteger lacking = BigInteger.ZERO;
+        BigInteger deficit = BigInteger.ZERO;
         BigInteger kept = BigInteger.ZERO;
         for (Node node : wanted.nodes()) {
             BigInteger share = shares.getOrDefault(node.id(), BigInteger.ZERO).multiply(unit);
             BigInteger ideal = weight(node).multiply(SPACE);
-            lacking = lacking.add(ideal.multiply(BigInteger.valueOf(1000L - thousandths))
+            deficit = deficit.add(ideal.multiply(BigInteger.valueOf(1000L - thousandths))
                     .subtract(share)
                     .max(BigInteger.ZERO));
             kept = kept.add(
                     ideal.multiply(BigInteger.valueOf(1000L + thousandths)).min(share));
         }
-        return lacking.max(SPACE.multiply(unit).subtract(kept)).divide(unit);
+        return deficit.max(SPACE.multiply(unit).subtract(kept)).divide(unit);
     }
 
     /**
-     * The nodes whose share is outside the band; a share of a few positions may be a whole one off, and is one at
-     * least.
+     * Describes the nodes outside the tolerance, allowing one position for rounding. Active nodes must own at least
+     * one.
      */
     List<String> outside(int thousandths) {
         List<String> outside = new ArrayList<>();
@@ -165,7 +165,7 @@ final class TokenOracle {
         return outside;
     }
 
-    /** The greatest number of tokens of a node, over its weight in mean weights where that is above 1. */
+    /** Returns the highest token count of any node, divided by its relative weight if it is heavier than the mean. */
     double densest() {
         BigDecimal sum = topology.nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         long active = topology.nodes().stream().filter(Node::isActive).count();

@@ -33,7 +33,7 @@ class TokenPlannerTest {
 
     private static final TokenPlanner PLANNER = TokenPlanner.DEFAULT;
     private static final int TOLERANCE = 20;
-    private static final int MOST_TOKENS = 64;
+    private static final int MAX_TOKENS = 64;
     private static final Topology EMPTY = Topology.of(RingRule.TOKENS, List.of());
 
     private static Topology wanted(Node... nodes) {
@@ -46,10 +46,10 @@ class TokenPlannerTest {
         return PLANNER.plan(EMPTY, Topology.of(RingRule.TOKENS, all));
     }
 
-    /** Plans a change, and checks all that holds for every change from a planned topology. */
+    /** Plans a change to an already planned topology, and checks the invariants. */
     private static Topology change(Topology before, Topology wanted) {
         Topology after = PLANNER.plan(before, wanted);
-        assertSameButPoints(wanted, after);
+        assertEqualExceptForPoints(wanted, after);
         TokenOracle is = new TokenOracle(after);
         if (is.active() == 0) {
             assertThat(is.tokens()).isZero();
@@ -59,23 +59,23 @@ class TokenPlannerTest {
         TokenOracle was = new TokenOracle(before);
         if (was.active() > 0) {
             assertThat(was.needless(is, was.flows(is))).isEmpty();
-            assertLeast(was, is, after, TOLERANCE);
+            assertMinimalMovement(was, is, after, TOLERANCE);
         }
         return after;
     }
 
     /**
-     * Nothing goes round in circles, and moved is the least of any placement within the band, but for shares that are
-     * rounded to whole positions.
+     * Asserts that no node both gains and loses positions, and that movement is the minimum for the tolerance, apart
+     * from rounding to whole positions.
      */
-    private static void assertLeast(TokenOracle was, TokenOracle is, Topology after, int tolerance) {
+    private static void assertMinimalMovement(TokenOracle was, TokenOracle is, Topology after, int tolerance) {
         BigInteger moved = TokenOracle.moved(was.flows(is));
         assertThat(moved).isEqualTo(was.gained(is));
         assertThat(moved.subtract(was.least(after, tolerance)))
                 .isBetween(BigInteger.valueOf(-1L - is.active()), BigInteger.valueOf(1L + is.active()));
     }
 
-    /** The shares that the oracle finds are those that the library reports. */
+    /** Asserts that the library reports the same shares as the reference implementation. */
     private static void assertBalanceAgrees(Topology topology) {
         Map<String, BigInteger> shares = new TokenOracle(topology).shares();
         assertThat(Balance.of(Placement.of(topology)).nodes())
@@ -83,7 +83,7 @@ class TokenPlannerTest {
                         .isEqualTo(shares.getOrDefault(each.node().id(), BigInteger.ZERO)));
     }
 
-    private static void assertSameButPoints(Topology wanted, Topology after) {
+    private static void assertEqualExceptForPoints(Topology wanted, Topology after) {
         assertThat(after.rule()).isEqualTo(wanted.rule());
         assertThat(after.replicas()).isEqualTo(wanted.replicas());
         assertThat(after.epoch()).isEqualTo(wanted.epoch());
@@ -97,13 +97,13 @@ class TokenPlannerTest {
 
     private static void assertFewTokens(Topology topology) {
         TokenOracle oracle = new TokenOracle(topology);
-        assertThat(oracle.tokens()).isLessThanOrEqualTo((int) (MOST_TOKENS * oracle.active()));
-        assertThat(oracle.densest()).isLessThanOrEqualTo(2 * MOST_TOKENS);
+        assertThat(oracle.tokens()).isLessThanOrEqualTo((int) (MAX_TOKENS * oracle.active()));
+        assertThat(oracle.densest()).isLessThanOrEqualTo(2 * MAX_TOKENS);
     }
 
     @ParameterizedTest
     @ValueSource(ints = 12)
-    void aThousandRandomChangesStayEvenAndMoveTheLeast(int size) {
+    void thousandRandomChangesStayBalancedWithMinimalMovement(int size) {
         Property.check("1,000 changes of " + size + " nodes", 1, random -> {
             Topology topology = planned(size);
             for (int i = 0; i < 1000; i++) {
@@ -118,11 +118,11 @@ class TokenPlannerTest {
     @ValueSource(ints = 80)
     @Tag("exhaustive")
     void multiNodeChangesStayBalancedWithMinimalMovement(int size) {
-        aThousandRandomChangesStayEvenAndMoveTheLeast(size);
+        thousandRandomChangesStayBalancedWithMinimalMovement(size);
     }
 
     @Test
-    void changesOfFewNodesAndWildWeightsMoveTheLeast() {
+    void movementIsMinimalWithFewNodesAndExtremeWeights() {
         Property.check("changes of 0 to 6 nodes", 60, random -> {
             Topology topology = EMPTY;
             for (int i = 0; i < 30; i++) {
@@ -131,7 +131,9 @@ class TokenPlannerTest {
         });
     }
 
-    /** One change, or several at once: joins, leaves, weights, drains, zones; the size stays within a fifth. */
+    /**
+     * Applies one or more joins, leaves, drains, or weight or zone changes. The node count stays within 20% of size.
+     */
     private static Topology changed(Topology topology, SplittableRandom random, int size, int number) {
         Topology wanted = topology;
         int several = random.nextInt(8) == 0 ? 1 + random.nextInt(size / 4) : 1;
@@ -156,16 +158,16 @@ class TokenPlannerTest {
         for (Node node : topology.nodes()) {
             int draw = random.nextInt(6);
             if (draw > 0) {
-                nodes.add(draw == 1 ? node.withWeight(wildWeight(random)) : node);
+                nodes.add(draw == 1 ? node.withWeight(extremeWeight(random)) : node);
             }
         }
         for (int i = random.nextInt(3); i > 0 && nodes.size() < 6; i--) {
-            nodes.add(Node.of("w" + number + "-" + i).withWeight(wildWeight(random)));
+            nodes.add(Node.of("w" + number + "-" + i).withWeight(extremeWeight(random)));
         }
         return Topology.of(RingRule.TOKENS, nodes).withReplicas(1 + random.nextInt(3));
     }
 
-    private static String wildWeight(SplittableRandom random) {
+    private static String extremeWeight(SplittableRandom random) {
         List<String> weights = List.of("1", "1", "2", "0", "0.1", "1000", "0.000000001", "1000000000");
         return weights.get(random.nextInt(weights.size()));
     }
@@ -193,7 +195,7 @@ class TokenPlannerTest {
         Topology topology = PLANNER.plan(
                 EMPTY, wanted(Node.of("a"), Node.of("b"), Node.of("c").withWeight(2)));
         assertThat(Balance.of(Placement.of(topology)).maxOverMean()).isEqualTo(Share.of(1, 1));
-        // 30, 30 and 60 cells, of which neighbours of one node are joined
+        // The nodes get 30, 30 and 60 cells, and adjacent cells of one node are merged.
         assertThat(topology.nodes()).extracting(node -> node.points().size()).containsExactly(28, 30, 39);
     }
 
@@ -241,7 +243,7 @@ class TokenPlannerTest {
                 .isEqualTo(before.nodes().stream().map(Node::points).toList());
     }
 
-    /** A ring of another system: 32 bits, and as uneven as chance made it. */
+    /** Uses a ring from another system, with 32-bit positions and random imbalance. */
     @Test
     void unchangedNodesOfAnAdoptedRingExchangeNothing() {
         RingRule rule = RingRule.NATIVE.withSpace(Space.bits(32)).withGivenPoints();
@@ -270,7 +272,7 @@ class TokenPlannerTest {
         });
     }
 
-    /** Points that no planner made: crowded ones, at both ends of the space too, shared ones, and far from even. */
+    /** The points are unbalanced, sometimes shared, and clustered, including at both ends of the space. */
     @Test
     void manualPointsAreRebalancedWithinTolerance() {
         Property.check("rings made by hand", 40, random -> {
@@ -284,15 +286,15 @@ class TokenPlannerTest {
             }
             Topology wanted = random.nextBoolean() ? before : before.plus(Node.of("new"));
             Topology after = PLANNER.plan(before, wanted);
-            TokenOracle was = new TokenOracle(untied(before));
+            TokenOracle was = new TokenOracle(withoutSharedPoints(before));
             TokenOracle is = new TokenOracle(after);
             assertThat(is.outside(TOLERANCE)).isEmpty();
-            assertLeast(was, is, after, TOLERANCE);
+            assertMinimalMovement(was, is, after, TOLERANCE);
         });
     }
 
-    /** The same ring with each shared point left to the lowest id, which owns it. */
-    private static Topology untied(Topology topology) {
+    /** Keeps each shared point only on its owner, the node with the lowest ID. */
+    private static Topology withoutSharedPoints(Topology topology) {
         List<Position> taken = new ArrayList<>();
         List<Node> nodes = new ArrayList<>();
         for (Node node : topology.nodes()) {
@@ -318,7 +320,7 @@ class TokenPlannerTest {
         assertThat(PLANNER.plan(first, wanted).nodes()).isEqualTo(again);
     }
 
-    /** Plans are the same on every machine and in every version, or this changes with a word in the changelog. */
+    /** Plans must be stable across machines and versions. Any change to the expected value needs a changelog entry. */
     @Test
     void aPlanIsTheSameOnEveryMachine() {
         Topology topology = planned(9).withReplicas(3);

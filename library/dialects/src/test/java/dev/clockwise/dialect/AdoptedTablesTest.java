@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tables and numbered buckets, adopted with a proof where there is one. */
+/** Tests adopting table and bucket dialects as native placements, and verifying that no owner changes. */
 class AdoptedTablesTest {
 
     private static Topology listed(String dialect, String... weights) {
@@ -85,7 +85,7 @@ class AdoptedTablesTest {
         assertThat(Adoption.haveSameOwners(ofAnotherHash, table)).isEmpty();
     }
 
-    /** A space that is cut already, and no multiple of the number of servers. */
+    /** The hash is already reduced to a space whose size is not a multiple of the server count. */
     @Test
     void rejectsTableThatCannotBecomeSlots() {
         assertThatIllegalArgumentException()
@@ -95,7 +95,7 @@ class AdoptedTablesTest {
     }
 
     @Test
-    void theSlotsThatRedisCliCutsAreAdopted() {
+    void adoptsSlotsAssignedByRedisCli() {
         Topology created = listed("redis-cluster-create", "1", "5", "1");
         Topology adopted = Adoption.of(created);
         assertThat(adopted.rule()).isEqualTo(SlotTableRule.REDIS_CLUSTER);
@@ -109,7 +109,7 @@ class AdoptedTablesTest {
     void guavaDialectIsAdoptedAsJump() {
         List<Node> nodes = new ArrayList<>();
         for (int bucket = 0; bucket < 12; bucket++) {
-            // The order of ids is another than that of buckets.
+            // The ID order differs from the bucket order.
             nodes.add(Node.of("s" + (20 - bucket)).withAttribute("order", Integer.toString(bucket)));
         }
         Collections.shuffle(nodes, new Random(1));

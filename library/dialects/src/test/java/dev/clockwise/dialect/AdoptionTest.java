@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Leaving a dialect moves nothing, and what comes after moves the least. */
+/** Converting a dialect to a native placement moves no keys, and later changes move the minimum. */
 class AdoptionTest {
 
     static Stream<Recorded> cases() {
-        // The first of each dialect with other parameters; more would report nothing new.
+        // One recording for each combination of dialect and parameters is enough.
         Set<String> seen = new HashSet<>();
         return RecordedOwnersTest.cases()
                 .filter(recorded -> seen.add(recorded.dialect() + recorded.parameters()))
@@ -64,18 +64,17 @@ class AdoptionTest {
         Balance balance = Balance.of(Placement.of(adopted));
         boolean uneven =
                 balance.maxOverMean().toDouble() > 1.5 || balance.minOverMean().toDouble() < 0.5;
-        boolean evened =
+        boolean needsRebalancing =
                 adopted.rule() instanceof SlotTableRule && balance.maxOverMean().toDouble() > 1.01;
-        boolean numbered = adopted.rule() instanceof SlotTableRule table
+        boolean tooFewSlots = adopted.rule() instanceof SlotTableRule table
                 && table.slots() < 100 * adopted.nodes().size();
-        if (planner == null || uneven || evened || numbered) {
-            return; // its keys reach a part of the space only, it has no slot to give, or it is beyond what a planner
-            // leaves alone
+        if (planner == null || uneven || needsRebalancing || tooFewSlots) {
+            return; // the join cannot be minimal: no planner, too few slots, or an imbalance to correct
         }
         Topology wanted = adopted.plus(Node.of("joiner"));
         Topology grown = planner.plan(adopted, wanted);
         Movement movement = Movement.of(Placement.of(adopted), Placement.of(grown));
-        // Slots of which one is too many somewhere: 1 of 32,768 in a client that takes 1 for 0.
+        // Allow for one surplus slot: one client maps hash 0 to 1, which affects 1 of 32,768 slots.
         assertThat(movement.flows().stream()
                         .filter(flow -> !flow.to().id().equals("joiner"))
                         .mapToDouble(flow -> flow.share().toDouble())
@@ -90,7 +89,7 @@ class AdoptionTest {
         assertThat(least).as("what the joiner has of its part").isGreaterThan(0.45);
     }
 
-    /** The usual cap is left out of documents; the largest is for rings that need it. */
+    /** The default limit is omitted from documents, so it is raised only for rings that need more points. */
     @Test
     void keepsDefaultPointLimitIfSufficient() {
         DialectRule rule = Dialects.named("twemproxy-ketama").orElseThrow().rule();

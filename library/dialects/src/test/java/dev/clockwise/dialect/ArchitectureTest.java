@@ -9,7 +9,7 @@ import dev.clockwise.testkit.ModuleArchitecture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of this module. Like the core, it only computes. */
+/** Checks the architecture rules of the dialects module, which, like the core, does no I/O. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {

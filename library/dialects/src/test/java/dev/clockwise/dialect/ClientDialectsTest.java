@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What recorded owners do not show of the rules of clients. */
+/** Tests the behavior of client library dialects that the recordings do not cover. */
 class ClientDialectsTest {
 
     private static List<String> lines(String name) throws IOException {
@@ -35,7 +35,10 @@ class ClientDialectsTest {
         }
     }
 
-    /** cluster-key-slot 1.1.2 on Node.js 20 gave the slots; four of its keys have an empty pair before a part. */
+    /**
+     * Recorded with cluster-key-slot 1.1.2 on Node.js 20. Four keys have empty braces before a tag and differ from
+     * Redis.
+     */
     @Test
     void slotsMatchNpmPackage() throws IOException {
         DialectRule rule = Dialects.named("npm-cluster-key-slot").orElseThrow().rule();

@@ -10,10 +10,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Behind its Redis filter, Envoy has the ring and the table of HTTP, and another hash of keys. */
+/** Envoy's Redis filter uses the same ring and table as for HTTP, but a different key hash. */
 class EnvoyRedisTest {
 
-    /** What Envoy's test {@code Hash.murmurHash2} states. */
+    /** Expected values from Envoy's test {@code Hash.murmurHash2}. */
     private static final Map<String, String> HASHES = Map.of(
             "foo", "9631199822919835226",
             "bar", "11474628671133349555",

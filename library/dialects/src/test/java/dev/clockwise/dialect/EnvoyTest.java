@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of Envoy against what its own unit tests state. */
+/** Checks the Envoy dialects against the expected values in Envoy's own unit tests. */
 class EnvoyTest {
 
     private static final List<String[]> FACTS = Recorded.resource("envoy-facts.tsv")
@@ -57,7 +57,7 @@ class EnvoyTest {
         cases.put("MaglevBasic", maglev(7, six));
         cases.put("MaglevBasicWithHostName", maglev(7, named(six)));
         cases.put("MaglevWeighted", maglev(17, hosts(90, 1, 2)));
-        cases.put("MaglevLocalityWeightedSameLocalityWeights", maglev(17, apart(inLocalities(hosts(90, 1, 1), 1, 1))));
+        cases.put("MaglevLocalityWeightedSameLocalityWeights", maglev(17, inSeparateLocalities(inLocalities(hosts(90, 1, 1), 1, 1))));
         cases.put(
                 "MaglevLocalityWeightedDifferentLocalityWeights",
                 maglev(17, inLocalities(hosts(90, 1, 1, 0), 8, 2, 0)));
@@ -194,8 +194,7 @@ class EnvoyTest {
                 .toList();
     }
 
-    /** Each host in a locality of its own. */
-    private static List<Node> apart(List<Node> hosts) {
+    private static List<Node> inSeparateLocalities(List<Node> hosts) {
         return hosts.stream()
                 .map(node -> node.withAttribute("locality", node.id()))
                 .toList();

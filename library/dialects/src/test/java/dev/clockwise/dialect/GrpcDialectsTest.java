@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What of gRPC's ring the recorded owners do not show: who gets a point that is due to several. */
+/** Tests how gRPC's ring rounds fractional point counts, which the recordings do not cover. */
 class GrpcDialectsTest {
 
     @Test
@@ -47,7 +47,8 @@ class GrpcDialectsTest {
 
     @Test
     void pointRoundingFollowsHashMapOrder() {
-        // 10 points over four servers: 2.5, 5, 7.5 and 10 are due after each, and the first listed is last in the map.
+        // With 10 points and four servers, the cumulative targets are 2.5, 5, 7.5 and 10. The first server in the list
+        // is the last in HashMap order.
         List<Node> listed = IntStream.range(0, 4)
                 .mapToObj(i -> listed(i, "/10.0.0." + i + ":80"))
                 .toList();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The table is that of HAProxy's loop, which looks at every server for every entry. */
+/** Compares the table with HAProxy's algorithm, which scans every server for every entry. */
 class HaproxyMapTableTest {
 
     private static List<Node> servers(int[] weights) {
@@ -45,7 +45,7 @@ class HaproxyMapTableTest {
         });
     }
 
-    /** The plain loop takes minutes for this. */
+    /** The naive algorithm would take minutes for this input. */
     @Test
     void equalWeightServersAppearInListOrder() {
         List<Node> servers = servers(IntStream.generate(() -> 1).limit(100_000).toArray());

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What of HAProxy's rules the recorded owners do not show. */
+/** Tests the behavior of the HAProxy dialects that the recordings do not cover. */
 class HaproxyTest {
 
     private static final DialectRule CONSISTENT = rule("haproxy-consistent");
     private static final DialectRule MAP = rule("haproxy-map");
 
     @Test
-    void aServerWithoutIdTakesTheNextFreeOneAfterThoseBefore() {
+    void serverWithoutIdGetsNextFreeId() {
         Node[] nodes = {
             listed("a", 0),
             listed("b", 1).withAttribute("serverId", "10"),
@@ -26,13 +26,13 @@ class HaproxyTest {
             listed("e", 4).withAttribute("serverId", "2"),
             listed("f", 5).withAttribute("serverId", "3"),
         };
-        // "a" takes 4, so that counting goes on from 5: at "b", then 6 for "c", though 5 is free.
+        // "a" gets 4, the first free ID. "b" advances the counter despite its explicit ID, so "c" gets 6, not 5.
         assertThat(HaproxyIds.of(Topology.of(CONSISTENT, List.of(nodes))))
                 .isEqualTo(Map.of("a", 4, "b", 10, "c", 6, "d", 1, "e", 2, "f", 3));
     }
 
     @Test
-    void aDrainedServerKeepsItsPlace() {
+    void drainedServerKeepsItsListPosition() {
         Placement drained = placement(CONSISTENT, listed("a", 0).withWeight(0), listed("b", 1), listed("c", 2));
         Placement numbered = placement(
                 CONSISTENT,
@@ -44,7 +44,7 @@ class HaproxyTest {
     }
 
     @Test
-    void heavyServersTakeSmoothTurns() {
+    void weightedServersAreInterleaved() {
         Placement placement =
                 placement(MAP, listed("a", 0).withWeight(4), listed("b", 1).withWeight(2), listed("c", 2));
         StringBuilder turns = new StringBuilder();

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Placements by whole keys, which have no positions. */
+/** Tests placements that use the whole key directly instead of hashing it to a position. */
 class KeyedPlacementTest {
 
     private static final DialectRule PYMEMCACHE =
@@ -115,7 +115,7 @@ class KeyedPlacementTest {
     }
 
     @Test
-    void sharesAndMovementAreExpected() {
+    void sharesAndMovementAreExpectedValues() {
         Placement placement = four();
         assertThat(Balance.of(placement).nodes())
                 .extracting(each -> each.share())
@@ -126,7 +126,7 @@ class KeyedPlacementTest {
     }
 
     @Test
-    void weightsCountWhereTheSystemCountsThem() {
+    void weightsApplyOnlyIfDialectSupportsThem() {
         DialectRule election =
                 Dialects.named("xmemcached-election").orElseThrow().rule(Map.of());
         Placement placement = Placement.of(

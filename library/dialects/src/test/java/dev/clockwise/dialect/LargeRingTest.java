@@ -31,7 +31,7 @@ class LargeRingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"twemproxy-ketama", "libmemcached-ketama", "nginx-consistent"})
-    void aLargerRingIsRefusedWithARemedyThatExists(String dialect) {
+    void oversizedRingIsRejectedWithApplicableRemedy(String dialect) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(pool(dialect, 14_000)))
                 .withMessageStartingWith("the " + dialect + " ring may have at most 2097152 points (")

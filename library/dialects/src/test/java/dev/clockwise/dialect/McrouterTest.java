@@ -22,29 +22,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of mcrouter against what its own unit tests state. */
+/** Checks the mcrouter dialects against the expected values in mcrouter's own unit tests. */
 class McrouterTest {
 
     private static final Map<String, Placement> PLACEMENTS = new HashMap<>();
 
     /**
-     * A fact.
+     * A case from mcrouter's tests.
      *
-     * @param rule the rule, without what is asked of it
-     * @param asked one, counts or checksum
-     * @param keys the key, or a range of numbered ones
-     * @param servers how many servers
-     * @param weights their weights
-     * @param expected what is stated
+     * @param rule the name of the hashing rule
+     * @param resultKind "one", "counts" or "checksum"
+     * @param keys a key, or a range of numbered keys
+     * @param servers the number of servers
+     * @param weights the server weights
+     * @param expected the expected result
      */
-    private record Fact(String rule, String asked, String keys, long servers, List<String> weights, String expected) {
+    private record TestCase(String rule, String resultKind, String keys, long servers, List<String> weights, String expected) {
 
-        static Fact parse(String line) {
+        static TestCase parse(String line) {
             String[] cells = line.split("\t", -1);
             String[] words = cells[0].split("-", -1);
             String[] pool = cells[2].split(" w=", -1);
             long servers = Long.parseLong(pool[0]);
-            return new Fact(
+            return new TestCase(
                     words[0],
                     words.length == 1 ? "one" : words[1],
                     cells[1],
@@ -53,7 +53,7 @@ class McrouterTest {
                     cells[3]);
         }
 
-        /** One weight for all, or a list; 1x5 is five times 1. */
+        /** Parses a single weight for all servers, or a list in which 1x5 means five weights of 1. */
         private static List<String> weights(long servers, String text) {
             if (!text.contains(",")) {
                 return List.of(text);
@@ -73,71 +73,71 @@ class McrouterTest {
         }
     }
 
-    static Stream<Fact> facts() {
+    static Stream<TestCase> facts() {
         return Recorded.resource("mcrouter-facts.tsv")
                 .lines()
                 .filter(line -> !line.startsWith("#"))
-                .map(Fact::parse);
+                .map(TestCase::parse);
     }
 
     @ParameterizedTest
     @MethodSource("facts")
     @Tag("long")
-    void serverIndexesMatchMcrouterTestCases(Fact fact) {
-        ToLongFunction<byte[]> number = rule(fact);
-        String found = switch (fact.asked) {
-            case "one" -> Long.toString(number.applyAsLong(key(fact.keys)));
+    void serverIndexesMatchMcrouterTestCases(TestCase testCase) {
+        ToLongFunction<byte[]> number = rule(testCase);
+        String found = switch (testCase.resultKind) {
+            case "one" -> Long.toString(number.applyAsLong(key(testCase.keys)));
             case "checksum" -> {
                 int sum = 0;
-                for (byte[] key : range(fact.keys)) {
+                for (byte[] key : range(testCase.keys)) {
                     sum = 31 * sum + (int) number.applyAsLong(key);
                 }
                 yield Integer.toUnsignedString(sum);
             }
             default -> {
-                long[] counts = new long[(int) fact.servers];
-                range(fact.keys).forEach(key -> counts[(int) number.applyAsLong(key)]++);
+                long[] counts = new long[(int) testCase.servers];
+                range(testCase.keys).forEach(key -> counts[(int) number.applyAsLong(key)]++);
                 yield Arrays.stream(counts).mapToObj(Long::toString).collect(Collectors.joining(","));
             }
         };
-        assertThat(found).isEqualTo(fact.expected);
+        assertThat(found).isEqualTo(testCase.expected);
     }
 
-    /** The rule's core where there are many servers or keys, or where no server takes any. */
-    private static ToLongFunction<byte[]> rule(Fact fact) {
-        boolean drained = fact.weights.stream().allMatch(weight -> Double.parseDouble(weight) == 0);
-        boolean small = fact.servers <= 1000 && !drained && !fact.asked.equals("checksum");
-        return switch (fact.rule) {
+    /** Maps a key to a server index. Calls the algorithm directly for large cases or if all servers are drained. */
+    private static ToLongFunction<byte[]> rule(TestCase testCase) {
+        boolean drained = testCase.weights.stream().allMatch(weight -> Double.parseDouble(weight) == 0);
+        boolean small = testCase.servers <= 1000 && !drained && !testCase.resultKind.equals("checksum");
+        return switch (testCase.rule) {
             case "furc_hash", "Ch3" ->
                 small
-                        ? owners("mcrouter-ch3", fact)
+                        ? owners("mcrouter-ch3", testCase)
                         : key -> Ch3.bucket(
-                                DialectHashes.MURMUR64A_SEED_F9F198EF.number(key, 0, key.length), fact.servers);
+                                DialectHashes.MURMUR64A_SEED_F9F198EF.number(key, 0, key.length), testCase.servers);
             case "Crc32" ->
                 small
-                        ? owners("mcrouter-crc32", fact)
-                        : key -> (HashFunction.CRC32.number(key, 0, key.length) & 0x7fffffff) % fact.servers;
+                        ? owners("mcrouter-crc32", testCase)
+                        : key -> (HashFunction.CRC32.number(key, 0, key.length) & 0x7fffffff) % testCase.servers;
             case "WeightedCh3" -> {
                 if (small) {
-                    yield owners("mcrouter-weighted-ch3", fact);
+                    yield owners("mcrouter-weighted-ch3", testCase);
                 }
-                long[] bounds = IntStream.range(0, (int) fact.servers)
-                        .mapToLong(i -> (long) (Double.parseDouble(fact.weight(i)) * 0xffff_ffffL))
+                long[] bounds = IntStream.range(0, (int) testCase.servers)
+                        .mapToLong(i -> (long) (Double.parseDouble(testCase.weight(i)) * 0xffff_ffffL))
                         .toArray();
                 yield key -> WeightedCh3.server(key, bounds);
             }
-            case "Rendezvous" -> owners("mcrouter-rendezvous", fact);
-            default -> owners("mcrouter-weighted-rendezvous", fact);
+            case "Rendezvous" -> owners("mcrouter-rendezvous", testCase);
+            default -> owners("mcrouter-weighted-rendezvous", testCase);
         };
     }
 
-    private static ToLongFunction<byte[]> owners(String dialect, Fact fact) {
+    private static ToLongFunction<byte[]> owners(String dialect, TestCase testCase) {
         Placement placement = PLACEMENTS.computeIfAbsent(
-                dialect + fact.servers + fact.weights,
+                dialect + testCase.servers + testCase.weights,
                 name -> Placement.of(Topology.of(
                         Dialects.named(dialect).orElseThrow().rule(),
-                        IntStream.range(0, (int) fact.servers)
-                                .mapToObj(i -> server(i).withWeight(fact.weight(i)))
+                        IntStream.range(0, (int) testCase.servers)
+                                .mapToObj(i -> server(i).withWeight(testCase.weight(i)))
                                 .toList())));
         return key -> Long.parseLong(String.valueOf(placement.owner(key).attribute("order")));
     }
@@ -167,7 +167,7 @@ class McrouterTest {
     }
 
     @Test
-    void longListsStartWithTheOwnerAndHoldAll() {
+    void fullListStartsWithOwnerAndContainsAllNodes() {
         for (String dialect : List.of("mcrouter-ch3", "mcrouter-weighted-ch3", "mcrouter-rendezvous")) {
             Placement placement = Placement.of(Topology.of(
                     Dialects.named(dialect).orElseThrow().rule(),

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What of nginx's rules the recorded owners do not show. */
+/** Tests the behavior of the nginx dialects that the recordings do not cover. */
 class NginxTest {
 
     private static final DialectRule CONSISTENT = rule("nginx-consistent");

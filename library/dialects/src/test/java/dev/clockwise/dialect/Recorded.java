@@ -22,24 +22,29 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * What a real program answered: the owner, as a number, of each key of {@code keys.txt}, for one topology of one
- * dialect.
+ * The key owners recorded from a real program, for one topology of one dialect.
  *
- * <p>A file of cases is text, compressed. A case begins with {@code case DIALECT NAME=VALUE …}, which may be followed
- * by {@code from}, the program, its version and how it was asked; {@code keys}, the {@linkplain RequestKeys keys} where
- * they are others; {@code node ID NAME=VALUE …}, one a node, in the order of the program's list; and ends with
- * {@code owners} and a number a key, that of the node in this list, or {@code -} where the key was not asked. Several
- * owners of one key are joined by plus signs; # begins the number of a key where the program reported that alone. Instead
- * of lines of nodes there may be {@code nodes COUNT NAME}, for n0, n1 and so on, each with its number under that name.
- * The names {@code slots} and {@code tokens} stand for points. Blanks in names and values are written %20, percent
- * signs %25.
+ * <p>Recordings are compressed text files. Each case consists of these lines:
+ *
+ * <ul>
+ *   <li>{@code case DIALECT NAME=VALUE …} starts the case.
+ *   <li>{@code from} (optional) gives the program, its version and how it was queried.
+ *   <li>{@code keys} (optional) selects {@linkplain RequestKeys other keys} than those in {@code keys.txt}.
+ *   <li>{@code node ID NAME=VALUE …} defines one node, in the program's list order. The names {@code slots} and
+ *       {@code tokens} specify points.
+ *   <li>{@code nodes COUNT NAME} instead defines n0, n1 and so on, each with its index under that name.
+ *   <li>{@code owners} ends the case with one node index per key, or {@code -} if the key was not queried. Plus signs
+ *       join multiple owners. A # precedes the key's own number if the program reported only that.
+ * </ul>
+ *
+ * <p>In names and values, a space is written as %20 and a percent sign as %25.
  *
  * @param dialect the name of the dialect
  * @param parameters its parameters
- * @param from where the answers come from
+ * @param from the source of the recording
  * @param keys the keys that the program hashed
  * @param nodes the nodes, with their attributes
- * @param owners the numbers, as they are written
+ * @param owners the unparsed owner entries
  */
 record Recorded(
         String dialect,
@@ -49,7 +54,7 @@ record Recorded(
         List<Node> nodes,
         List<String> owners) {
 
-    /** The keys that were asked, in order. */
+    /** The queried keys, in order. */
     static final List<byte[]> KEYS = resource("keys.txt")
             .lines()
             .map(line -> line.getBytes(StandardCharsets.UTF_8))
@@ -147,7 +152,7 @@ record Recorded(
         return Topology.of(rule(dialect, parameters), nodes);
     }
 
-    /** The keys whose owners differ from those recorded, in words; empty where all agree. */
+    /** Describes each key whose owners differ from the recording. */
     List<String> differences() {
         Placement placement = Placement.of(topology());
         List<String> differences = new ArrayList<>();
@@ -181,7 +186,7 @@ record Recorded(
         return differences;
     }
 
-    /** Compressed if its name says so. */
+    /** Reads a resource, decompressing it if the file extension requires that. */
     static String resource(String name) {
         try (InputStream in = Objects.requireNonNull(Recorded.class.getResourceAsStream("/dialects/" + name), name);
                 InputStream plain = name.endsWith(".gz") ? new GZIPInputStream(in) : in) {

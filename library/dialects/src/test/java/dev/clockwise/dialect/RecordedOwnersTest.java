@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every dialect against the owners that the real programs gave. */
+/** Checks every dialect against owners recorded from the real program. */
 class RecordedOwnersTest {
 
     private static final List<String> FILES = List.of(

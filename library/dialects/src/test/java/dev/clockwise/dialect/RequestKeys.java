@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** What programs hash of the requests that they were asked with, where that is not keys.txt as it is. */
+/** The request parts that a recorded program hashed, for cases that do not use keys.txt unchanged. */
 final class RequestKeys {
 
     private RequestKeys() {}
 
-    /** The keys that a case names. */
+    /** Returns the key set with this name. */
     static List<byte[]> named(String name) {
         return switch (name) {
             case "all" -> Recorded.KEYS;
@@ -17,7 +17,7 @@ final class RequestKeys {
             case "uri" -> made("uris.txt", uri -> upTo(uri, '?'));
             case "uri-whole" -> made("uris.txt", uri -> uri);
             case "uri-len-8" -> made("uris.txt", uri -> upTo(uri.substring(0, Math.min(8, uri.length())), '?'));
-            case "uri-depth-2" -> made("uris.txt", uri -> twoDeep(upTo(uri, '?')));
+            case "uri-depth-2" -> made("uris.txt", uri -> firstTwoSegments(upTo(uri, '?')));
             default -> throw new AssertionError("unknown keys " + name);
         };
     }
@@ -34,8 +34,8 @@ final class RequestKeys {
         return at < 0 ? text : text.substring(0, at);
     }
 
-    /** Up to the third slash. */
-    private static String twoDeep(String uri) {
+    /** Returns the URI up to its third slash. */
+    private static String firstTwoSegments(String uri) {
         int third = uri.indexOf('/', uri.indexOf('/', uri.indexOf('/') + 1) + 1);
         return third <= 0 ? uri : uri.substring(0, third);
     }

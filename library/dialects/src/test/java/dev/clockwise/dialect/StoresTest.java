@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What the recorded owners do not show of the dialects of stores: limits, refusals, lists and explanations. */
+/** Tests the data store dialects beyond the recordings: limits, validation, preference lists and explanations. */
 class StoresTest {
 
     private static Topology topology(String dialect, Map<String, String> parameters, Node... nodes) {
@@ -43,7 +43,7 @@ class StoresTest {
                         .toList());
     }
 
-    /** How many of so many equal parts a share is, rounded down. */
+    /** Returns {@code share} multiplied by {@code of}, rounded down. */
     private static int parts(Share share, int of) {
         return share.numerator()
                 .multiply(BigInteger.valueOf(of))
@@ -81,7 +81,7 @@ class StoresTest {
     }
 
     @Test
-    void slotsAreCutForAnyNumberOfMasters() {
+    void slotsAreDividedAmongAnyNumberOfMasters() {
         Property.check(
                 "every master of a new Redis Cluster has slots, as many as another or one less or more", 40, random -> {
                     int masters = 1 + random.nextInt(200);
@@ -134,7 +134,7 @@ class StoresTest {
         assertThat(Placement.of(topology("ignite", Map.of())).owner("key")).isEqualTo(Node.NONE);
     }
 
-    /** "Aa" and "BB" have one hash code, so all their draws are equal. */
+    /** "Aa" and "BB" have the same hash code, so their scores always tie. */
     @Test
     void igniteBreaksTiesByUuid() {
         Node first = Node.of("Aa");

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Facts of libmemcached 1.1.4, which was asked with maps of these sizes. */
+/** The expected values were recorded from libmemcached 1.1.4 with bucket maps of these sizes. */
 class VirtualBucketTableTest {
 
     @Test
@@ -23,7 +23,7 @@ class VirtualBucketTableTest {
         assertThat(owners(7)).containsExactly("n0", "n2", "n4", "n6");
     }
 
-    /** Who has keys when each of so many servers has the bucket of its number. */
+    /** Returns the servers that own any keys when server i has bucket i. */
     private static SortedSet<String> owners(int count) {
         String map = IntStream.range(0, count).mapToObj(Integer::toString).collect(Collectors.joining(","));
         Placement placement = Placement.of(Topology.of(

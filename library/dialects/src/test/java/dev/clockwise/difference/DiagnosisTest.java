@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each single difference is found and named, over the whole space where both sides share it. */
+/** Checks that diagnosis identifies each kind of difference, over the whole space if both sides use the same one. */
 @Tag("long")
 class DiagnosisTest {
 
@@ -71,7 +71,7 @@ class DiagnosisTest {
         return dialect(name, Map.of(), TWELVE);
     }
 
-    /** The one change that explains it, which must be proved. */
+    /** Returns the single change that explains the difference, and asserts that it is proven. */
     private static Change cause(Topology left, Topology right) {
         Diagnosis diagnosis = Diagnosis.of(left, right);
         assertThat(diagnosis.causes()).hasSize(1);
@@ -335,7 +335,7 @@ class DiagnosisTest {
         assertThat(other.name()).isEqualTo("server");
         assertThat(other.side()).isEqualTo(Side.RIGHT);
         assertThat(other.right()).contains("its id is hashed, not its address 10.0.0.");
-        // The boundary is the rest of what distinguishes the two systems.
+        // The boundary rule is the only other difference between the two systems.
         Diagnosis both = Diagnosis.of(left, dialect("spymemcached-ketama"));
         assertThat(both.causes().stream().map(cause -> cause.change().name())).containsExactly("server", "boundary");
         assertThat(both.isWhole()).isTrue();
@@ -422,7 +422,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void severalDifferencesAreListedEachWithItsOwnPart() {
+    void multipleDifferencesAreListedWithTheirShares() {
         Diagnosis diagnosis = Diagnosis.of(dialect("spymemcached-ketama"), dialect("twemproxy-ketama"));
         assertThat(diagnosis.causes()).isEmpty();
         assertThat(diagnosis.isOfDifferentKinds()).isFalse();
@@ -441,7 +441,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void largeTablesAreComparedByKeysWhereNotExactly() {
+    void largeTablesFallBackToComparingKeys() {
         Topology maglev = Topology.of(new MaglevRule(PositionHash.NATIVE, 65_537), bare());
         Topology modulo = Topology.of(new ModuloRule(PositionHash.NATIVE), bare());
         assertThat(Diagnosis.of(maglev, modulo).isWhole()).isFalse();

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Differences that were met in the field, their sizes and their causes. */
+/** Checks the size and diagnosed cause of real-world differences between rings. */
 class DifferenceTest {
 
     private static final List<byte[]> KEYS = IntStream.range(0, 20_000)
@@ -40,7 +40,7 @@ class DifferenceTest {
                 .toList();
     }
 
-    /** The ring of the cases: four points of each of 40 digests, little-endian. */
+    /** The baseline ring: 40 digests with four little-endian points each. */
     private static RingRule ketama() {
         return RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
                 .withPointsPerLabel(4)
@@ -146,7 +146,7 @@ class DifferenceTest {
         assertThat(cause(low, high).change().aspect()).isEqualTo(Aspect.TIE);
     }
 
-    /** A change of one part of a ring is explained in full, if it moves any key. */
+    /** Changing one ring option must be fully explained whenever it moves a key. */
     @Test
     void everySingleChangeIsFound() {
         Topology left = of(ketama(), servers(6, "10.0.0.%d:11311"));

@@ -8,7 +8,7 @@ import dev.clockwise.testkit.ModuleArchitecture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of module imports. It has no parser of YAML or JSON of its own. */
+/** Checks the architecture rules of the imports module, which must not have its own YAML or JSON parser. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What Redis Cluster and Cassandra print: addresses, racks, and lines around the output. */
+/** Tests importing Redis Cluster and Cassandra command output: addresses, racks and surrounding lines. */
 class ClusterOutputTest {
 
     private static final String ID = "0123456789".repeat(4);
@@ -96,12 +96,12 @@ class ClusterOutputTest {
     @ValueSource(
             strings = {"89abcdef 192.0.2.2:7000@17000 master - 0 0 8 connected", "nected 12 connected 5", "10923-16383"
             })
-    void aDamagedLineOfANodeIsAnError(String line) {
+    void malformedNodeLineIsAnError(String line) {
         assertThatThrownBy(() -> Samples.read("redis> cluster nodes\n" + master("192.0.2.1:7000") + line))
                 .hasMessageStartingWith("t:3:1: the id of a node must be");
     }
 
-    /** The copies of NetworkTopologyStrategy: a rack is repeated only as often as there are more copies than racks. */
+    /** Picks replicas like NetworkTopologyStrategy, which repeats racks only if there are more copies than racks. */
     private static List<String> byRacks(List<Node> clockwise, int copies) {
         Set<Boolean> racks = new HashSet<>();
         List<String> chosen = new ArrayList<>();
@@ -115,7 +115,7 @@ class ClusterOutputTest {
     }
 
     @Test
-    void racksDecideTheCopies() {
+    void racksDetermineReplicas() {
         Pool pool = Samples.pool(RING);
         Placement racked = Placement.of(pool.topology());
         Pool oneRack = Samples.pool(RING.replace("right", "left"));
@@ -144,7 +144,7 @@ class ClusterOutputTest {
     }
 
     @Test
-    void aNoteOfNodetoolHidesNoRows() {
+    void nodetoolNoteDoesNotHideRows() {
         String noted = "  Note: Non-system keyspaces differ\n" + RING.replace("192.0.2.4", "  Note: again\n192.0.2.4");
         assertThat(Samples.pool(noted).topology()).isEqualTo(Samples.pool(RING).topology());
     }

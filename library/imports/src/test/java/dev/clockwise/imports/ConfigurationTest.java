@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The module as a Java program uses it. */
+/** Tests the public Java API of the imports module. */
 class ConfigurationTest {
 
     private final Path file = Path.of("../../examples/twemproxy.yml");
 
     @Test
-    void theExampleOfTheDocumentationWorks() throws IOException {
+    void documentedExampleWorks() throws IOException {
         Pool pool = Configuration.read(file).pool("sessions");
         List<Remark> remarks = pool.remarks();
         Node owner = Placement.of(pool.topology()).owner("user:42");

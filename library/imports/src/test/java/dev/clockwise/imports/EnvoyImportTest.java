@@ -13,7 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What decides the owners of Envoy outside a cluster's own block, and the spellings that Envoy accepts. */
+/**
+ * Tests Envoy settings outside the cluster block that affect key owners, and the syntax variants that Envoy accepts.
+ */
 class EnvoyImportTest {
 
     private static final String CLUSTER = """

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What cannot be read is reported in one line, with the place, what was expected and what was found. */
+/** Invalid input must give a one-line error with the location, what was expected and what was found. */
 @Tag("long")
 class FaultsTest {
 
@@ -22,18 +22,18 @@ class FaultsTest {
     private static final List<String> ONE_OF_EACH_KIND =
             List.of("\n", "a", "[", "- a\n", "upstream a { ", "backend a\n", "{\"pools\":", "&a [*a,");
 
-    /** An importer, a configuration that it refuses, and what it says. */
-    record Refused(String importer, String text, String line) {}
+    /** An importer, an invalid configuration, and the expected error. */
+    record ErrorCase(String importer, String text, String line) {}
 
-    static List<Refused> refused() {
-        List<Refused> refused = new ArrayList<>();
+    static List<ErrorCase> refused() {
+        List<ErrorCase> refused = new ArrayList<>();
         List<String> text = new ArrayList<>();
         String importer = "";
         for (String line : Samples.text("faults.txt").lines().toList()) {
             if (line.startsWith("|")) {
                 text.add(line.length() > 1 ? line.substring(2) : "");
             } else if (line.startsWith("= ")) {
-                refused.add(new Refused(importer, String.join("\n", text) + "\n", line.substring(2)));
+                refused.add(new ErrorCase(importer, String.join("\n", text) + "\n", line.substring(2)));
                 text.clear();
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 importer = line;
@@ -44,7 +44,7 @@ class FaultsTest {
 
     @ParameterizedTest
     @MethodSource("refused")
-    void malformedConfigurationGivesOneLineError(Refused refused) {
+    void malformedConfigurationGivesOneLineError(ErrorCase refused) {
         Format importer = Format.named(refused.importer()).orElseThrow();
         ConfigText source = Samples.ofText(refused.text());
         assertThatThrownBy(() -> importer.read(source).forEach(Pool::topology))
@@ -55,7 +55,7 @@ class FaultsTest {
     @Test
     void everyImporterHasAnErrorCase() {
         assertThat(refused())
-                .extracting(Refused::importer)
+                .extracting(ErrorCase::importer)
                 .containsAll(
                         Arrays.stream(Format.values()).map(Format::toString).toList());
     }
@@ -71,15 +71,15 @@ class FaultsTest {
     }
 
     @Test
-    void aNameThatWouldBreakTheLineIsEscaped() {
+    void lineBreakInNameIsEscaped() {
         assertThatThrownBy(() -> ConfigText.of("a\nb", new byte[] {0})).hasMessageStartingWith("a\\x0ab:1:1: ");
         assertThat(Samples.ofText("\ufeffa: 1").text()).isEqualTo("a: 1");
     }
 
-    /** Nothing takes time by the square of its length, or a deep stack; else this would take hours, or fail. */
+    /** Quadratic parsing would take hours on this input, and deep recursion would overflow the stack. */
     @ParameterizedTest
     @MethodSource("garbageOfEachKind")
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a hang, as by quadratic time, fails
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // catches hangs and quadratic running time
     void longGarbageIsHandledInTime(String piece) {
         ConfigText source = Samples.ofText(piece.repeat(GARBAGE / piece.length()));
         for (Format importer : Format.values()) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever becomes of a configuration, it is read or refused in one line. */
+/** Any mutation of a configuration must either parse or give a one-line error. */
 @Tag("long")
 @Tag("cpu-bound")
 class ImportFuzzTest {
@@ -33,11 +33,11 @@ class ImportFuzzTest {
             for (int i = random.nextInt(1, 5); i > 0; i--) {
                 bytes = mutated(bytes, random);
             }
-            requirePoolsOrOneLine(importer, bytes);
+            assertParsesOrGivesOneLineError(importer, bytes);
         });
     }
 
-    private static void requirePoolsOrOneLine(Format importer, byte[] bytes) {
+    private static void assertParsesOrGivesOneLineError(Format importer, byte[] bytes) {
         try {
             ConfigText source = ConfigText.of("t", bytes);
             boolean unused = Arrays.stream(Format.values()).anyMatch(each -> each.recognizes(source));
@@ -65,7 +65,7 @@ class ImportFuzzTest {
         };
     }
 
-    /** A line of the configuration, to stand where it does not belong. */
+    /** Picks a random line of the configuration to insert elsewhere. */
     private static byte[] line(byte[] bytes, SplittableRandom random) {
         List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
         return lines.isEmpty()

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The document of a configuration gives keys the owners that the real program gave them under that configuration. */
+/** An imported topology must give the same owners as the real program did with that configuration. */
 class ImportedOwnersTest {
 
     /** A configuration, and the owners of keys under it. */

@@ -6,10 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The configurations among the test resources, each with what is read of it beside it. */
+/** The sample configurations in the test resources. Each is stored next to its expected import result. */
 final class Samples {
 
-    /** All, by the names of their files. */
+    /** The file names of all samples. */
     static final List<String> ALL = List.of(
             "twemproxy.yml",
             "nginx.conf",
@@ -40,7 +40,7 @@ final class Samples {
                 .orElseThrow();
     }
 
-    /** The configuration in a file named t, read as a user's file is. */
+    /** Parses the content as if it came from a user's file named "t". */
     static Configuration read(byte[] content) {
         return Configuration.parse(content, "t").orElseThrow();
     }
@@ -75,7 +75,7 @@ final class Samples {
         return new String(bytes(name), StandardCharsets.UTF_8);
     }
 
-    /** What was read, in words: the pools, what is said of them, and what was counted. */
+    /** Formats the imported pools as text, with their remarks and counts. */
     static String listing(List<Pool> pools) {
         StringBuilder listing = new StringBuilder();
         for (Pool pool : pools) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whole configurations: what is read of each, and each word that is said of it. */
+/** Checks the exact import result and messages for each sample configuration. */
 @Tag("cpu-bound")
 class SamplesTest {
 

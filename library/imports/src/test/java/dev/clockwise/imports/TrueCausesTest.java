@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What may change an owner is a warning, and a refusal says what the file is. In these tables, ~ ends a line. */
+/**
+ * Settings that may affect owners must give a warning, and errors must identify the kind of file. In the test tables, ~
+ * stands for a newline.
+ */
 class TrueCausesTest {
 
     @ParameterizedTest

@@ -3,7 +3,7 @@ package dev.clockwise.spymemcached;
 import dev.clockwise.testkit.ModuleArchitecture;
 import java.util.List;
 
-/** The rules of construction of module spymemcached. */
+/** Checks the architecture rules of the spymemcached module. */
 class ArchitectureTest extends ModuleArchitecture {
     ArchitectureTest() {
         super(

@@ -61,7 +61,7 @@ class TopologyClientTest {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-    /** A stock client for each server alone, by its address. */
+    /** A plain spymemcached client for each server, by address. */
     private final Map<String, MemcachedClient> direct = new HashMap<>();
 
     @AfterEach
@@ -194,7 +194,7 @@ class TopologyClientTest {
         return requireNonNull(direct.get(address(node)));
     }
 
-    /** Without the connection that asks. */
+    /** Counts the server's connections, excluding the one used for this query. */
     private int connections(Node node) {
         return Integer.parseInt(requireNonNull(
                         at(node).getStats().values().iterator().next().get("curr_connections")))

@@ -7,7 +7,7 @@ import dev.clockwise.topology.store.ZooKeeperStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of module topology. */
+/** Checks the architecture rules of the topology module. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {

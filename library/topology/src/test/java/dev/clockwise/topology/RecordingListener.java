@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Keeps what it was reported. Thread-safe. */
+/** Records the notifications that it receives. Thread-safe. */
 public final class RecordingListener implements TopologySource.Listener {
 
     private final List<Revision> revisions = new CopyOnWriteArrayList<>();

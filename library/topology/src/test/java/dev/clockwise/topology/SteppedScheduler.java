@@ -6,9 +6,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A scheduler whose time stands still until a test moves it; steps run on the thread that does. Thread-safe.
- */
+/** A scheduler with a manual clock. Tasks run on the thread that advances it. Thread-safe. */
 public final class SteppedScheduler implements Scheduler {
 
     private record Due(Duration time, long number, Runnable step) {}
@@ -23,7 +21,7 @@ public final class SteppedScheduler implements Scheduler {
         queue.add(new Due(now.plus(delay), scheduled++, step));
     }
 
-    /** Moves time, running in order whatever becomes due, also what those steps add. */
+    /** Advances the clock and runs due tasks in order, including any that those tasks schedule. */
     public void advance(Duration duration) {
         Duration end = end(duration);
         for (Due due = next(end); due != null; due = next(end)) {
@@ -31,12 +29,12 @@ public final class SteppedScheduler implements Scheduler {
         }
     }
 
-    /** Runs what is due now. */
+    /** Runs the tasks that are already due. */
     public void run() {
         advance(Duration.ZERO);
     }
 
-    /** How many steps wait. */
+    /** Returns the number of pending tasks. */
     public synchronized int waiting() {
         return queue.size();
     }

@@ -47,8 +47,8 @@ class StoreSourceTest {
         private Optional<Content> content = Optional.empty();
         private final AtomicInteger writeChecks = new AtomicInteger();
         private final CompletableFuture<Boolean> writable = new CompletableFuture<>();
-        private boolean away;
-        private boolean defective;
+        private boolean unreachable;
+        private boolean throwsOnRead;
         private int reads;
         private int readsAtWrite;
 
@@ -60,10 +60,10 @@ class StoreSourceTest {
         @Override
         public Optional<Content> read() {
             reads++;
-            if (defective) {
+            if (throwsOnRead) {
                 throw new IllegalStateException("a defect");
             }
-            if (away) {
+            if (unreachable) {
                 throw new StoreException(name(), "is away");
             }
             return content;
@@ -136,12 +136,12 @@ class StoreSourceTest {
         put(at(8));
         assertThat(Files.getPosixFilePermissions(new LocalCopy(folder, "memory").file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        store.away = true;
+        store.unreachable = true;
         put(at(11));
         RecordingListener restarted = start();
         scheduler.advance(Duration.ofMinutes(1));
         assertThat(restarted.problems()).singleElement().isInstanceOf(StoreException.class);
-        store.away = false;
+        store.unreachable = false;
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(restarted.versions()).containsExactly(8L, 11L);
     }
@@ -177,10 +177,10 @@ class StoreSourceTest {
     void unexpectedReadFailureIsReportedAndRetried() {
         put(at(7));
         RecordingListener listener = start();
-        store.defective = true;
+        store.throwsOnRead = true;
         put(at(8));
         assertThat(listener.problems()).singleElement().asString().contains("a defect");
-        store.defective = false;
+        store.throwsOnRead = false;
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(listener.versions()).containsExactly(7L, 8L);
     }
@@ -298,7 +298,7 @@ class StoreSourceTest {
         }
     }
 
-    /** An interrupt shows that the read waits, without measuring a time. */
+    /** Uses an interrupt to detect that the read blocks, so that the test does not depend on timing. */
     @Test
     void changedFileIsNotReadUntilStable() throws IOException {
         Path file = folder.resolve("topology.yaml");

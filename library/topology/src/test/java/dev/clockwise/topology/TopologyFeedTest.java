@@ -49,7 +49,7 @@ class TopologyFeedTest {
     }
 
     @Test
-    void epochsOnlyRise() {
+    void epochsOnlyIncrease() {
         assertThatThrownBy(() -> feed.adopt(at(6)))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage("source: epoch must not decrease from 7 (was 6): set it to 8 or more");
@@ -117,17 +117,17 @@ class TopologyFeedTest {
 
     @Test
     void changeMadeByListenerIsDeliveredAfterCurrentNotification() {
-        List<String> heard = new ArrayList<>();
+        List<String> notifications = new ArrayList<>();
         feed.watch(topology -> {
-            heard.add("first " + topology.version());
+            notifications.add("first " + topology.version());
             if (topology.version() < 9) {
                 publish(topology.version() + 1);
             }
         });
-        feed.watch(topology -> heard.add("second " + topology.version()));
-        assertThat(heard).containsExactly("first 7", "first 8", "first 9", "second 9");
+        feed.watch(topology -> notifications.add("second " + topology.version()));
+        assertThat(notifications).containsExactly("first 7", "first 8", "first 9", "second 9");
         publish(10);
-        assertThat(heard).endsWith("first 10", "second 10");
+        assertThat(notifications).endsWith("first 10", "second 10");
     }
 
     @Test

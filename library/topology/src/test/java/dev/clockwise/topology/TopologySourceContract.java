@@ -27,16 +27,16 @@ public abstract class TopologySourceContract {
 
     private final List<TopologySource> opened = new ArrayList<>();
 
-    /** Puts a document into the store of this test, as if by hand, past all rules. */
+    /** Writes a document directly to the store, bypassing validation like a manual edit. */
     protected abstract void store(String document) throws Exception;
 
     /** Another client of the store, as if in another process. */
     protected abstract TopologySource open() throws Exception;
 
-    /** Lets time pass and clients hear of what others did, until the condition holds; gives up after a while. */
+    /** Advances time and delivers notifications until the condition holds or the wait times out. */
     protected abstract void passTimeUntil(BooleanSupplier condition);
 
-    /** Lets so much time pass that every client has heard of everything. */
+    /** Advances time until every client has received all notifications. */
     protected abstract void passTime();
 
     private TopologySource source(Revision topology) throws Exception {
@@ -55,7 +55,7 @@ public abstract class TopologySourceContract {
         opened.forEach(TopologySource::close);
     }
 
-    /** A topology of that epoch whose nodes report which. */
+    /** Returns a revision with this epoch, which also appears in a node's address so that the content differs. */
     protected static Revision at(long epoch) {
         return Revision.of(Topology.of(Node.of("a"), Node.of("b").withAddress("host:" + epoch))
                 .withEpoch(epoch));
@@ -134,7 +134,6 @@ public abstract class TopologySourceContract {
         assertThat(source.current()).isEqualTo(at(7));
     }
 
-    /** Case 4: publishing a topology in which no node is active needs force. */
     @Test
     void topologyWithoutActiveNodeRequiresExplicitPermission() throws Exception {
         TopologySource source = source(at(7));
@@ -194,7 +193,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void nothingIsPublishedOverABadUpdate() throws Exception {
+    void proposalDoesNotOverwriteInvalidDocument() throws Exception {
         TopologySource source = source(at(7));
         store("clockwise: 1\nnodes: oops\n");
         assertThat(refused(source.propose(7, at(8), "test")))
@@ -346,7 +345,7 @@ public abstract class TopologySourceContract {
     }
 
     @Test
-    void onlyNewOwnersRaiseTheEpoch() throws Exception {
+    void onlyPlacementChangesRaiseTheEpoch() throws Exception {
         TopologySource source = source(at(7));
         Revision moved = published(source.propose(7, at(7).then(at(8).topology()), "new address"));
         assertThat(another().current())

@@ -7,7 +7,7 @@ import dev.clockwise.testkit.ModuleArchitecture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of wire: the JDK and buffers only. */
+/** Checks the architecture rules of the wire module, which may use only the JDK and Netty buffers. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {

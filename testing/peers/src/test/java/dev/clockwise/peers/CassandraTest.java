@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The partitioners and the simple strategy of Cassandra, as its Java driver has them to choose nodes. */
+/** Compares the Cassandra dialects with the partitioners and SimpleStrategy of Cassandra's Java driver. */
 @Tag("cpu-bound")
 class CassandraTest {
 
@@ -34,8 +34,8 @@ class CassandraTest {
 
     private static final int TOPOLOGIES = 60;
     private static final int KEYS = 1000;
-    private static final int MOST_TOKENS = 16;
-    private static final int MOST_COPIES = 3;
+    private static final int MAX_TOKENS = 16;
+    private static final int MAX_COPIES = 3;
 
     @Test
     void matchesMurmur3Partitioner() {
@@ -60,12 +60,11 @@ class CassandraTest {
         });
     }
 
-    /** Where tokens come from. */
-    private interface Numbers {
+    private interface TokenGenerator {
         BigInteger next();
     }
 
-    private static void compare(Draw draw, String dialect, TokenFactory tokens, Numbers numbers) {
+    private static void compare(Draw draw, String dialect, TokenFactory tokens, TokenGenerator numbers) {
         PlacementRule rule = Owners.rule(dialect, Map.of());
         RingRule ring = (RingRule) rule.resolve(Topology.of());
         TreeMap<Token, Node> primaries = new TreeMap<>();
@@ -73,14 +72,14 @@ class CassandraTest {
         for (Server server : draw.servers()) {
             Node node = Stubs.of(Node.class, server.id(), Map.of());
             List<Position> points = new ArrayList<>();
-            for (int i = draw.from(1, MOST_TOKENS); i > 0; i--) {
+            for (int i = draw.from(1, MAX_TOKENS); i > 0; i--) {
                 BigInteger number = numbers.next();
                 points.add(ring.keyHash().position(number));
                 primaries.put(tokens.parse(number.toString()), node);
             }
             servers.add(server.withPoints(points));
         }
-        int copies = draw.from(1, Math.min(MOST_COPIES, servers.size()));
+        int copies = draw.from(1, Math.min(MAX_COPIES, servers.size()));
         ReplicationStrategy simple = new DefaultReplicationStrategyFactory(CONTEXT)
                 .newInstance(Map.of(
                         "class", "org.apache.cassandra.locator.SimpleStrategy", "replication_factor", "" + copies));

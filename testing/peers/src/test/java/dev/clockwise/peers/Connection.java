@@ -15,16 +15,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A connection to a server of lines, at a Unix socket: no other program has it, and no port is taken. */
+/** A client for line-based protocols. It uses a Unix socket to avoid port conflicts with other programs. */
 final class Connection implements AutoCloseable {
 
-    /** So many requests are sent before their replies are read: few enough that neither side waits for the other. */
-    private static final int AT_ONCE = 64;
+    /** Small enough that neither side blocks on a full socket buffer. */
+    private static final int PIPELINE_SIZE = 64;
 
-    /** What a reply means. */
+    /** Parses one reply. */
     @FunctionalInterface
     interface Reply {
-        /** Reads a reply. */
         String read(Connection connection) throws IOException;
     }
 
@@ -38,16 +37,16 @@ final class Connection implements AutoCloseable {
         out = new BufferedOutputStream(Channels.newOutputStream(channel));
     }
 
-    /** What the replies to these requests mean, in order. */
+    /** Sends the requests and returns the parsed replies, in order. */
     List<String> ask(List<String> requests, Reply reply) throws IOException {
         List<String> answers = new ArrayList<>();
-        for (int begin = 0; begin < requests.size(); begin += AT_ONCE) {
-            List<String> some = requests.subList(begin, Math.min(begin + AT_ONCE, requests.size()));
-            for (String request : some) {
+        for (int begin = 0; begin < requests.size(); begin += PIPELINE_SIZE) {
+            List<String> batch = requests.subList(begin, Math.min(begin + PIPELINE_SIZE, requests.size()));
+            for (String request : batch) {
                 out.write(request.getBytes(StandardCharsets.UTF_8));
             }
             out.flush();
-            for (int i = 0; i < some.size(); i++) {
+            for (int i = 0; i < batch.size(); i++) {
                 answers.add(reply.read(this));
             }
         }
@@ -69,7 +68,6 @@ final class Connection implements AutoCloseable {
         return line.toString(StandardCharsets.UTF_8);
     }
 
-    /** So many bytes that are not looked at. */
     void skip(int bytes) throws IOException {
         in.skipNBytes(bytes);
     }

@@ -12,10 +12,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** Random lists of servers and random keys. */
+/** Generates random server lists and keys. */
 final class Draw {
 
-    /** The most servers in a list. */
     static final int MAX_SERVERS = 60;
 
     private static final int MEMCACHED = 11211;
@@ -33,33 +32,33 @@ final class Draw {
         this.random = random;
     }
 
-    /** One of these. */
+    /** Picks a random element. */
     @SafeVarargs
     final <T> T of(T... choices) {
         return choices[random.nextInt(choices.length)];
     }
 
-    /** One of these. */
+    /** Picks a random element. */
     <T> T of(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** True once in so many times. */
+    /** Returns true with probability {@code 1 / times}. */
     boolean onceIn(int times) {
         return random.nextInt(times) == 0;
     }
 
-    /** An integer from one to another. */
-    int from(int least, int most) {
-        return random.nextInt(least, most + 1);
+    /** Returns a random integer between the bounds, inclusive. */
+    int from(int lower, int upper) {
+        return random.nextInt(lower, upper + 1);
     }
 
-    /** From 1 to {@value #MAX_SERVERS}, small numbers more often. */
+    /** Returns a count from 1 to {@value #MAX_SERVERS}, biased toward small values. */
     int count() {
         return from(1, of(4, 8, 8, 25, MAX_SERVERS));
     }
 
-    /** Servers whose hosts are names or addresses, in the order of the list, with ids in another one. */
+    /** Returns servers with host names or IP addresses. Their ID order differs from their list order. */
     List<Server> servers() {
         int count = count();
         int style = random.nextInt(3);
@@ -76,7 +75,7 @@ final class Draw {
         return listed(new ArrayList<>(drawn));
     }
 
-    /** Servers on this machine, on whose addresses something can listen. */
+    /** Returns servers with free local addresses. */
     List<Server> localServers(int count) {
         Set<String> drawn = new LinkedHashSet<>();
         while (drawn.size() < count) {
@@ -98,13 +97,13 @@ final class Draw {
         }
     }
 
-    /** So many servers without addresses of their own: partitions, or buckets. */
+    /** Returns servers that stand for partitions or buckets and have no real addresses. */
     List<Server> numbered(int count) {
         return listed(
                 IntStream.range(0, count).mapToObj(number -> "p:" + number).toList());
     }
 
-    /** A list of servers, spelled host:port. */
+    /** Creates servers from host:port strings, with shuffled IDs. */
     List<Server> listed(List<String> texts) {
         List<Integer> ids = shuffled(texts.size());
         List<Server> servers = new ArrayList<>();
@@ -128,9 +127,9 @@ final class Draw {
         return numbers;
     }
 
-    /** The same servers with weights from 1 to {@code most}: all 1, all alike, or different. */
-    List<Server> weighted(List<Server> servers, int most) {
-        int limit = of(1, 2, 5, most);
+    /** Assigns weights from 1 to {@code upper}: all 1, all equal, or varied. */
+    List<Server> weighted(List<Server> servers, int upper) {
+        int limit = of(1, 2, 5, upper);
         int common = from(1, limit);
         boolean alike = onceIn(4);
         return servers.stream()
@@ -138,17 +137,17 @@ final class Draw {
                 .toList();
     }
 
-    /** An IPv4 address in the network of this first byte. */
+    /** Returns a random IPv4 address with this first octet. */
     private String address(int first) {
         return first + "." + random.nextInt(256) + "." + random.nextInt(256) + "." + from(1, 254);
     }
 
-    /** Different keys, at most 200 bytes of UTF-8 long, of which some are not ASCII. */
+    /** Returns distinct keys of at most 200 UTF-8 bytes, some of them non-ASCII. */
     List<String> keys(int count) {
         return keys(count, true);
     }
 
-    /** Different keys of printable ASCII, at most 200 bytes long. */
+    /** Returns distinct printable ASCII keys of at most 200 bytes. */
     List<String> asciiKeys(int count) {
         return keys(count, false);
     }
@@ -189,7 +188,7 @@ final class Draw {
         return mixed.toString();
     }
 
-    /** Random characters from one to another. */
+    /** Returns random characters in the range {@code first} to {@code last}. */
     String text(int length, int first, int last) {
         return random.ints(length, first, last + 1)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)

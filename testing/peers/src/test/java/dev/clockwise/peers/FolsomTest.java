@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The ring of folsom, over stubs of its clients. */
+/** Compares owners with folsom's ring, using stub clients. */
 @Tag("cpu-bound")
 class FolsomTest {
 

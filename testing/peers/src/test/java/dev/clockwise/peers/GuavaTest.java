@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Guava's consistent hash. */
+/** Compares buckets with Guava's consistent hash. */
 @Tag("cpu-bound")
 class GuavaTest {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Debian's HAProxy 2.6, which reports the name of the server that it chose. */
+/** Compares owners with Debian's HAProxy 2.6, configured to report the server that it chose. */
 @Timeout(300)
 @Tag("long")
 class HaproxyTest {
@@ -24,9 +24,9 @@ class HaproxyTest {
     private static final int LISTENS = 15;
     private static final int KEYS = 500;
 
-    private static final int GREATEST_WEIGHT = 256;
+    private static final int MAX_WEIGHT = 256;
 
-    /** What is hashed. */
+    /** The part of the request that HAProxy hashes. */
     private enum Balance {
         HEADER("hdr(X-Key)"),
         SAMPLE("hash req.fhdr(x-key)"),
@@ -43,11 +43,11 @@ class HaproxyTest {
         }
     }
 
-    /** A list of servers, and how they are chosen. */
+    /** A "listen" section: its servers and balancing settings. */
     private record Listen(
             Balance balance, String dialect, Map<String, String> parameters, List<Server> servers, List<String> lines) {
 
-        static Listen drawn(Draw draw) {
+        static Listen generate(Draw draw) {
             Map<String, String> parameters = new TreeMap<>();
             if (!draw.onceIn(4)) {
                 parameters.put("function", draw.of("sdbm", "djb2", "wt6", "crc32"));
@@ -59,7 +59,7 @@ class HaproxyTest {
             List<String> lines = new ArrayList<>();
             int withId = draw.of(1, 3, 1_000_000);
             Set<Integer> ids = new HashSet<>();
-            for (Server listed : draw.weighted(draw.servers(), GREATEST_WEIGHT)) {
+            for (Server listed : draw.weighted(draw.servers(), MAX_WEIGHT)) {
                 Server server = listed;
                 String line = "";
                 int id = draw.from(1, draw.of(10, 1000, Integer.MAX_VALUE - 1));
@@ -101,7 +101,7 @@ class HaproxyTest {
             Draw draw = new Draw(random);
             List<Listen> listens = new ArrayList<>();
             for (int i = 0; i < LISTENS; i++) {
-                listens.add(Listen.drawn(draw));
+                listens.add(Listen.generate(draw));
             }
             List<String> keys = draw.keys(KEYS).stream()
                     .map(key -> key.replace(",", ""))

@@ -3,7 +3,7 @@ package dev.clockwise.peers;
 import java.io.IOException;
 import java.util.Locale;
 
-/** Requests and replies of HTTP/1.1, as far as tests need them. */
+/** Minimal HTTP/1.1 support for the tests. */
 final class Http {
 
     private Http() {}

@@ -12,15 +12,15 @@ import redis.clients.jedis.util.Hashing;
 import redis.clients.jedis.util.ShardInfo;
 import redis.clients.jedis.util.Sharded;
 
-/** What places keys in ShardedJedis of Jedis 3: the class that it extends, with shards that open no connections. */
-@SuppressWarnings("deprecation") // as all of it is since Jedis 4
+/** Compares owners with the base class of Jedis 3's ShardedJedis, using shards that open no connections. */
+@SuppressWarnings("deprecation") // the sharding API is obsolete as of Jedis 4
 @Tag("cpu-bound")
 class JedisTest {
 
     private static final int TOPOLOGIES = 80;
     private static final int KEYS = 1000;
 
-    /** A shard whose connection is an id. */
+    /** A stub shard that returns its ID instead of a connection. */
     private static final class Shard extends ShardInfo<String> {
         private final Server server;
 

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The partitioner of Kafka's producers. */
+/** Compares partitions with the Kafka producer's partitioner. */
 @Tag("cpu-bound")
 class KafkaTest {
 

@@ -14,11 +14,11 @@ import redis.clients.jedis.JedisPool;
 import redis.clients.jedis.JedisShardInfo;
 import redis.clients.jedis.ShardedJedis;
 
-/** The topology of docs/guides/library.md, on servers of the test. */
+/** Tests the migration from ShardedJedis, using the topology in docs/guides/library.md and local servers. */
 class LeavingShardedJedisTest {
 
     @Test
-    @SuppressWarnings("deprecation") // that is why people leave it
+    @SuppressWarnings("deprecation") // ShardedJedis is deprecated
     void noKeyMoves(@TempDir Path folder) throws Exception {
         String manual = Files.readString(Path.of("../../docs/guides/library.md"));
         try (RedisServer first = RedisServer.start();

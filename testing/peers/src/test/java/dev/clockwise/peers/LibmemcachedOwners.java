@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** A program around libmemcached that reports owners: {@code libmemcached-owners.c}, compiled for the test. */
+/** Compiles and runs {@code libmemcached-owners.c}, which prints the owners that libmemcached chooses. */
 final class LibmemcachedOwners {
 
     private static final String SOURCE = "libmemcached-owners.c";
@@ -34,7 +34,7 @@ final class LibmemcachedOwners {
         return directory.resolve("owners").toString();
     }
 
-    /** The server, as host:port, that each key among these commands belongs to. */
+    /** Runs the commands and returns the owner of each key as host:port. */
     List<String> owners(List<String> commands) {
         try {
             return run(Files.write(directory.resolve("commands"), commands), program());
@@ -43,7 +43,7 @@ final class LibmemcachedOwners {
         }
     }
 
-    /** The lines that a command writes, given a file to read. */
+    /** Runs a command with a file as its input, and returns the output lines. */
     private List<String> run(Path in, String... command) throws IOException {
         Path out = directory.resolve("out");
         Path errors = directory.resolve("errors");

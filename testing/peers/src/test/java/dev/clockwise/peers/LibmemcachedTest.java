@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Debian's libmemcached, in a program of a few lines. */
+/** Compares owners with Debian's libmemcached, through a small C program. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class LibmemcachedTest {
@@ -22,7 +22,7 @@ class LibmemcachedTest {
     private static final int TOPOLOGIES = 60;
     private static final int KEYS = 1000;
 
-    /** Those that Debian builds in. */
+    /** The hash functions in Debian's build. */
     private static final List<String> HASHES = List.of(
             "default", "md5", "crc", "fnv1_64", "fnv1a_64", "fnv1_32", "fnv1a_32", "jenkins", "murmur", "murmur3");
 
@@ -68,8 +68,8 @@ class LibmemcachedTest {
             }
         }
 
-        private List<Server> addServers(int mostWeight) {
-            List<Server> servers = draw.weighted(draw.servers(), mostWeight);
+        private List<Server> addServers(int maxWeight) {
+            List<Server> servers = draw.weighted(draw.servers(), maxWeight);
             for (Server server : servers) {
                 commands.add("server " + server.host() + " " + server.port() + " " + server.weight());
             }
@@ -80,85 +80,85 @@ class LibmemcachedTest {
     @Test
     void modulaMatchesLibrary() {
         Property.check("libmemcached-modula", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            made.chooseHash();
-            made.choosePrefix();
-            if (made.draw.onceIn(2)) {
-                made.set("SORT_HOSTS", "1");
-                made.parameters.put("sort", "hosts");
+            Case testCase = new Case(random);
+            testCase.chooseHash();
+            testCase.choosePrefix();
+            if (testCase.draw.onceIn(2)) {
+                testCase.set("SORT_HOSTS", "1");
+                testCase.parameters.put("sort", "hosts");
             }
-            compare("libmemcached-modula", made, made.addServers(10));
+            compare("libmemcached-modula", testCase, testCase.addServers(10));
         });
     }
 
     @Test
     void ketamaMatchesLibrary() {
         Property.check("libmemcached-ketama", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            if (made.draw.onceIn(2)) {
-                made.set("KETAMA", "1");
+            Case testCase = new Case(random);
+            if (testCase.draw.onceIn(2)) {
+                testCase.set("KETAMA", "1");
             } else {
-                made.set("DISTRIBUTION", "CONSISTENT");
+                testCase.set("DISTRIBUTION", "CONSISTENT");
             }
-            made.chooseHash();
-            made.choosePrefix();
-            List<Server> servers = made.addServers(made.draw.of(1, 10));
-            if (made.draw.onceIn(4)) {
-                made.parameters.put("pointHash", made.parameters.getOrDefault("hash", "default"));
-                made.setHash();
+            testCase.chooseHash();
+            testCase.choosePrefix();
+            List<Server> servers = testCase.addServers(testCase.draw.of(1, 10));
+            if (testCase.draw.onceIn(4)) {
+                testCase.parameters.put("pointHash", testCase.parameters.getOrDefault("hash", "default"));
+                testCase.setHash();
             }
-            compare("libmemcached-ketama", made, servers);
+            compare("libmemcached-ketama", testCase, servers);
         });
     }
 
     @Test
     void weightedKetamaMatchesLibrary() {
         Property.check("libmemcached-ketama-weighted", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            made.set("KETAMA_WEIGHTED", "1");
-            made.chooseHash();
-            made.choosePrefix();
-            compare("libmemcached-ketama-weighted", made, made.addServers(100));
+            Case testCase = new Case(random);
+            testCase.set("KETAMA_WEIGHTED", "1");
+            testCase.chooseHash();
+            testCase.choosePrefix();
+            compare("libmemcached-ketama-weighted", testCase, testCase.addServers(100));
         });
     }
 
     @Test
     void spyKetamaMatchesLibrary() {
         Property.check("libmemcached-ketama-spy", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            if (made.draw.onceIn(2)) {
-                made.set("KETAMA_WEIGHTED", "1");
-                made.parameters.put("weighted", "yes");
+            Case testCase = new Case(random);
+            if (testCase.draw.onceIn(2)) {
+                testCase.set("KETAMA_WEIGHTED", "1");
+                testCase.parameters.put("weighted", "yes");
             }
-            made.set("DISTRIBUTION", "CONSISTENT_KETAMA_SPY");
-            made.setHash();
-            made.choosePrefix();
-            compare("libmemcached-ketama-spy", made, made.addServers(made.draw.of(1, 10)));
+            testCase.set("DISTRIBUTION", "CONSISTENT_KETAMA_SPY");
+            testCase.setHash();
+            testCase.choosePrefix();
+            compare("libmemcached-ketama-spy", testCase, testCase.addServers(testCase.draw.of(1, 10)));
         });
     }
 
     @Test
     void virtualBucketsMatchLibrary() {
         Property.check("libmemcached-virtual-bucket", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            made.chooseHash();
-            made.choosePrefix();
-            List<Server> servers = made.addServers(1);
-            String map = random.ints(made.draw.of(1, 8, 64, made.draw.from(1, 1000)), 0, servers.size())
+            Case testCase = new Case(random);
+            testCase.chooseHash();
+            testCase.choosePrefix();
+            List<Server> servers = testCase.addServers(1);
+            String map = random.ints(testCase.draw.of(1, 8, 64, testCase.draw.from(1, 1000)), 0, servers.size())
                     .mapToObj(Integer::toString)
                     .collect(Collectors.joining(","));
-            made.parameters.put("map", map);
-            made.commands.add("buckets " + map);
-            compare("libmemcached-virtual-bucket", made, servers);
+            testCase.parameters.put("map", map);
+            testCase.commands.add("buckets " + map);
+            compare("libmemcached-virtual-bucket", testCase, servers);
         });
     }
 
-    private void compare(String dialect, Case made, List<Server> servers) {
-        List<String> keys = made.draw.keys(KEYS);
-        keys.forEach(key -> made.commands.add("key " + key));
+    private void compare(String dialect, Case testCase, List<Server> servers) {
+        List<String> keys = testCase.draw.keys(KEYS);
+        keys.forEach(key -> testCase.commands.add("key " + key));
         Map<String, String> ids = servers.stream().collect(Collectors.toMap(Server::text, Server::id));
         List<String> owners =
-                program.owners(made.commands).stream().map(ids::get).toList();
-        Owners.assertSame(Owners.rule(dialect, made.parameters), servers, keys, owners);
+                program.owners(testCase.commands).stream().map(ids::get).toList();
+        Owners.assertSame(Owners.rule(dialect, testCase.parameters), servers, keys, owners);
     }
 }

@@ -17,8 +17,8 @@ import java.util.List;
  */
 final class MemcachedStubs implements AutoCloseable {
 
-    /** More than the requests that lie in a connection, each of a key of at most 250 bytes. */
-    private static final int BUFFER = 1 << 16;
+    /** Large enough for all pipelined requests on a connection, with keys of up to 250 bytes. */
+    private static final int BUFFER_BYTES = 1 << 16;
 
     private final Selector selector = Selector.open();
     private final Thread thread = new Thread(this::run, "memcached stubs");
@@ -30,7 +30,7 @@ final class MemcachedStubs implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Begins to answer at the addresses of these servers, whose ids are what they answer. */
+    /** Starts a stub at the address of each server. */
     void start(List<Server> servers) throws IOException {
         for (Server server : servers) {
             ServerSocketChannel listener = ServerSocketChannel.open();
@@ -58,7 +58,7 @@ final class MemcachedStubs implements AutoCloseable {
             } else {
                 SocketChannel accepted = ((ServerSocketChannel) ready.channel()).accept();
                 accepted.configureBlocking(false);
-                Client client = new Client((String) ready.attachment(), ByteBuffer.allocate(BUFFER));
+                Client client = new Client((String) ready.attachment(), ByteBuffer.allocate(BUFFER_BYTES));
                 accepted.register(selector, SelectionKey.OP_READ, client);
             }
         } catch (IOException lost) {

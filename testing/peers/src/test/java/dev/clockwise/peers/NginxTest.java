@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Debian's nginx, which is the servers behind it, too: each reports its address. */
+/**
+ * Compares owners with Debian's nginx. The same nginx also acts as the upstream servers, which return their address.
+ */
 @Timeout(300)
 @Tag("long")
 class NginxTest {
@@ -24,10 +26,10 @@ class NginxTest {
     private static final int UPSTREAMS = 12;
     private static final int KEYS = 500;
 
-    /** Servers, and how they are chosen. */
+    /** An "upstream" block: its servers and balancing settings. */
     private record Upstream(String dialect, List<Server> servers, List<String> lines) {
 
-        static Upstream drawn(Draw draw) {
+        static Upstream generate(Draw draw) {
             String dialect = draw.of("nginx-consistent", "nginx-hash");
             List<Server> listed = draw.weighted(draw.localServers(draw.count()), 20);
             int mayBeDown = listed.stream().mapToInt(Server::weight).sum() / 4;
@@ -67,7 +69,7 @@ class NginxTest {
             Draw draw = new Draw(random);
             List<Upstream> upstreams = new ArrayList<>();
             for (int i = 0; i < UPSTREAMS; i++) {
-                upstreams.add(Upstream.drawn(draw));
+                upstreams.add(Upstream.generate(draw));
             }
             compare(upstreams, draw.keys(KEYS));
         });

@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The owners of keys: those that a real program gave against those of Clockwise. */
+/** Compares the owners chosen by a real program with those chosen by Clockwise. */
 final class Owners {
 
-    /** So many differences are shown. */
-    private static final int SHOWN = 5;
+    private static final int MAX_REPORTED_DIFFERENCES = 5;
 
     private Owners() {}
 
@@ -27,12 +26,12 @@ final class Owners {
     }
 
     /**
-     * Fails where a key has another owner.
+     * Asserts that every key has the same owners in both.
      *
      * @param rule the dialect
      * @param servers the list of servers
-     * @param keys the keys that the program was asked for
-     * @param owners the id that it gave for each, or several, joined by plus signs
+     * @param keys the keys that were sent to the program
+     * @param owners the program's owner ID for each key, with multiple IDs joined by plus signs
      */
     static void assertSame(PlacementRule rule, List<Server> servers, List<String> keys, List<String> owners) {
         assertThat(owners).as("owners of keys").hasSameSizeAs(keys);
@@ -47,7 +46,7 @@ final class Owners {
                 differences.add("\"" + key + "\": the program says " + expected + ", Clockwise " + found);
             }
         }
-        assertThat(differences.subList(0, Math.min(SHOWN, differences.size())))
+        assertThat(differences.subList(0, Math.min(MAX_REPORTED_DIFFERENCES, differences.size())))
                 .as("%s of %s keys with another owner, by %s over %s", differences.size(), keys.size(), rule, nodes)
                 .isEmpty();
     }

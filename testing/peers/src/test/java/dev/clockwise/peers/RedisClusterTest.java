@@ -20,14 +20,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Debian's Redis: the slots that a server gives keys, and those that redis-cli would give the masters of a new cluster.
- */
+/** Compares with Debian's Redis: the slot of each key, and the slots that redis-cli assigns in a new cluster. */
 @Timeout(120)
 class RedisClusterTest {
 
     private static final int SERVERS = 12;
-    private static final int LEAST = 3;
+    private static final int MIN_MASTERS = 3;
     private static final int TOPOLOGIES = 20;
     private static final int KEYS = 1000;
 
@@ -41,7 +39,7 @@ class RedisClusterTest {
             try (TestClient connection = running.get(0).connect()) {
                 Property.check("redis-cluster", TOPOLOGIES, random -> {
                     Draw draw = new Draw(random);
-                    List<Server> masters = draw.listed(running.subList(0, draw.from(LEAST, SERVERS)).stream()
+                    List<Server> masters = draw.listed(running.subList(0, draw.from(MIN_MASTERS, SERVERS)).stream()
                             .map(server -> "127.0.0.1:" + server.port())
                             .toList());
                     compare(draw, masters, connection);
@@ -102,7 +100,7 @@ class RedisClusterTest {
         return slots;
     }
 
-    /** What redis-cli would do, to which its question for leave gets no yes. */
+    /** Returns the plan that redis-cli prints. Its prompt is never confirmed, so no cluster is created. */
     private static String planned(List<Server> masters) throws IOException, InterruptedException {
         Path redisCli = Peer.named("redis-cli").require();
         List<String> command = new ArrayList<>(List.of(redisCli.toString(), "--cluster", "create"));

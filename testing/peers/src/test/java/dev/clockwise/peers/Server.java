@@ -8,10 +8,10 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /**
- * A server in the list of another system.
+ * An entry in another system's server list.
  *
- * @param node the node that it is: its id, which no other system knows, its weight and its attributes
- * @param host a name or an IPv4 address
+ * @param node the corresponding Clockwise node, whose ID the other system does not use
+ * @param host a host name or an IPv4 address
  * @param port the port
  */
 record Server(Node node, String host, int port) {
@@ -41,7 +41,7 @@ record Server(Node node, String host, int port) {
         return new Server(node.withPoints(points), host, port);
     }
 
-    /** How Java's socket address came to be, which its text reports. */
+    /** How an InetSocketAddress was created, which determines its string form. */
     enum Resolution {
         /** From a name: {@code host/10.0.0.1:11211}. */
         NAMED,
@@ -51,7 +51,7 @@ record Server(Node node, String host, int port) {
         UNRESOLVED
     }
 
-    /** A socket address; a host that is a name has some IP address. */
+    /** Creates a socket address, using an arbitrary IP address for a host name. */
     InetSocketAddress socket(Resolution resolution) {
         try {
             return switch (resolution) {

@@ -16,15 +16,14 @@ import net.spy.memcached.NodeLocator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The locators of spymemcached, over stubs of its nodes. */
+/** Compares owners with spymemcached's locators, using stub nodes. */
 class SpymemcachedTest {
 
     private static final int TOPOLOGIES = 80;
     private static final int KEYS = 1000;
 
     /**
-     * It asserts that no two points share a position, which hashes of few values break; programs run without
-     * assertions.
+     * Disables spymemcached's assertions, as in production. They forbid point collisions, which narrow hashes cause.
      */
     @BeforeAll
     static void asInProduction() {

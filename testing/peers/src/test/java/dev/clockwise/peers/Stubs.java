@@ -3,17 +3,17 @@ package dev.clockwise.peers;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 
-/** Objects that stand for a connection to a server where a real class places keys. */
+/** Creates stub connections for testing the placement classes of other libraries. */
 final class Stubs {
 
     private Stubs() {}
 
     /**
-     * An object whose text is an id.
+     * Creates a stub of an interface.
      *
-     * @param type an interface
-     * @param id the text
-     * @param answers what methods without parameters return, by name; others are refused
+     * @param type the interface
+     * @param id the result of {@code toString()}
+     * @param answers the results of parameterless methods, by name; other methods throw
      */
     static <T> T of(Class<T> type, String id, Map<String, Object> answers) {
         return type.cast(Proxy.newProxyInstance(

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Debian's twemproxy (nutcracker) in front of stubs. */
+/** Compares owners with Debian's twemproxy (nutcracker), running in front of stub servers. */
 @Timeout(300)
 @Tag("long")
 class TwemproxyTest {
@@ -41,7 +41,7 @@ class TwemproxyTest {
     /** A pool of servers. */
     private record Pool(String dialect, Map<String, String> parameters, List<Server> servers) {
 
-        static Pool drawn(Draw draw) {
+        static Pool generate(Draw draw) {
             Map<String, String> parameters = new TreeMap<>();
             if (!draw.onceIn(5)) {
                 parameters.put("hash", draw.of(HASHES));
@@ -53,7 +53,7 @@ class TwemproxyTest {
             return new Pool(draw.of("twemproxy-ketama", "twemproxy-modula"), parameters, named(draw, servers));
         }
 
-        /** With names for all, some or none. */
+        /** Gives names to all, some or none of the servers. */
         private static List<Server> named(Draw draw, List<Server> servers) {
             int unnamed = draw.of(1, 3, 1_000_000);
             Set<String> names = new HashSet<>();
@@ -92,7 +92,7 @@ class TwemproxyTest {
             Draw draw = new Draw(random);
             List<Pool> pools = new ArrayList<>();
             for (int i = 0; i < POOLS; i++) {
-                pools.add(Pool.drawn(draw));
+                pools.add(Pool.generate(draw));
             }
             compare(pools, draw.keys(KEYS), draw.localServers(1).get(0));
         });

@@ -23,7 +23,7 @@ import net.rubyeye.xmemcached.utils.InetSocketAddressWrapper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The locators of xmemcached, over stubs of its sessions. */
+/** Compares owners with xmemcached's locators, using stub sessions. */
 @Tag("cpu-bound")
 class XmemcachedTest {
 
@@ -33,11 +33,11 @@ class XmemcachedTest {
     private static final NioSessionConfig CONFIGURATION = new NioSessionConfig(
             null, new HandlerAdapter(), null, new MemcachedCodecFactory(), null, null, null, false, 0, 0);
 
-    /** Election hashes every server for every key. */
+    /** The election locator is slow, because it hashes every server for every key. */
     private static final int FEW_KEYS = 300;
 
-    /** Those by which points are all different: of equal points the libmemcached locator draws one at random. */
-    private static final List<HashAlgorithm> WIDE = List.of(
+    /** Hashes wide enough to avoid point collisions, which the libmemcached locator resolves at random. */
+    private static final List<HashAlgorithm> WIDE_HASHES = List.of(
             HashAlgorithm.ONE_AT_A_TIME,
             HashAlgorithm.KETAMA_HASH,
             HashAlgorithm.FNV1_32_HASH,
@@ -45,7 +45,7 @@ class XmemcachedTest {
             HashAlgorithm.FNV1_64_HASH,
             HashAlgorithm.FNV1A_64_HASH);
 
-    /** A session that is not connected; its text is the id of its server. */
+    /** An unconnected session whose string form is the ID of its server. */
     private static final class Session extends MemcachedTCPSession {
         private final Server server;
         private final InetSocketAddress socket;
@@ -54,7 +54,7 @@ class XmemcachedTest {
             super(CONFIGURATION, 0, null, 0, null);
             this.server = server;
             this.socket = socket;
-            // Unresolved: else it would ask for the name of an address, which the text of the address has from then on.
+            // Disable resolution: a reverse DNS lookup would change the string form of the address.
             setInetSocketAddressWrapper(new InetSocketAddressWrapper(socket, 0, server.weight(), null, false));
         }
 
@@ -86,8 +86,8 @@ class XmemcachedTest {
             return hash;
         }
 
-        private void addServers(Resolution resolution, int mostWeight) {
-            for (Server server : draw.weighted(draw.servers(), mostWeight)) {
+        private void addServers(Resolution resolution, int maxWeight) {
+            for (Server server : draw.weighted(draw.servers(), maxWeight)) {
                 InetSocketAddress socket = server.socket(resolution);
                 servers.add(server.with("socket", socket.toString()));
                 sessions.add(new Session(server, socket));
@@ -107,12 +107,12 @@ class XmemcachedTest {
     @Test
     void matchesKetamaLocator() {
         Property.check("xmemcached-ketama", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            String compatibility = made.draw.of("none", "none", "cwNginxUpstreamConsistent", "gwhalin");
-            made.parameters.put("compatibility", compatibility);
-            made.addServers(compatibility.equals("none") ? made.draw.of(Resolution.values()) : Resolution.NAMED, 10);
-            HashAlgorithm hash = made.hash();
-            made.compare(
+            Case testCase = new Case(random);
+            String compatibility = testCase.draw.of("none", "none", "cwNginxUpstreamConsistent", "gwhalin");
+            testCase.parameters.put("compatibility", compatibility);
+            testCase.addServers(compatibility.equals("none") ? testCase.draw.of(Resolution.values()) : Resolution.NAMED, 10);
+            HashAlgorithm hash = testCase.hash();
+            testCase.compare(
                     "xmemcached-ketama",
                     compatibility.equals("gwhalin")
                             ? new KetamaMemcachedSessionLocator(hash, false, true)
@@ -125,31 +125,31 @@ class XmemcachedTest {
     @Test
     void matchesLibmemcachedLocator() {
         Property.check("xmemcached-libmemcached", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            HashAlgorithm hash = made.draw.of(WIDE);
-            int points = made.draw.of(100, made.draw.from(1, 200));
-            made.parameters.put("hash", hash.name());
-            made.parameters.put("points", "" + points);
-            made.addServers(Resolution.NAMED, 10);
-            made.compare("xmemcached-libmemcached", new LibmemcachedMemcachedSessionLocator(points, hash), KEYS);
+            Case testCase = new Case(random);
+            HashAlgorithm hash = testCase.draw.of(WIDE_HASHES);
+            int points = testCase.draw.of(100, testCase.draw.from(1, 200));
+            testCase.parameters.put("hash", hash.name());
+            testCase.parameters.put("points", "" + points);
+            testCase.addServers(Resolution.NAMED, 10);
+            testCase.compare("xmemcached-libmemcached", new LibmemcachedMemcachedSessionLocator(points, hash), KEYS);
         });
     }
 
     @Test
     void matchesArrayLocator() {
         Property.check("xmemcached-array", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            made.addServers(Resolution.NAMED, 10);
-            made.compare("xmemcached-array", new ArrayMemcachedSessionLocator(made.hash()), KEYS);
+            Case testCase = new Case(random);
+            testCase.addServers(Resolution.NAMED, 10);
+            testCase.compare("xmemcached-array", new ArrayMemcachedSessionLocator(testCase.hash()), KEYS);
         });
     }
 
     @Test
     void matchesPhpMemcacheLocator() {
         Property.check("xmemcached-php-memcache", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            made.addServers(Resolution.NAMED, 10);
-            made.compare("xmemcached-php-memcache", new PHPMemcacheSessionLocator(made.hash()), KEYS);
+            Case testCase = new Case(random);
+            testCase.addServers(Resolution.NAMED, 10);
+            testCase.compare("xmemcached-php-memcache", new PHPMemcacheSessionLocator(testCase.hash()), KEYS);
         });
     }
 
@@ -157,9 +157,9 @@ class XmemcachedTest {
     @Tag("long")
     void matchesElectionLocator() {
         Property.check("xmemcached-election", TOPOLOGIES, random -> {
-            Case made = new Case(random);
-            made.addServers(made.draw.of(Resolution.values()), 5);
-            made.compare("xmemcached-election", new ElectionMemcachedSessionLocator(made.hash()), FEW_KEYS);
+            Case testCase = new Case(random);
+            testCase.addServers(testCase.draw.of(Resolution.values()), 5);
+            testCase.compare("xmemcached-election", new ElectionMemcachedSessionLocator(testCase.hash()), FEW_KEYS);
         });
     }
 }

@@ -1,7 +1,4 @@
-/**
- * Each dialect against the real program: random lists of servers and random keys, for which both must give the same
- * owners.
- */
+/** Checks that each dialect gives the same owners as the real program, for random server lists and keys. */
 @NullMarked
 package dev.clockwise.peers;
 

@@ -26,8 +26,8 @@ import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.codec.digest.MurmurHash2;
 
 /**
- * Each hash function once more, from bytes to the digest as this project defines it: by other people's code where there
- * is some, else by the definition, in integers that do not overflow and are then taken modulo a power of two.
+ * Reference implementations of the hash functions. They use third-party code where available, and otherwise follow the
+ * definition with overflow-free arithmetic reduced modulo a power of two.
  */
 final class DialectHashOracles {
 
@@ -99,7 +99,7 @@ final class DialectHashOracles {
 
     private DialectHashOracles() {}
 
-    /** The other implementation of a function. */
+    /** Returns the reference implementation of a function. */
     static UnaryOperator<byte[]> of(HashFunction function) {
         UnaryOperator<byte[]> oracle = ALL.get(function);
         if (oracle == null) {
@@ -161,7 +161,7 @@ final class DialectHashOracles {
         return hash == Integer.MIN_VALUE ? 0 : Math.abs(hash);
     }
 
-    /** MurmurHash3 x64 written out, with the last bytes widened with their signs. */
+    /** MurmurHash3 x64 with sign-extended tail bytes. */
     private static long cassandra(byte[] bytes) {
         if (bytes.length == 0) {
             return Long.MIN_VALUE;
@@ -190,7 +190,7 @@ final class DialectHashOracles {
         return token == Long.MIN_VALUE ? Long.MAX_VALUE : token;
     }
 
-    /** The draft of MurmurHash3 with the constants of all blocks worked out before. */
+    /** The draft version of MurmurHash3, with precomputed block constants. */
     private static int infinispan(byte[] bytes) {
         int blocks = (bytes.length + 15) / 16;
         ByteBuffer whole = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -219,7 +219,7 @@ final class DialectHashOracles {
         return (int) (half >>> 32) & 0x7fffffff;
     }
 
-    /** The constants of so many blocks: each is that before, times 5, plus the step. */
+    /** Returns one constant per block. Each is 5 times the previous one plus {@code step}. */
     private static long[] constants(long first, long step, int blocks) {
         return LongStream.iterate(first, constant -> constant * 5 + step)
                 .limit(blocks)
@@ -235,7 +235,7 @@ final class DialectHashOracles {
         return words;
     }
 
-    /** The draft of 32 bits, in 64 bits of which the lower are kept. */
+    /** The 32-bit draft of MurmurHash3, computed in longs and truncated. */
     private static int scala(long seed, int length, long[] words) {
         long[] c1 = constants(0x95543787L, 0x7b7d159cL, words.length);
         long[] c2 = constants(0x2ad7eb25L, 0x6bce6396L, words.length);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each hash function against published vectors and against other people's code. */
+/** Checks each hash function against published vectors and third-party implementations. */
 class DialectHashesTest extends HashFunctionContract {
 
     @Override
@@ -82,7 +82,7 @@ class DialectHashesTest extends HashFunctionContract {
                         "md5_abs 127");
     }
 
-    /** Keys whose hash has the least number of its width, which has no absolute value, found by going backwards. */
+    /** These keys, found by inverting the hash, give MIN_VALUE, whose absolute value overflows. */
     @Test
     void minimumHashValueIsRemapped() {
         byte[] hazelcast = HexFormat.of().parseHex("117d1cf8");
@@ -93,7 +93,7 @@ class DialectHashesTest extends HashFunctionContract {
         assertThat(DialectHashes.MURMUR3_64_CASSANDRA.number(cassandra, 0, 16)).isEqualTo(Long.MAX_VALUE);
     }
 
-    /** The figures that lookup3.c prints. */
+    /** The expected values are those that lookup3.c prints. */
     @ParameterizedTest
     @CsvSource({
         "'',                             0,          deadbeef",

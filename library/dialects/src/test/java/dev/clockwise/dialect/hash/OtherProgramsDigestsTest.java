@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Digests of 2,000 keys, 140 of them not ASCII, are what other programs made of the same keys. */
+/** Compares the digests of 2,000 keys, 140 of them non-ASCII, with values recorded from other programs. */
 class OtherProgramsDigestsTest {
 
-    /** What one program made of all keys, as {@code dialects/digests.tsv} reports it. */
+    /** One program's digests for all keys, from {@code dialects/digests.tsv}. */
     record Row(HashFunction function, String form, String program, String numbers) {
 
         private static Row of(String line) {
@@ -34,7 +34,7 @@ class OtherProgramsDigestsTest {
             return new Row(DialectHashesTest.named(fields[0]), fields[1], fields[2], fields[3]);
         }
 
-        /** The number of 2 bytes for a key in this row's form. */
+        /** Computes the 16-bit value of a key in this row's format. */
         private long number(byte[] key) {
             if (form.equals("fold")) {
                 return fold(function.digest(key, 0, key.length));
@@ -103,7 +103,7 @@ class OtherProgramsDigestsTest {
         });
     }
 
-    /** Published vectors and other libraries hold these. */
+    /** These functions are checked against published vectors and other libraries instead. */
     @Test
     void onlyListedFunctionsLackRecordedDigests() {
         Set<HashFunction> without = new HashSet<>(DialectHashes.all());

@@ -6,10 +6,10 @@ import dev.clockwise.testkit.Property;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** Text in UTF-8, and bytes that are not, are read as the JDK reads them. */
+/** Checks that valid and invalid UTF-8 is decoded as the JDK decodes it. */
 class Utf16Test {
 
-    /** The bytes at which the rules for the second byte, or for the number of bytes that follow, change. */
+    /** Boundary values at which the sequence length or the valid range of the second byte changes. */
     private static final int[] EDGES = {
         0x00, 0x41, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0, 0xc1, 0xc2, 0xdf, 0xe0, 0xe1, 0xec, 0xed, 0xee,
         0xef, 0xf0, 0xf1, 0xf3, 0xf4, 0xf5, 0xf8, 0xff
@@ -57,7 +57,7 @@ class Utf16Test {
         return all.toString();
     }
 
-    /** A longer text than a thread keeps a buffer for, between short ones. */
+    /** Decodes a text that exceeds the thread-local buffer, between two short ones. */
     @Test
     void matchesJdkForLongText() {
         String text = "ключ😀".repeat(10_000);

@@ -29,11 +29,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rings of other systems as data in a document: what a custom ring can say, and that nothing else need be said. */
+/** Checks that the custom-ring options of a document are sufficient to describe the rings of other systems. */
 @Tag("cpu-bound")
 class CustomRingDocumentTest {
 
-    /** Host and port, the port of memcached and none, names and a socket of the file system; a tie needs the order. */
+    /**
+     * Covers the default memcached port, another port and no port. Nodes a and e collide, so their order breaks ties.
+     */
     private static final String NODES = """
             nodes:
               - { id: a, server: "10.0.0.1:11211", order: 3 }
@@ -56,7 +58,7 @@ class CustomRingDocumentTest {
                 "clockwise: 1\nepoch: 1\nplacement:\n" + placement + "replicas: 1\n" + nodes, "topology.yaml");
     }
 
-    /** The ring of ketama, with another hash of keys where one is named. */
+    /** Returns a ketama placement, optionally with a different key hash. */
     private static String ketama(String keyHash) {
         return KETAMA.replace(
                 "  pointsPerLabel",
@@ -111,7 +113,7 @@ class CustomRingDocumentTest {
                         """, NODES));
     }
 
-    /** Over the whole space: the two share their key hash. */
+    /** Both use the same key hash, so the comparison covers the whole space. */
     @ParameterizedTest
     @MethodSource("dialects")
     void customRingMatchesOwnersOfEquivalentDialect(
@@ -144,7 +146,7 @@ class CustomRingDocumentTest {
         }
     }
 
-    /** Also where keys are hashed after a prefix, which the adopted ring keeps. */
+    /** Includes rings with a key prefix, which adoption must preserve. */
     @ParameterizedTest
     @MethodSource("dialects")
     @Tag("long")

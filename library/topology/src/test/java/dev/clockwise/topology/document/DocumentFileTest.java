@@ -16,13 +16,13 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that cannot be read say why in one line. */
+/** An unreadable file must give a one-line error with the reason. */
 class DocumentFileTest {
 
     @TempDir
     private Path directory;
 
-    private static void requireRefused(Path file, String problem) {
+    private static void assertRejected(Path file, String problem) {
         assertThatThrownBy(() -> TopologyDocument.read(file))
                 .isInstanceOfSatisfying(DocumentException.class, refusal -> {
                     assertThat(refusal).hasMessage(file + ": " + problem);
@@ -47,18 +47,18 @@ class DocumentFileTest {
 
     @Test
     void refusesAMissingFile() {
-        requireRefused(directory.resolve("none.yaml"), "cannot be read: no such file: check the path");
+        assertRejected(directory.resolve("none.yaml"), "cannot be read: no such file: check the path");
     }
 
     @Test
     void refusesADirectory() {
-        requireRefused(directory, "must be a file (was a directory): specify a file in it");
+        assertRejected(directory, "must be a file (was a directory): specify a file in it");
     }
 
     @Test
     void refusesAPathThroughAFile() throws IOException {
         Path file = Files.writeString(directory.resolve("t.yaml"), "");
-        requireRefused(file.resolve("x"), "cannot be read: Not a directory");
+        assertRejected(file.resolve("x"), "cannot be read: Not a directory");
     }
 
     @Test
@@ -76,7 +76,7 @@ class DocumentFileTest {
         try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
             sparse.setLength(100_000_000);
         }
-        requireRefused(
+        assertRejected(
                 file, "a document must be at most 67108864 bytes (was 100000000): split it, or specify another file");
     }
 
@@ -86,7 +86,7 @@ class DocumentFileTest {
         assumeThat(file.toFile().setReadable(false) && !Files.isReadable(file))
                 .as("a superuser reads everything")
                 .isTrue();
-        requireRefused(file, "cannot be read: permission denied: check the permissions of the file and its directory");
+        assertRejected(file, "cannot be read: permission denied: check the permissions of the file and its directory");
     }
 
     @Test

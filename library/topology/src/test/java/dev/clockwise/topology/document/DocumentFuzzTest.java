@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whatever the bytes, there is a topology or one line that says why not. */
+/** Any input must either parse as a topology or give a one-line error. */
 @Tag("long")
 @Tag("cpu-bound")
 class DocumentFuzzTest {
@@ -27,11 +27,11 @@ class DocumentFuzzTest {
             for (int i = random.nextInt(1, 4); i > 0; i--) {
                 document = mutated(document, random);
             }
-            requireTopologyOrOneLine(document);
+            assertParsesOrGivesOneLineError(document);
         });
     }
 
-    private static void requireTopologyOrOneLine(byte[] document) {
+    private static void assertParsesOrGivesOneLineError(byte[] document) {
         Topology topology;
         try {
             topology = TopologyDocument.parse(document, "fuzz.yaml");
@@ -72,7 +72,7 @@ class DocumentFuzzTest {
         return flipped;
     }
 
-    /** The document with other bytes from {@code from} to {@code to}. */
+    /** Replaces the bytes from {@code from} to {@code to} with {@code between}. */
     private static byte[] spliced(byte[] document, int from, int to, byte[] between) {
         byte[] spliced = new byte[from + between.length + document.length - to];
         System.arraycopy(document, 0, spliced, 0, from);

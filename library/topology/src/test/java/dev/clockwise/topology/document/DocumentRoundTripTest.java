@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is written is read back equal, whatever the texts, and written again it is the same to the byte. */
+/** A written topology must parse to an equal one, and writing that again must give identical bytes. */
 @Tag("long")
 @Tag("cpu-bound")
 class DocumentRoundTripTest {
@@ -28,7 +28,7 @@ class DocumentRoundTripTest {
         Property.check(
                 "topologies survive " + format,
                 2_000,
-                random -> requireSame(new RandomTopology(random).next(), format));
+                random -> assertRoundTrips(new RandomTopology(random).next(), format));
     }
 
     @ParameterizedTest
@@ -41,12 +41,12 @@ class DocumentRoundTripTest {
             Topology topology = Topology.of(rule, List.of()).withReplicas(1 + random.nextInt(3));
             for (int change = 0; change < 10; change++) {
                 topology = planner.plan(topology, changed(random, topology, change));
-                requireSame(topology, format);
+                assertRoundTrips(topology, format);
             }
         });
     }
 
-    /** A node joins, or one leaves, is drained or weighs something else. */
+    /** Adds, removes, drains or reweights one node. */
     private static Topology changed(SplittableRandom random, Topology topology, int change) {
         List<Node> nodes = topology.nodes();
         if (nodes.isEmpty() || random.nextBoolean()) {
@@ -60,7 +60,7 @@ class DocumentRoundTripTest {
     @EnumSource(DocumentFormat.class)
     void everyCharacterRoundTrips(DocumentFormat format) {
         IntStream.range(0, 0x200)
-                .forEach(page -> requireSame(
+                .forEach(page -> assertRoundTrips(
                         Topology.of(
                                 ModuloRule.NATIVE,
                                 IntStream.range(page << 8, (page + 1) << 8)
@@ -70,7 +70,7 @@ class DocumentRoundTripTest {
                         format));
     }
 
-    private static void requireSame(Topology topology, DocumentFormat format) {
+    private static void assertRoundTrips(Topology topology, DocumentFormat format) {
         String document = TopologyDocument.write(topology, format);
         Topology read = TopologyDocument.parse(document.getBytes(StandardCharsets.UTF_8), "written");
         assertThat(read).isEqualTo(topology);

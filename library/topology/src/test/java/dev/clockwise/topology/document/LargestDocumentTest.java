@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("cpu-bound")
 class LargestDocumentTest {
 
-    /** What ZooKeeper (1 MiB) and etcd (1.5 MiB) take by default, less what they add. */
-    private static final int STORE = 1_000_000;
+    /** Fits the default limits of ZooKeeper (1 MiB) and etcd (1.5 MiB), allowing for their overhead. */
+    private static final int STORE_LIMIT_BYTES = 1_000_000;
 
     private static Topology topology() {
         SplittableRandom random = new SplittableRandom(64);
@@ -49,7 +49,7 @@ class LargestDocumentTest {
     void fitsIntoAMegabyteAndIsReadBack(DocumentFormat format) throws IOException {
         Topology topology = topology();
         byte[] document = TopologyDocument.write(topology, format).getBytes(StandardCharsets.UTF_8);
-        assertThat(document.length).isLessThan(STORE);
+        assertThat(document.length).isLessThan(STORE_LIMIT_BYTES);
         assertThat(TopologyDocument.parse(document, "largest")).isEqualTo(topology);
         assertThat(topology.nodes())
                 .hasSize(1000)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every way of getting a document wrong has its own message: exact, on one line, at the right place. */
+/** Checks the exact one-line message and location for each kind of malformed document. */
 @Tag("cpu-bound")
 class MalformedDocumentsTest {
 
@@ -69,7 +69,7 @@ class MalformedDocumentsTest {
                 .doesNotHaveDuplicates();
     }
 
-    /** Name and line: where lines end in another way, columns at their ends may differ. */
+    /** Returns the file name and line. The column is omitted because it can depend on the line endings. */
     private static String place(Malformed malformed) {
         return malformed.message.substring(0, malformed.message.indexOf(':', NAME.length() + 1) + 1);
     }
@@ -95,7 +95,7 @@ class MalformedDocumentsTest {
     }
 
     @Test
-    void aReplacementCharacterIsText() {
+    void replacementCharacterIsValidText() {
         byte[] document = "clockwise: 1\nnodes: [ { id: \"\ufffd\" } ]\n".getBytes(StandardCharsets.UTF_8);
         assertThat(TopologyDocument.parse(document, NAME).node("\ufffd")).isPresent();
     }

@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The outages of a section say exactly what a record of each single preference list would say. */
+/**
+ * Compares the outages in the replication section with a reference model that tracks each preference list separately.
+ */
 class OutageTest {
     @Test
     void outagesAgreeWithOneRecordForEachPreferenceList() {
@@ -35,7 +37,7 @@ class OutageTest {
         assertThat(unavailable).isPositive();
     }
 
-    /** Random failures, restarts and returns, applied to a section and to the reference. */
+    /** Applies random failures, restarts and recoveries to both the replication section and the reference model. */
     private static final class History {
         final int seed;
         final Random random;
@@ -146,7 +148,7 @@ class OutageTest {
                         .as("seed %d, version %d, list %s", seed, version, list)
                         .isEqualTo(Optional.ofNullable(lastHolders.get(list)).map(this::complete));
             }
-            // Routers take the other case for a loss that an operator has accepted.
+            // Routers would interpret missing copies without an outage as a loss that an operator has accepted.
             assertThat(!section.outages().isEmpty() || !section.mayLackCopies(topology))
                     .as("seed %d", seed)
                     .isTrue();

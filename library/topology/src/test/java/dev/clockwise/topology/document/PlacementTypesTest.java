@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The placements that a document can have, each with its options and its field of nodes. */
+/** Tests each placement type in documents, with its options and per-node field. */
 @Tag("cpu-bound")
 class PlacementTypesTest {
 
@@ -103,7 +103,7 @@ class PlacementTypesTest {
     }
 
     @Test
-    void theCapOfANativeRingIsKept() {
+    void nativeRingPointLimitIsPreserved() {
         RingRule rule = parseRing("{ type: ring, maxPoints: 2000000 }");
         assertThat(rule).isEqualTo(RingRule.NATIVE.withMaxPoints(2_000_000));
         assertThat(TopologyDocument.write(Topology.of(rule, List.of()), DocumentFormat.YAML))

@@ -12,19 +12,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How many points nodes can name. */
+/** Tests the limits on the number of explicit points. */
 @Tag("long")
 @Tag("cpu-bound")
 class PointLimitsTest {
 
-    private static final String OF_ONE = " of node \"0\" must have at most 1000000 entries (was 1000001): list fewer";
-    private static final String TOGETHER = "a topology may list at most 4000000 points in total ";
+    private static final String PER_NODE_LIMIT_ERROR = " of node \"0\" must have at most 1000000 entries (was 1000001): list fewer";
+    private static final String TOTAL_LIMIT_ERROR = "a topology may list at most 4000000 points in total ";
 
     private static List<Position> points(int count) {
         return IntStream.range(0, count).mapToObj(Position::of).toList();
     }
 
-    private static void requireUnwritable(int nodes, List<Position> points, String message) {
+    private static void assertWriteRejected(int nodes, List<Position> points, String message) {
         RingRule rule = RingRule.TOKENS.withMaxPoints(RingRule.LARGEST_MAX_POINTS);
         Topology topology = Topology.of(
                 rule,
@@ -36,7 +36,7 @@ class PointLimitsTest {
                 .withMessage(message + "; nothing was written");
     }
 
-    private static void requireUnreadable(int nodes, PointField field, List<Position> points, String message) {
+    private static void assertReadRejected(int nodes, PointField field, List<Position> points, String message) {
         MappingWriter fields = new MappingWriter(DocumentFormat.JSON);
         field.write(points, fields);
         String named = fields.lines().get(0);
@@ -52,16 +52,16 @@ class PointLimitsTest {
     @Test
     void enforcesPointLimitPerNode() {
         List<Position> points = points(PointField.MAX_POINTS + 1);
-        requireUnwritable(1, points, "points" + OF_ONE);
-        requireUnreadable(1, TokenField.TOKENS, points, "tokens" + OF_ONE);
-        requireUnreadable(1, PointListField.POINTS, points, "points" + OF_ONE);
+        assertWriteRejected(1, points, "points" + PER_NODE_LIMIT_ERROR);
+        assertReadRejected(1, TokenField.TOKENS, points, "tokens" + PER_NODE_LIMIT_ERROR);
+        assertReadRejected(1, PointListField.POINTS, points, "points" + PER_NODE_LIMIT_ERROR);
     }
 
     @Test
     @Tag("exhaustive")
     void enforcesTotalPointLimit() {
         List<Position> points = points(800_001);
-        requireUnwritable(5, points, TOGETHER + "(was 4000005): list fewer");
-        requireUnreadable(5, TokenField.TOKENS, points, TOGETHER + "(exceeded here): list fewer");
+        assertWriteRejected(5, points, TOTAL_LIMIT_ERROR + "(was 4000005): list fewer");
+        assertReadRejected(5, TokenField.TOKENS, points, TOTAL_LIMIT_ERROR + "(exceeded here): list fewer");
     }
 }

@@ -34,7 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Draws topologies with every option of every rule, and with texts that break careless readers and writers. */
+/** Generates random topologies that cover every rule option, with strings that are hard to quote and parse. */
 final class RandomTopology {
 
     private static final List<String> HOSTILE = List.of(
@@ -112,7 +112,7 @@ final class RandomTopology {
     private static final List<String> LABELS =
             List.of("{id}#{i}", "{i:le32}{id}", "{id}\0{i+1}", "{id}{i}{{}}", "\u2028{id}: {i}", "{id} or {i}");
 
-    /** Labels that a node may lack something for, or that read attributes. */
+    /** Label templates that use attributes or other optional node fields. */
     private static final List<String> OTHER_LABELS = List.of(
             "{name}-{i}",
             "{unix}:-{i}",
@@ -171,7 +171,7 @@ final class RandomTopology {
                 .withEpoch(random.nextBoolean() ? random.nextInt(100) : random.nextLong() >>> 1);
     }
 
-    /** Whether the weights are enough for a point. */
+    /** Returns whether the weights are large enough to produce a point. */
     private static boolean canBePlaced(Topology topology) {
         try {
             return topology.rule().footprint(topology).bytes() >= 0;
@@ -187,10 +187,11 @@ final class RandomTopology {
     }
 
     /**
-     * Some of what the rule may read; always what a label may ask for in vain. No two numbers below 12 have one place.
+     * Sets the named attributes, sometimes omitting "order". Nodes with different numbers below 12 get different
+     * orders.
      */
     private Node withAttributes(Node node, List<String> names, int number) {
-        Node known = node;
+        Node result = node;
         for (String name : names) {
             String value = switch (name) {
                 case "order" -> random.nextBoolean() ? null : Integer.toString(number % 12 + 12 * random.nextInt(3));
@@ -198,9 +199,9 @@ final class RandomTopology {
                 case "socket" -> pick(List.of("cache/10.0.0.1:11211", "/10.0.0.2:7", "/[0:0:0:0:0:0:0:1]:1"));
                 default -> shortened(text());
             };
-            known = known.withAttribute(name, value);
+            result = result.withAttribute(name, value);
         }
-        return known;
+        return result;
     }
 
     String text() {
@@ -223,7 +224,7 @@ final class RandomTopology {
         return random.nextBoolean() ? node : node.withWeight(weight());
     }
 
-    /** Two of the longest texts exceed the cap of an id. */
+    /** Truncates the text, because two of the longest strings combined would exceed the ID length limit. */
     private static String shortened(String text) {
         return text.substring(0, Math.min(text.length(), Node.MAX_ID_BYTES / 3));
     }
@@ -240,7 +241,7 @@ final class RandomTopology {
         return points;
     }
 
-    /** Buckets or slots that no node of another number below 12 has. */
+    /** Returns buckets or slots that are disjoint for different node numbers below 12. */
     private List<Position> numbers(int number, int count) {
         List<Position> numbers = new ArrayList<>();
         for (long next = number % 12; next < count && numbers.size() < 9; next += 12L * (1 + random.nextInt(3))) {

@@ -23,10 +23,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cpu-bound")
 class RangesTest {
 
-    private static final int MOST = 1_000;
+    private static final int MAX_VALUES = 1_000;
 
     private static Ranges parse(String text) {
-        return Ranges.parse("slots", text, MOST);
+        return Ranges.parse("slots", text, MAX_VALUES);
     }
 
     @ParameterizedTest
@@ -71,7 +71,7 @@ class RangesTest {
     }
 
     @Test
-    void namesTheMisspelledRange() {
+    void errorNamesTheMalformedRange() {
         assertThatIllegalArgumentException().isThrownBy(() -> parse("1,x-y,2")).withMessageContaining("(was \"x-y\")");
     }
 
@@ -94,7 +94,7 @@ class RangesTest {
     }
 
     @Test
-    void refusesRangesThatDescend() {
+    void rejectsDescendingRanges() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse("9-3"))
                 .withMessage("slots must use ascending ranges (was 9-3): write 3-9");
@@ -103,7 +103,7 @@ class RangesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"4294967296", "18446744073709551616", "99999999999", "340282366920938463463374607431768211456"})
-    void refusesIntegersThatAreTooGreat(String text) {
+    void rejectsTooLargeIntegers(String text) {
         String message = "slots must be at most 4294967295 (was " + text + "): lower it";
         assertThatIllegalArgumentException().isThrownBy(() -> parse(text)).withMessage(message);
         assertThatIllegalArgumentException()

@@ -32,18 +32,18 @@ class ReplicationFormatTest {
                     Member.inSync("c", "1e3", 4),
                     Member.inSync("007", "12345678", 4),
                     Member.inSync("a: \"b\"", "0a-1", 4)));
-    private static final Revision CALM = Revision.of(4, TOPOLOGY).withReplication(Optional.of(SECTION));
+    private static final Revision BASE_REVISION = Revision.of(4, TOPOLOGY).withReplication(Optional.of(SECTION));
 
     @ParameterizedTest
     @EnumSource
     void everyMemberStateRoundTrips(DocumentFormat format) {
-        List<Revision> all = new ArrayList<>(List.of(CALM));
+        List<Revision> all = new ArrayList<>(List.of(BASE_REVISION));
         for (Member.State state : EnumSet.complementOf(EnumSet.of(Member.State.IN_SYNC))) {
             for (Member.Missing missing : EnumSet.complementOf(EnumSet.of(Member.Missing.NOTHING))) {
-                all.add(CALM.thenMembers(SECTION.with(new Member("c", "1e3", state, Long.MAX_VALUE, missing))));
+                all.add(BASE_REVISION.thenMembers(SECTION.with(new Member("c", "1e3", state, Long.MAX_VALUE, missing))));
             }
         }
-        Revision copying = CALM.thenCopying(TOPOLOGY.minus("c"))
+        Revision copying = BASE_REVISION.thenCopying(TOPOLOGY.minus("c"))
                 .withReplication(Optional.of(SECTION.movingTo(SECTION.members().subList(0, 2))));
         all.add(copying);
         all.add(copying.thenHolding(Instant.EPOCH).thenSwitched());
@@ -66,21 +66,23 @@ class ReplicationFormatTest {
 
     @Test
     void aSectionFitsOnlyItsPlacementAndItsActiveNodes() {
-        assertThat(CALM.then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1")))
+        assertThat(BASE_REVISION.then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1")))
                         .replicationFits())
                 .isTrue();
         for (Topology other : List.of(
                 TOPOLOGY.minus("c"),
                 TOPOLOGY.withReplicas(3),
                 TOPOLOGY.with(Node.of("c").withWeight(2)))) {
-            assertThat(CALM.then(other).replicationFits()).isFalse();
+            assertThat(BASE_REVISION.then(other).replicationFits()).isFalse();
         }
         Replication twice = Replication.of(
                 TOPOLOGY, 2, Collections.nCopies(3, SECTION.members().get(0)));
-        assertThat(CALM.withReplication(Optional.of(twice)).replicationFits()).isFalse();
+        assertThat(BASE_REVISION.withReplication(Optional.of(twice)).replicationFits()).isFalse();
     }
 
-    /** The first match in the section is replaced. The quotes of JSON's names are optional in the patterns. */
+    /**
+     * Replaces the first match in the replication section. The patterns match field names with or without JSON quotes.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -96,7 +98,7 @@ class ReplicationFormatTest {
             })
     void invalidSectionGivesOneLineErrorWithLocation(String pattern, String replacement, String message) {
         for (DocumentFormat format : DocumentFormat.values()) {
-            String good = TopologyDocument.write(CALM, format);
+            String good = TopologyDocument.write(BASE_REVISION, format);
             int start = good.indexOf("replication");
             String bad = good.substring(0, start) + good.substring(start).replaceFirst(pattern, replacement);
 

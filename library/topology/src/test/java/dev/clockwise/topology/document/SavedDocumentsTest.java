@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A document means the same however an editor saved it, or a web page showed it. */
+/** A document must parse the same regardless of how an editor saved it or whether it was copied from a web page. */
 class SavedDocumentsTest {
 
     private static final String YAML = """
@@ -40,7 +40,7 @@ class SavedDocumentsTest {
               {"id": "münchen", "zone": "south"}, {"id": "kiel", "weight": 2}]}
             """;
 
-    private static final Topology MEANT =
+    private static final Topology EXPECTED =
             Topology.of(Node.of("münchen").withZone("south"), Node.of("kiel").withWeight("2"));
 
     @TempDir
@@ -54,9 +54,9 @@ class SavedDocumentsTest {
         return parse(document.getBytes(UTF_8)).nodes().stream().map(Node::id).toList();
     }
 
-    private void assertBothReadersTake(byte[] document) throws IOException {
+    private void assertBothReadersAccept(byte[] document) throws IOException {
         Path file = Files.write(folder.resolve("saved"), document);
-        assertThat(TopologyDocument.read(file)).isEqualTo(MEANT);
+        assertThat(TopologyDocument.read(file)).isEqualTo(EXPECTED);
         Value first = SettingsDocument.read(file, "settings")
                 .require("it", "nodes")
                 .sequence("nodes")
@@ -68,8 +68,8 @@ class SavedDocumentsTest {
     @ParameterizedTest
     @EnumSource(SavedForm.class)
     void everyFormIsReadLikeTheCleanFile(SavedForm form) throws IOException {
-        assertBothReadersTake(form.encode(YAML));
-        assertBothReadersTake(form.encode(JSON));
+        assertBothReadersAccept(form.encode(YAML));
+        assertBothReadersAccept(form.encode(JSON));
     }
 
     static Stream<String> otherBlanks() {
@@ -89,7 +89,7 @@ class SavedDocumentsTest {
     @ParameterizedTest
     @MethodSource("otherBlanks")
     void tabsAndNoBreakSpacesSeparateLikeSpaces(String document) throws IOException {
-        assertBothReadersTake(document.getBytes(UTF_8));
+        assertBothReadersAccept(document.getBytes(UTF_8));
     }
 
     @Test
@@ -111,7 +111,7 @@ class SavedDocumentsTest {
     @Test
     void invalidUtf8IsAllowedOnlyInComments() throws IOException {
         String bytes = new String(YAML.getBytes(UTF_8), ISO_8859_1);
-        assertBothReadersTake(
+        assertBothReadersAccept(
                 bytes.replace("two", "tw\u00f6").replace("first", "\u00e9").getBytes(ISO_8859_1));
         for (String id : List.of("kiel\u00e9", "\u00e9kiel", "\"kiel #\u00e9\"", "kiel#\u00e9")) {
             assertThatThrownBy(() -> parse(bytes.replace("kiel", id).getBytes(ISO_8859_1)))
@@ -144,11 +144,11 @@ class SavedDocumentsTest {
             Path file = Files.createTempDirectory(folder, "store").resolve("t");
             Files.write(file, form.encode(document));
             try (TopologySource source = TopologySource.open(file)) {
-                Revision next = source.current().then(MEANT.plus(Node.of("ulm")));
+                Revision next = source.current().then(EXPECTED.plus(Node.of("ulm")));
                 source.propose(1, next, "test").toCompletableFuture().join();
                 assertThat(source.history(0, 2))
                         .extracting(HistoryEntry::revision)
-                        .containsExactlyInAnyOrder(Revision.of(MEANT), next);
+                        .containsExactlyInAnyOrder(Revision.of(EXPECTED), next);
             }
             assertThat(DocumentFormat.of(Files.readString(file))).isEqualTo(DocumentFormat.of(document));
         }
@@ -158,6 +158,6 @@ class SavedDocumentsTest {
     @EnumSource(value = SavedForm.class, names = "NO_LAST_LINE_END", mode = EnumSource.Mode.EXCLUDE)
     void completeFileWithFewerNodesIsNotTreatedAsTruncated(SavedForm form) {
         assertThat(TruncationDetector.parse(form.encode(YAML), "t", 3).topology())
-                .isEqualTo(MEANT);
+                .isEqualTo(EXPECTED);
     }
 }

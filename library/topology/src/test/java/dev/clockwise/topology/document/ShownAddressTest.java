@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An address of a node in the wrong place is shown without the password in it. */
+/** If an address appears in the wrong field, the error must not reveal its password. */
 class ShownAddressTest {
 
     @ParameterizedTest

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Documents that earlier commits wrote still open, with the owners and copies that those commits gave. */
+/** Documents written by earlier commits must still load and give the same owners and replicas. */
 @Tag("cpu-bound")
 class StoredDocumentsTest {
 

@@ -34,8 +34,8 @@ class TokenFieldTest {
                 .toList();
     }
 
-    /** The bits of the positions, six a letter: by the text of RFC 4648, without a codec. */
-    private static String bySixes(List<Position> points) {
+    /** Encodes the positions at six bits per character, following RFC 4648 without a library codec. */
+    private static String referenceBase64(List<Position> points) {
         StringBuilder bits = new StringBuilder();
         points.forEach(point -> {
             String binary = point.toBigInteger().toString(2);
@@ -54,13 +54,13 @@ class TokenFieldTest {
         Property.check("tokens", 1_000, random -> {
             List<Position> points = points(random);
             String text = written(points);
-            assertThat(text).isEqualTo(bySixes(points));
+            assertThat(text).isEqualTo(referenceBase64(points));
             assertThat(read(text)).isEqualTo(points);
             assertThat(read(text + "=".repeat((4 - text.length() % 4) % 4))).isEqualTo(points);
         });
     }
 
-    /** Whatever is changed in a text of base64, it is refused, or is what its writer would have written. */
+    /** Mutated base64 must either be rejected or be exactly what the writer would produce for the parsed points. */
     @Test
     void mutatedTextIsRejectedOrUnambiguous() {
         Property.check("changed tokens", 5_000, random -> {
@@ -84,7 +84,7 @@ class TokenFieldTest {
                 return;
             }
             assertThat(points).doesNotHaveDuplicates();
-            assertThat(bySixes(points)).isEqualTo(text.toString().replace("=", ""));
+            assertThat(referenceBase64(points)).isEqualTo(text.toString().replace("=", ""));
         });
     }
 

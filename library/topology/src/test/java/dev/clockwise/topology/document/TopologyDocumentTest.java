@@ -224,7 +224,6 @@ class TopologyDocumentTest {
                         + " 18446744073709551616): lower them; nothing was written");
     }
 
-    /** Case 4: a weight of zero. */
     @Test
     void drainedNodesArePreserved() {
         Topology drained = parse("clockwise: 1\nnodes: [ { id: A }, { id: B }, { id: C, weight: 0 } ]");
@@ -237,7 +236,6 @@ class TopologyDocumentTest {
         assertThat(Placement.of(none).owner("key").isNone()).isTrue();
     }
 
-    /** Case 5: the order of a list. */
     @Test
     void nodeOrderIsIrrelevant() {
         List<Integer> order = new ArrayList<>(IntStream.range(0, 10).boxed().toList());
@@ -263,7 +261,6 @@ class TopologyDocumentTest {
         return document.toString();
     }
 
-    /** Case 6: a new address. */
     @Test
     void aNewAddressMovesNothing() {
         Topology moved = parse(YAML.replace("10.0.0.1", "10.0.0.9"));

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the specification of the format shows is true. */
+/** Verifies the examples and error messages in the topology format specification. */
 class TopologyFormatTest {
 
     private static final Path FORMAT = Path.of("..", "..", "docs", "formats", "topology-v1.md");

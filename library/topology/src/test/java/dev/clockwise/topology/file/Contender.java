@@ -28,7 +28,7 @@ final class Contender {
         }
     }
 
-    /** Adds a node, deciding anew as often as others come first. */
+    /** Adds a node, retrying whenever another writer wins the race. */
     static Revision add(StoreSource source, Node node) {
         while (true) {
             Revision current = source.current();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many change one file: threads, sources and processes. No change is lost, and no reader sees half of one. */
+/** Threads, sources and processes update one file concurrently. No update may be lost or partly visible. */
 @Tag("long")
 class FileContentionTest {
 
@@ -39,7 +39,7 @@ class FileContentionTest {
         Files.writeString(file, TopologyDocument.write(Topology.of(Node.of("first")), DocumentFormat.YAML));
     }
 
-    private void requireNodes(int added) {
+    private void assertNodes(int added) {
         Topology last = TopologyDocument.read(file);
         assertThat(last.nodes()).hasSize(1 + added);
         assertThat(last.epoch()).as("one epoch for each node").isEqualTo(1 + added);
@@ -59,7 +59,7 @@ class FileContentionTest {
             assertThat(process.waitFor()).isZero();
         }
         assertThat(epochs).as("no epoch was won twice").hasSize(45).doesNotHaveDuplicates();
-        requireNodes(45);
+        assertNodes(45);
     }
 
     @Test
@@ -87,7 +87,7 @@ class FileContentionTest {
     @Test
     void concurrentThreadsLoseNoUpdatesAndReadersSeeCompleteFiles() {
         AtomicBoolean done = new AtomicBoolean();
-        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readWhile(done));
+        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntil(done));
         try (StoreSource first = TopologySource.open(file);
                 StoreSource second = TopologySource.open(file)) {
             CompletableFuture.allOf(IntStream.range(0, 4)
@@ -105,11 +105,11 @@ class FileContentionTest {
             done.set(true);
         }
         assertThat(reader.join()).isPositive();
-        requireNodes(60);
+        assertNodes(60);
     }
 
-    /** Reads the file over and over: it is a document each time, and its epochs rise. */
-    private long readWhile(AtomicBoolean done) {
+    /** Reads the file repeatedly, asserting that it always parses and that its epoch never decreases. */
+    private long readUntil(AtomicBoolean done) {
         long reads = 0;
         long epoch = 0;
         while (!done.get()) {

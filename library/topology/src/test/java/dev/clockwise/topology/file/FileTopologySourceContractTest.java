@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file keeps the contract of topology sources. */
+/** Runs the topology source contract tests against a file. */
 class FileTopologySourceContractTest extends TopologySourceContract {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -23,7 +23,7 @@ class FileTopologySourceContractTest extends TopologySourceContract {
 
     @Override
     protected void store(String document) throws Exception {
-        // Another file each time: the grain of a file system's times must not decide a test.
+        // Use a new file each time, so that the test does not depend on timestamp granularity.
         Path next = Files.writeString(Files.createTempFile(directory, "next", ""), document);
         Files.move(next, file(), StandardCopyOption.REPLACE_EXISTING);
     }

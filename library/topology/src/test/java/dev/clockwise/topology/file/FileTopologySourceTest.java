@@ -34,9 +34,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What the contract of sources leaves to a file: what else lies in the directory, and how changes by hand are noticed.
- */
+/** Tests file-specific behavior beyond the source contract: auxiliary files and the detection of manual edits. */
 class FileTopologySourceTest {
 
     private final SteppedScheduler scheduler = new SteppedScheduler();
@@ -54,7 +52,7 @@ class FileTopologySourceTest {
         Files.writeString(file, document(7));
         source = open(file);
         source.watch(listener);
-        look();
+        pollOnce();
     }
 
     @AfterEach
@@ -92,9 +90,9 @@ class FileTopologySourceTest {
     @Test
     void changeIsAdoptedAfterTwoIdenticalPolls() throws IOException {
         replace(document(8));
-        look();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(7));
-        look();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
@@ -102,13 +100,13 @@ class FileTopologySourceTest {
     void fileIsNotAdoptedWhileBeingWritten() throws IOException {
         String whole = document(8);
         Files.writeString(file, whole.substring(0, whole.indexOf("  - { id: b")));
-        look();
+        pollOnce();
         Files.writeString(file, whole);
-        look();
+        pollOnce();
         assertThat(source.current())
                 .as("one node of two would have been a valid topology")
                 .isEqualTo(at(7));
-        look();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(8));
         assertThat(listener.versions()).containsExactly(7L, 8L);
         assertThat(listener.problems()).isEmpty();
@@ -120,11 +118,11 @@ class FileTopologySourceTest {
                 .open();
     }
 
-    private void look() {
+    private void pollOnce() {
         scheduler.advance(Duration.ofSeconds(1));
     }
 
-    private void lookOften() {
+    private void pollRepeatedly() {
         scheduler.advance(Duration.ofSeconds(5));
     }
 
@@ -132,13 +130,13 @@ class FileTopologySourceTest {
     void rejectsFileTruncatedAtBlockBoundary() throws IOException {
         String whole = " ".repeat(4095 - document(8).indexOf("  - { id: b")) + "\n" + document(8);
         Files.writeString(file, whole.substring(0, 4096));
-        lookOften();
+        pollRepeatedly();
         assertThat(source.current()).isEqualTo(at(7));
         assertThat(listener.problems()).singleElement().asString().contains("appears truncated", "4096 bytes");
         assertThat(propose(9)).isCompletedExceptionally();
         assertThatThrownBy(() -> TopologySource.open(file)).hasMessageContaining("appears truncated");
         Files.writeString(file, whole);
-        lookOften();
+        pollRepeatedly();
         assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
@@ -146,10 +144,10 @@ class FileTopologySourceTest {
     void fewerNodesRequireFinalNewline() throws IOException {
         String cut = "clockwise: 1\nepoch: 8\nnodes:\n  - id: a\n    address: host:63";
         Files.writeString(file, cut);
-        lookOften();
+        pollRepeatedly();
         assertThat(listener.problems()).singleElement().asString().contains("appears truncated");
         Files.writeString(file, cut + "79\n");
-        lookOften();
+        pollRepeatedly();
         assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
@@ -175,30 +173,30 @@ class FileTopologySourceTest {
         replace(document(8));
         Files.setPosixFilePermissions(file, Set.of());
         assumeFalse(Files.isReadable(file), "root reads every file");
-        lookOften();
+        pollRepeatedly();
         assertThat(listener.problems()).singleElement().asString().contains("permission denied");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        look();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
-    /** Root cannot follow a loop of links either. It is there only during one read, so the looks see no change. */
+    /** A symlink loop fails even for root. It exists only during one read, so polling sees no change. */
     @Test
-    void aReadThatFailedIsRepeatedAlthoughTheFileLooksTheSame() throws IOException {
+    void failedReadIsRetriedEvenIfFileAppearsUnchanged() throws IOException {
         SteppedScheduler reads = new SteppedScheduler();
-        RecordingListener heard = new RecordingListener();
+        RecordingListener otherListener = new RecordingListener();
         try (StoreSource other = StoreSource.builder(new FileStore(file, Duration.ofSeconds(1), scheduler))
                 .scheduler(reads)
                 .open()) {
-            other.watch(heard);
+            other.watch(otherListener);
             replace(document(8));
-            lookOften();
+            pollRepeatedly();
             Path aside = Files.move(file, directory.resolve("aside"));
             Files.createSymbolicLink(file, file);
             reads.run();
-            assertThat(heard.problems()).singleElement().asString().contains("cannot be read");
+            assertThat(otherListener.problems()).singleElement().asString().contains("cannot be read");
             Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
-            lookOften();
+            pollRepeatedly();
             reads.advance(Duration.ofSeconds(1));
             assertThat(other.current()).isEqualTo(at(8));
         }
@@ -207,9 +205,9 @@ class FileTopologySourceTest {
     @Test
     void errorAtMaximumEpochDoesNotSuggestHigherOne() throws IOException {
         replace(document(Long.MAX_VALUE));
-        lookOften();
+        pollRepeatedly();
         replace(document(8));
-        lookOften();
+        pollRepeatedly();
         assertThat(listener.problems())
                 .singleElement()
                 .asString()
@@ -218,16 +216,16 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aChangeOfContentAloneIsNoticedAsLongAsTheTimesDiffer() throws IOException {
+    void contentChangeIsDetectedIfModificationTimeDiffers() throws IOException {
         Files.writeString(file, document(8));
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
-        look();
-        look();
+        pollOnce();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(8));
         Files.writeString(file, document(9));
         Files.setLastModifiedTime(file, FileTime.fromMillis(2));
-        look();
-        look();
+        pollOnce();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(9));
     }
 
@@ -235,7 +233,7 @@ class FileTopologySourceTest {
     void missingFileIsReportedOnceAndAdoptedWhenRestored() throws IOException {
         Files.delete(file);
         for (int i = 0; i < 5; i++) {
-            look();
+            pollOnce();
         }
         assertThat(listener.problems())
                 .singleElement()
@@ -243,12 +241,12 @@ class FileTopologySourceTest {
                         assertThat(problem).hasMessage(file + ": cannot be read: no such file: check the path"));
         assertThat(source.current()).isEqualTo(at(7));
         replace(document(8));
-        look();
-        look();
+        pollOnce();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
-    /** Reading a pipe would wait for whoever writes to it, and nothing would be watched meanwhile. */
+    /** Reading a pipe would block until something writes to it, which would stop polling. */
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -260,7 +258,7 @@ class FileTopologySourceTest {
             Files.delete(file);
             Files.createSymbolicLink(file, other);
             for (int i = 0; i < 5; i++) {
-                look();
+                pollOnce();
             }
         }
         assertThat(listener.problems())
@@ -272,8 +270,8 @@ class FileTopologySourceTest {
                                                 + ": must be a regular file to be watched (was a pipe or a device): replace it with a file"));
         Files.delete(file);
         replace(document(8));
-        look();
-        look();
+        pollOnce();
+        pollOnce();
         assertThat(source.current()).isEqualTo(at(8));
     }
 
@@ -281,12 +279,12 @@ class FileTopologySourceTest {
     void theSameProblemIsReportedOnce() throws IOException {
         replace("clockwise: 1");
         for (int i = 0; i < 5; i++) {
-            look();
+            pollOnce();
         }
         assertThat(listener.problems()).hasSize(1);
         replace("clockwise: 2\n");
-        look();
-        look();
+        pollOnce();
+        pollOnce();
         assertThat(listener.problems()).as("the file is bad in another way").hasSize(2);
     }
 
@@ -364,7 +362,7 @@ class FileTopologySourceTest {
         assertThat(Files.readString(target)).isEqualTo(document(8));
     }
 
-    /** How a mounted configuration changes: the file is a link through a directory that is itself a link. */
+    /** In a mounted Kubernetes ConfigMap, the file is a symlink through a directory that is also a symlink. */
     @Test
     void aConfigMapIsFollowedButNotWritten() throws IOException {
         Path mount = Files.createDirectory(directory.resolve("mount"));
@@ -376,8 +374,8 @@ class FileTopologySourceTest {
         try (StoreSource mounted = open(link)) {
             Files.createSymbolicLink(mount.resolve("data2"), Path.of("v8"));
             Files.move(mount.resolve("data2"), mount.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
-            look();
-            look();
+            pollOnce();
+            pollOnce();
             assertThat(mounted.current()).isEqualTo(at(8));
             CompletionStage<Revision> stage = mounted.propose(8, at(9), "test");
             scheduler.run();
@@ -398,10 +396,10 @@ class FileTopologySourceTest {
     void aProposalWaitsForTheLock() throws Exception {
         LockFile held = LockFile.tryAcquire(file.toRealPath());
         assertThat(held).isNotNull();
-        try (StoreSource patient = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler))
+        try (StoreSource longTimeoutSource = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler))
                 .scheduler(scheduler)
                 .open()) {
-            CompletionStage<Revision> stage = patient.propose(7, at(8), "test");
+            CompletionStage<Revision> stage = longTimeoutSource.propose(7, at(8), "test");
             Thread writer = new Thread(scheduler::run);
             writer.start();
             while (writer.isAlive() && writer.getState() != Thread.State.TIMED_WAITING) {
@@ -415,7 +413,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aProposalGivesUpOnALockThatIsNeverFree() throws IOException {
+    void proposalTimesOutIfLockIsNeverReleased() throws IOException {
         try (LockFile held = LockFile.tryAcquire(file.toRealPath())) {
             assertThat(held).isNotNull();
             CompletionStage<Revision> stage = propose(8);
@@ -432,9 +430,9 @@ class FileTopologySourceTest {
         try (LockFile held = LockFile.tryAcquire(file.toRealPath())) {
             assertThat(held).isNotNull();
             CompletionStage<Revision> waiting = source.read();
-            CompletionStage<Revision> notBegun = source.propose(7, at(8), "test");
+            CompletionStage<Revision> queued = source.propose(7, at(8), "test");
             source.close();
-            for (CompletionStage<Revision> stage : List.of(waiting, notBegun)) {
+            for (CompletionStage<Revision> stage : List.of(waiting, queued)) {
                 assertThatThrownBy(() -> stage.toCompletableFuture().join())
                         .hasCauseInstanceOf(IllegalStateException.class)
                         .hasMessageContaining("is closed: open it again");
@@ -467,7 +465,7 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void bringsItsOwnThreadUnlessGivenAScheduler() throws Exception {
+    void startsItsOwnThreadUnlessGivenAScheduler() throws Exception {
         try (StoreSource own = StoreSource.builder(new FileStore(file, Duration.ofMillis(10), null))
                 .open()) {
             assertThat(own.propose(7, at(8), "test").toCompletableFuture().get())

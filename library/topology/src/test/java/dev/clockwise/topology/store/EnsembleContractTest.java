@@ -25,7 +25,7 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of all sources, on three real members of each store. */
+/** Runs the topology source contract tests against real three-member ZooKeeper and etcd ensembles. */
 @Tag("long")
 @ParameterizedClass
 @ValueSource(strings = {"zk", "etcd"})

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Names, users and TLS. The operator has the rights that docs/reference/topology-stores.md asks for, and the router here may only read. */
+/**
+ * Tests store addresses, authentication and TLS. The operator has the permissions listed in
+ * docs/reference/topology-stores.md, and the router is read-only.
+ */
 class StoreAccessTest {
 
     @ParameterizedTest
@@ -102,7 +105,7 @@ class StoreAccessTest {
             admin.create()
                     .withACL(Arrays.asList(right("router", ZooDefs.Perms.READ), right("operator", ZooDefs.Perms.ALL)))
                     .forPath("/clockwise");
-            onlyTheOperatorWrites(ensemble, "ZooKeeper denied access");
+            assertOnlyOperatorCanWrite(ensemble, "ZooKeeper denied access");
         }
     }
 
@@ -195,7 +198,7 @@ class StoreAccessTest {
             assertThat(router.read()).as("before etcd wants a login").isEmpty();
             ensemble.call("auth/enable", "{}");
             assertThat(router.read()).isEmpty();
-            onlyTheOperatorWrites(ensemble, "etcd rejected the request");
+            assertOnlyOperatorCanWrite(ensemble, "etcd rejected the request");
             ensemble.kill(0);
             ensemble.restart(0);
             assertThat(router.read()).as("after etcd forgot its tokens").isPresent();
@@ -271,7 +274,7 @@ class StoreAccessTest {
         return open(ensemble.storeUri("/clockwise/site").replace("://", "://" + login));
     }
 
-    private static void onlyTheOperatorWrites(Ensemble ensemble, String refusal) {
+    private static void assertOnlyOperatorCanWrite(Ensemble ensemble, String refusal) {
         try (Store operator = as("operator:s3cret@", ensemble);
                 Store router = as("router:s3cret@", ensemble)) {
             assertThat(write(operator, null, 1, "one")).isTrue();
@@ -319,7 +322,7 @@ class StoreAccessTest {
                             System.getProperty("java.class.path"),
                             ZooKeeperServerMain.class.getName(),
                             "./zoo.cfg"));
-            bothSidesAreChecked("zk://127.0.0.1:" + port + "/site");
+            assertMutualTlsIsEnforced("zk://127.0.0.1:" + port + "/site");
             assertIdentityIsReloaded("zk://127.0.0.1:" + port + "/site", server.directory());
             assertReconnectsWithBrokenFiles(port, server.directory());
         }
@@ -346,12 +349,12 @@ class StoreAccessTest {
                             "--key-file=" + pem("server"),
                             "--client-cert-auth",
                             "--trusted-ca-file=trusted.pem"));
-            bothSidesAreChecked("etcd://" + member + "/site");
+            assertMutualTlsIsEnforced("etcd://" + member + "/site");
             assertIdentityIsReloaded("etcd://" + member + "/site", server.directory());
         }
     }
 
-    private static void bothSidesAreChecked(String name) {
+    private static void assertMutualTlsIsEnforced(String name) {
         String right = name + "?ca=" + pem("server") + "&identity=" + pem("client");
         try (Store store = open(right)) {
             await().atMost(Duration.ofMinutes(1))

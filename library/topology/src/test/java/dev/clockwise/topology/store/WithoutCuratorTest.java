@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Only a name with zk:// loads ZooKeeper's client. */
+/** Only a zk:// address may load the ZooKeeper client. */
 class WithoutCuratorTest {
 
     @Test

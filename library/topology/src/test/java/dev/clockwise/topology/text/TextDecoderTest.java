@@ -105,7 +105,7 @@ class TextDecoderTest {
                 .withMessageContaining(cause);
     }
 
-    /** Gives one byte with each read, and never has one at hand. */
+    /** Returns a stream that yields one byte per read and always reports none available. */
     private static InputStream slow(byte[] bytes) {
         return new ByteArrayInputStream(bytes) {
             @Override

@@ -21,13 +21,13 @@ class KeysTest {
 
     private static final String[] NUMBERS = {"1", "2", "3", "0", "-1", "7", "x", "", "01", "+1", "99999999999"};
     private static final String[] VALUES = {"0", "1", "#", "w_*"};
-    private static final Set<String> JUDGED = Set.of("sort", "sort_ro", "copy");
+    private static final Set<String> COMMANDS_WITH_REFUSED_OPTIONS = Set.of("sort", "sort_ro", "copy");
     private static final String LIBRARY = "#!lua name=library\n"
             + "redis.register_function{function_name='f',callback=function() return 1 end,flags={'no-writes'}}";
 
     private final KeyPositions positions = new KeyPositions();
 
-    /** The keys of a request, or the error of it. */
+    /** Returns the keys of a request, or its error message if it is refused. */
     private List<String> keys(String... words) {
         Request request = request(words);
         try {
@@ -51,7 +51,7 @@ class KeysTest {
     void keyPositionsMatchRealServer() throws IOException, InterruptedException {
         try (RedisServer server = RedisServer.start();
                 RedisClient client = new RedisClient(server)) {
-            assertThat(client.ofTheTable().ask("FUNCTION", "LOAD", LIBRARY)).hasToString("library");
+            assertThat(client.assumeRedis70().ask("FUNCTION", "LOAD", LIBRARY)).hasToString("library");
             for (CommandSpec spec : CommandTable.redis7().specs()) {
                 if (!spec.keySpecs().isEmpty() && spec.routingMode() != RoutingMode.REFUSED) {
                     Property.check("keys of " + spec.name(), 40, random -> compare(spec, random, client));
@@ -62,45 +62,45 @@ class KeysTest {
 
     private void compare(CommandSpec spec, SplittableRandom random, RedisClient client) {
         String[] words = words(spec, random);
-        String shown = Arrays.toString(words);
-        List<String> ours = keys(words);
-        String[] question = new String[words.length + 2];
-        System.arraycopy(new String[] {"COMMAND", "GETKEYS"}, 0, question, 0, 2);
-        System.arraycopy(words, 0, question, 2, words.length);
-        Value theirs = client.ask(question);
+        String description = Arrays.toString(words);
+        List<String> actual = keys(words);
+        String[] getKeysCommand = new String[words.length + 2];
+        System.arraycopy(new String[] {"COMMAND", "GETKEYS"}, 0, getKeysCommand, 0, 2);
+        System.arraycopy(words, 0, getKeysCommand, 2, words.length);
+        Value serverReply = client.ask(getKeysCommand);
         if (positions.error() != null) {
-            if (ours.get(0).contains("is refused")) {
-                assertThat(JUDGED).as(shown).contains(spec.name());
+            if (actual.get(0).contains("is refused")) {
+                assertThat(COMMANDS_WITH_REFUSED_OPTIONS).as(description).contains(spec.name());
             } else {
-                assertThat(client.ask(words)).as(shown).isEqualTo(new Value.Error(ours.get(0)));
+                assertThat(client.ask(words)).as(description).isEqualTo(new Value.Error(actual.get(0)));
             }
-        } else if (theirs instanceof Value.Values values) {
+        } else if (serverReply instanceof Value.Values values) {
             List<String> keys = values.values().stream().map(Object::toString).toList();
             if (spec.name().startsWith("georadius")) {
-                assertThat(ours).as(shown).containsAll(keys);
+                assertThat(actual).as(description).containsAll(keys);
             } else {
-                assertThat(ours).as(shown).containsExactlyInAnyOrderElementsOf(keys);
+                assertThat(actual).as(description).containsExactlyInAnyOrderElementsOf(keys);
             }
-        } else if (!ours.isEmpty()) {
-            assertThat(client.ask(words)).as("%s: %s", shown, theirs).isInstanceOf(Value.Error.class);
+        } else if (!actual.isEmpty()) {
+            assertThat(client.ask(words)).as("%s: %s", description, serverReply).isInstanceOf(Value.Error.class);
         }
     }
 
     private static String[] words(CommandSpec spec, SplittableRandom random) {
         List<String> words = new ArrayList<>(List.of(spec.name().split("[|]", -1)));
-        int fewest = Math.abs(spec.arity());
-        int most = spec.arity() < 0 ? fewest + random.nextInt(7) : fewest;
+        int minLength = Math.abs(spec.arity());
+        int targetLength = spec.arity() < 0 ? minLength + random.nextInt(7) : minLength;
         if (spec.name().startsWith("xread")) {
             return stream(spec, random);
         }
         if (spec.name().equals("pfmerge")) {
-            most++; /* Redis says that PFMERGE of a destination alone has no keys, and then runs it. */
+            targetLength++; // Redis reports no keys for PFMERGE without sources, but still runs it.
         }
-        while (words.size() < fewest) {
+        while (words.size() < minLength) {
             words.add("a" + words.size());
         }
         String[] options = options(spec.name());
-        while (words.size() < most) {
+        while (words.size() < targetLength) {
             if (options.length > 0) {
                 words.add(options[random.nextInt(options.length)]);
             }
@@ -149,7 +149,7 @@ class KeysTest {
     }
 
     @Test
-    void optionsAreReadAsTheCommandReadsThem() {
+    void optionsAreParsedAsRedisParsesThem() {
         assertThat(keys("XREADGROUP", "GROUP", "g", "c", "CLAIM", "100", "STREAMS", "s", ">"))
                 .containsExactly("s");
         assertThat(keys("XREAD", "MAXCOUNT", "5", "MAXSIZE", "9", "NEWER", "STREAMS", "s", "0"))

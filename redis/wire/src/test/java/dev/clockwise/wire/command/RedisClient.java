@@ -13,16 +13,16 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Assumptions;
 
-/** Asks a real server. */
+/** A minimal client for querying a real Redis server. */
 final class RedisClient implements AutoCloseable {
 
-    private final TestClient talk;
+    private final TestClient connection;
 
     RedisClient(RedisServer server) throws IOException {
-        talk = server.connect();
+        connection = server.connect();
     }
 
-    /** A request of these words. */
+    /** Encodes a command and its arguments. */
     static Request request(String... words) {
         byte[][] bytes = new byte[words.length][];
         for (int i = 0; i < words.length; i++) {
@@ -33,15 +33,15 @@ final class RedisClient implements AutoCloseable {
 
     Value ask(String... words) {
         try {
-            talk.send(words);
-            return ValueParser.parse(Unpooled.wrappedBuffer(talk.read()));
+            connection.send(words);
+            return ValueParser.parse(Unpooled.wrappedBuffer(connection.read()));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
-    /** Ends the calling test where the server is not of the version that the table is of. */
-    RedisClient ofTheTable() {
+    /** Skips the calling test unless the server is Redis 7.0, the version that the command table describes. */
+    RedisClient assumeRedis70() {
         String info = ask("INFO", "server").toString();
         int start = info.indexOf("redis_version:") + "redis_version:".length();
         String version = info.substring(start, info.indexOf('\r', start));
@@ -52,6 +52,6 @@ final class RedisClient implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        talk.close();
+        connection.close();
     }
 }

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 class RedisFileTest {
 
     private static final String FOLDER = "redis/wire/src/main/resources/dev/clockwise/wire/command/";
-    private static final Set<String> OF_LATER_SERVERS = Set.of("client|setinfo", "client|no-touch", "waitaof");
+    private static final Set<String> NEWER_COMMANDS = Set.of("client|setinfo", "client|no-touch", "waitaof");
 
     @Test
     void bundledCommandFileMatchesRealServer() throws IOException, InterruptedException {
         try (RedisServer server = RedisServer.start();
                 RedisClient client = new RedisClient(server)) {
-            Value reply = client.ofTheTable().ask("COMMAND");
+            Value reply = client.assumeRedis70().ask("COMMAND");
             Set<String> lines = new TreeSet<>(byName());
             CommandMetadata.parseAll(reply).forEach(command -> lines.add(command.format()));
             String head = "# The commands of redis-server 7.0, made from its reply to COMMAND by RedisFileTest:"
@@ -63,7 +63,7 @@ class RedisFileTest {
         Set<String> names = CommandTable.redis7().specs().stream()
                 .map(CommandSpec::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(handled).filteredOn(name -> !names.contains(name)).hasSameElementsAs(OF_LATER_SERVERS);
+        assertThat(handled).filteredOn(name -> !names.contains(name)).hasSameElementsAs(NEWER_COMMANDS);
         assertThat(CommandTable.redis7().specs())
                 .filteredOn(spec -> spec.note().contains("its effect is unknown")
                         || spec.note().contains("cannot be determined from the request"))

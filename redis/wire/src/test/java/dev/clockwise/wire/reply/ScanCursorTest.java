@@ -26,7 +26,7 @@ class ScanCursorTest {
     }
 
     @Test
-    void aReplyThatIsNoPageDoesNotEndTheScan() {
+    void nonPageReplyDoesNotEndTheScan() {
         ScanCursor cursor = ScanCursor.ofKeys();
         assertThatThrownBy(() -> cursor.advance(new Value.Nothing())).isInstanceOf(IllegalArgumentException.class);
         assertThat(cursor.hasNext()).isTrue();

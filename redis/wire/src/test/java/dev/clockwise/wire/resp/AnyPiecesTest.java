@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Frames and errors do not depend on the pieces that bytes arrive in; and nothing else is thrown. */
+/** Parsed frames and protocol errors must not depend on how the input is fragmented. No other exception may occur. */
 @Tag("cpu-bound")
 class AnyPiecesTest {
 
@@ -59,7 +59,7 @@ class AnyPiecesTest {
             "9",
             "-");
 
-    /** Some of these in a row, and sometimes a byte of them changed. */
+    /** Concatenates random parts, and sometimes mutates one byte. */
     static byte[] bytes(SplittableRandom random, List<String> parts) {
         StringBuilder text = new StringBuilder();
         for (int left = random.nextInt(1, 12); left > 0; left--) {
@@ -97,7 +97,7 @@ class AnyPiecesTest {
         assertThat(frames).hasValueGreaterThan(1_000);
     }
 
-    /** A whole list takes the reader's short cut. Single bytes never do. */
+    /** A complete array uses the reader's fast path, while byte-by-byte input never does. */
     @Test
     void longArrayParsingIsIndependentOfFragmentation() {
         Property.check("long lists are the same in any pieces", 1_000, random -> {

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Bytes in a text of printable ASCII: {@code \r}, {@code \n}, {@code \\}, {@code \x00}; and, to be read only, {@code
- * \{70000*ab}} for repeated ones.
+ * Represents bytes as printable ASCII with the escapes {@code \r}, {@code \n}, {@code \\} and {@code \x00}. The parser
+ * also accepts repetitions, such as {@code \{70000*ab}}.
  */
 final class Escaped {
 

@@ -10,18 +10,18 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** However few bytes arrive at a time, each is looked at a fixed number of times; those of blobs are not. */
+/** Parsing must take linear time even if input arrives byte by byte, and must not scan bulk string content. */
 @Tag("cpu-bound")
 class LookedAtOnceTest {
 
-    /** For a line end, for the first byte of a line, and for what they mean. */
-    private static final int TIMES = 4;
+    /** Allows for finding the line end, checking the type byte, and parsing the content. */
+    private static final int MAX_READS_PER_BYTE = 4;
 
     /** Counts the bytes that are read. */
-    private static final class Counting extends UnpooledHeapByteBuf {
+    private static final class CountingBuffer extends UnpooledHeapByteBuf {
         private long reads;
 
-        Counting(int bytes) {
+        CountingBuffer(int bytes) {
             super(UnpooledByteBufAllocator.DEFAULT, bytes, Integer.MAX_VALUE);
         }
 
@@ -50,9 +50,9 @@ class LookedAtOnceTest {
         }
     }
 
-    private static long repliesTrickling(byte[] bytes) {
+    private static long countReplyReads(byte[] bytes) {
         ReplyReader reader = new ReplyReader(Limits.DEFAULT);
-        return trickling(bytes, in -> {
+        return countReads(bytes, in -> {
             ByteBuf frame = reader.read(in);
             if (frame != null) {
                 frame.release();
@@ -61,9 +61,9 @@ class LookedAtOnceTest {
         });
     }
 
-    private static long requestsTrickling(byte[] bytes) {
+    private static long countRequestReads(byte[] bytes) {
         RequestReader reader = new RequestReader(Limits.DEFAULT);
-        return trickling(bytes, in -> {
+        return countReads(bytes, in -> {
             Request request = reader.read(in);
             if (request != null) {
                 request.release();
@@ -72,9 +72,9 @@ class LookedAtOnceTest {
         });
     }
 
-    /** How many bytes are read while one by one arrives, until with the last one a frame is whole. */
-    private static long trickling(byte[] bytes, Predicate<ByteBuf> reader) {
-        Counting in = new Counting(bytes.length);
+    /** Feeds a frame one byte at a time and returns the number of bytes read. Only the last byte may complete it. */
+    private static long countReads(byte[] bytes, Predicate<ByteBuf> reader) {
+        CountingBuffer in = new CountingBuffer(bytes.length);
         for (int i = 0; i < bytes.length; i++) {
             in.writeByte(bytes[i]);
             if (reader.test(in) != (i == bytes.length - 1)) {
@@ -93,33 +93,33 @@ class LookedAtOnceTest {
     @Test
     void countingBufferRecordsReads() {
         byte[] line = bytes("+\\{1000*a}\\r\\n");
-        assertThat(repliesTrickling(line)).isBetween((long) line.length, (long) TIMES * line.length);
+        assertThat(countReplyReads(line)).isBetween((long) line.length, (long) MAX_READS_PER_BYTE * line.length);
     }
 
     @Test
     void longLinesAreScannedInLinearTime() {
         byte[] reply = bytes("+\\{65535*a}\\r\\n");
-        assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * reply.length);
+        assertThat(countReplyReads(reply)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * reply.length);
         byte[] inline = bytes("ECHO \\{65530*a}\\n");
-        assertThat(requestsTrickling(inline)).isLessThanOrEqualTo((long) TIMES * inline.length);
+        assertThat(countRequestReads(inline)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * inline.length);
         byte[] zeros = bytes(":\\{65534*0}1\\r\\n");
-        assertThat(repliesTrickling(zeros)).isLessThanOrEqualTo((long) TIMES * zeros.length);
+        assertThat(countReplyReads(zeros)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * zeros.length);
     }
 
     @Test
     void millionElementArrayIsScannedInLinearTime() {
         byte[] reply = bytes("*1000000\\r\\n\\{1000000*:1\\r\\n}");
-        assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * reply.length);
+        assertThat(countReplyReads(reply)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * reply.length);
         byte[] request = bytes("*1000000\\r\\n\\{1000000*$1\\r\\na\\r\\n}");
-        assertThat(requestsTrickling(request)).isLessThanOrEqualTo((long) TIMES * request.length);
+        assertThat(countRequestReads(request)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * request.length);
     }
 
     @Test
     void largeBulkStringContentIsNotScanned() {
         int head = 50;
         byte[] reply = bytes("$4000000\\r\\n\\{4000000*a}\\r\\n");
-        assertThat(repliesTrickling(reply)).isLessThanOrEqualTo((long) TIMES * head);
+        assertThat(countReplyReads(reply)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * head);
         byte[] request = bytes("*1\\r\\n$4000000\\r\\n\\{4000000*a}\\r\\n");
-        assertThat(requestsTrickling(request)).isLessThanOrEqualTo((long) TIMES * head + request.length);
+        assertThat(countRequestReads(request)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * head + request.length);
     }
 }

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code misbehaving-peers.txt}, which says how to read it. */
+/** Parses the test cases in {@code misbehaving-peers.txt}. That file documents its own format. */
 final class MisbehavingPeers {
 
-    /** The limits that the table names. */
+    /** The limits that the test cases assume. */
     static final Limits LIMITS = new Limits(100_000, 1_000, 65_536);
 
     /**
-     * A row.
+     * One test case.
      *
      * @param isRequest whether a client sends the bytes, rather than a server
-     * @param escaped the bytes
-     * @param redis what Redis makes of it where that is something else
+     * @param escaped the input bytes, escaped
+     * @param redis the outcome on a real Redis server, if it differs
      */
     record Row(
             boolean isRequest,

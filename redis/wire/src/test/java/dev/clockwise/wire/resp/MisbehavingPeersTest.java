@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every row of the table, in whole, byte by byte, and cut at every place; and those of requests by a real Redis. */
+/** Parses each test case whole, byte by byte, and split at every offset. Also sends the requests to a real Redis. */
 class MisbehavingPeersTest {
 
-    private static final int SHORT = 400;
+    private static final int MAX_BYTES_FOR_ALL_SPLITS = 400;
 
     static List<Row> rows() throws IOException {
         return MisbehavingPeers.rows();
@@ -38,12 +38,12 @@ class MisbehavingPeersTest {
     void outcomeIsIndependentOfFragmentation(Row row) {
         assertThat(row.read()).as("in whole").isEqualTo(row.outcome());
         assertThat(row.read(Outcome.everywhere(row.bytes()))).as("byte by byte").isEqualTo(row.outcome());
-        for (int cut = 1; cut < row.bytes().length && row.bytes().length <= SHORT; cut++) {
+        for (int cut = 1; cut < row.bytes().length && row.bytes().length <= MAX_BYTES_FOR_ALL_SPLITS; cut++) {
             assertThat(row.read(cut)).as("cut at %d", cut).isEqualTo(row.outcome());
         }
     }
 
-    /** Redis says the same; or what the row says that it does otherwise. */
+    /** Redis must give the same outcome, unless the test case specifies a different one. */
     @Test
     void realRedisMatchesExpectedOutcome() throws Exception {
         Map<String, String> expected = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ class MisbehavingPeersTest {
             for (Row row : rows()) {
                 if (row.isRequest()) {
                     String redis = row.redis();
-                    expected.put(row.name(), redis == null ? told(row.outcome()) : redis);
+                    expected.put(row.name(), redis == null ? describe(row.outcome()) : redis);
                     actual.put(row.name(), askRedis(server, row.bytes()));
                 }
             }
@@ -60,15 +60,15 @@ class MisbehavingPeersTest {
         assertThat(actual).containsExactlyInAnyOrderEntriesOf(expected);
     }
 
-    private static String told(Outcome outcome) {
-        return told(outcome.frames().size(), outcome.isError() ? outcome.end() : "");
+    private static String describe(Outcome outcome) {
+        return describe(outcome.frames().size(), outcome.isError() ? outcome.end() : "");
     }
 
-    private static String told(int replies, String error) {
+    private static String describe(int replies, String error) {
         return replies + (replies == 1 ? " reply" : " replies") + (error.isEmpty() ? "" : ", " + error);
     }
 
-    /** How many replies Redis gave until it closed the connection, or until it was closed to it; and the error. */
+    /** Sends the bytes, reads until the connection closes, and returns the reply count and any protocol error. */
     private static String askRedis(RedisServer server, byte[] bytes) throws IOException {
         String prefix = "-ERR Protocol error: ";
         ByteBuf in = Unpooled.buffer();
@@ -92,6 +92,6 @@ class MisbehavingPeersTest {
         }
         assertThat(in.isReadable()).isFalse();
         in.release();
-        return told(replies, error);
+        return describe(replies, error);
     }
 }

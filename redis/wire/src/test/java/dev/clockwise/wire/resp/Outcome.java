@@ -17,10 +17,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a reader makes of bytes that arrive in pieces.
+ * The result of parsing fragmented input.
  *
- * @param frames the frames that it delivered, {@link Escaped}
- * @param end {@code done}, {@code waits}, or {@code error } and its text
+ * @param frames the parsed frames, in {@link Escaped} form
+ * @param end {@code done}, {@code waits}, or {@code error } followed by the message
  */
 record Outcome(List<String> frames, String end) {
 
@@ -36,13 +36,13 @@ record Outcome(List<String> frames, String end) {
         return end.startsWith(ERROR);
     }
 
-    /** Requests in whole: their frames. */
+    /** Parses the bytes as requests. */
     static Outcome ofRequests(Limits limits, byte[] bytes, int... cuts) {
         RequestReader reader = new RequestReader(limits);
         return of(in -> frame(reader.read(in)), reader::hasPartialFrame, bytes, cuts);
     }
 
-    /** Replies in whole: their frames. */
+    /** Parses the bytes as replies. */
     static Outcome ofReplies(Limits limits, byte[] bytes, int... cuts) {
         ReplyReader reader = new ReplyReader(limits);
         return of(reader::read, reader::hasPartialFrame, bytes, cuts);
@@ -62,9 +62,9 @@ record Outcome(List<String> frames, String end) {
         return request.frame();
     }
 
-    /** Reads bytes that arrive in pieces which end at the cuts, in rising order, and at the end. */
+    /** Feeds the bytes to the reader in fragments, split at the ascending offsets in {@code cuts}. */
     private static Outcome of(
-            Function<ByteBuf, @Nullable ByteBuf> reader, Predicate<ByteBuf> amid, byte[] bytes, int... cuts) {
+            Function<ByteBuf, @Nullable ByteBuf> reader, Predicate<ByteBuf> isMidFrame, byte[] bytes, int... cuts) {
         UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
         ByteBuf in = memory.buffer();
         List<String> frames = new ArrayList<>();
@@ -78,7 +78,7 @@ record Outcome(List<String> frames, String end) {
             in.discardReadBytes();
         }
         if (end.isEmpty()) {
-            end = amid.test(in) ? WAITS : DONE;
+            end = isMidFrame.test(in) ? WAITS : DONE;
         }
         assertThat(in.refCnt()).isEqualTo(1);
         assertThat(in.release()).isTrue();
@@ -87,7 +87,7 @@ record Outcome(List<String> frames, String end) {
         return new Outcome(List.copyOf(frames), end);
     }
 
-    /** Reads all frames; the error, or an empty text. */
+    /** Reads all available frames. Returns the error, or an empty string if there is none. */
     private static String read(Function<ByteBuf, @Nullable ByteBuf> reader, ByteBuf in, List<String> frames) {
         try {
             for (ByteBuf frame = reader.apply(in); frame != null; frame = reader.apply(in)) {
@@ -95,13 +95,13 @@ record Outcome(List<String> frames, String end) {
                 frame.release();
             }
             return "";
-        } catch (ProtocolException breach) {
-            assertThatThrownBy(() -> reader.apply(in)).as("the next read").isSameAs(breach);
-            return ERROR + breach.getMessage();
+        } catch (ProtocolException protocolError) {
+            assertThatThrownBy(() -> reader.apply(in)).as("the next read").isSameAs(protocolError);
+            return ERROR + protocolError.getMessage();
         }
     }
 
-    /** Cuts between all bytes. */
+    /** Returns the offsets that split the input into single bytes. */
     static int[] everywhere(byte[] bytes) {
         return IntStream.range(1, bytes.length).toArray();
     }

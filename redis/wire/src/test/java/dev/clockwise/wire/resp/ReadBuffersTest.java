@@ -13,12 +13,12 @@ class ReadBuffersTest {
         return Unpooled.wrappedBuffer(new byte[count]);
     }
 
-    private static ByteBuf join(ByteBuf unread, int count, int most) {
+    private static ByteBuf join(ByteBuf unread, int count, int maxBytes) {
         return ReadBuffers.join(
                 ByteBufAllocator.DEFAULT,
                 unread,
                 bytes(count),
-                ReadBuffers.targetCapacity(unread, 2L * unread.readableBytes(), most));
+                ReadBuffers.targetCapacity(unread, 2L * unread.readableBytes(), maxBytes));
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a real Redis says is framed byte for byte, and read. */
+/** Checks that replies from a real Redis are framed exactly and parsed. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RedisRepliesTest {
 
@@ -36,7 +36,7 @@ class RedisRepliesTest {
         server.close();
     }
 
-    /** All that Redis says to these inline commands. */
+    /** Sends inline commands and returns the raw replies. */
     private byte[] ask(List<String> commands) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.setSoTimeout(30_000);
@@ -46,7 +46,7 @@ class RedisRepliesTest {
         }
     }
 
-    /** The types of the replies, of which all bytes are in frames whatever pieces they come in. */
+    /** Returns the reply types, and asserts that the frames cover all bytes regardless of fragmentation. */
     private static String types(byte[] bytes) {
         Outcome whole = Outcome.ofReplies(Limits.DEFAULT, bytes);
         assertThat(whole.end()).isEqualTo(Outcome.DONE);
@@ -170,7 +170,9 @@ class RedisRepliesTest {
                 "UNSUBSCRIBE a", ">");
     }
 
-    /** Redis counts such a push message as an element: whoever passes on SUBSCRIBE within MULTI loses the connection. */
+    /**
+     * Redis counts this push message as an array element, so forwarding SUBSCRIBE inside MULTI breaks the connection.
+     */
     @Test
     void handlesPushMessagesWithinAnArray() throws IOException {
         byte[] bytes = ask(List.of("HELLO 3", "MULTI", "SUBSCRIBE a", "EXEC"));
@@ -179,7 +181,7 @@ class RedisRepliesTest {
                 .isEqualTo("error a push message must not be nested in another value");
     }
 
-    /** Scripts make the oddest replies. Each is one frame, and the next reply is found behind it. */
+    /** Scripts can produce unusual replies. Each must be one frame, so that the following reply still parses. */
     @ParameterizedTest
     @ValueSource(
             strings = {

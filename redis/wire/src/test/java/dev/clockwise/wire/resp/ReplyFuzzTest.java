@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Any bytes at all as replies, by Jazzer. The tests replay the inputs beside this class in the resources; {@code
- * ./verify --long} looks for more.
+ * Fuzzes the reply reader with Jazzer. A normal run replays the saved inputs in the test resources, and
+ * {@code ./verify --long} searches for new ones.
  */
 @Tag("long")
 class ReplyFuzzTest {

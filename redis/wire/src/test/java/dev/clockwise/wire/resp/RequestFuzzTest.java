@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Any bytes at all as requests, by Jazzer. The tests replay the inputs beside this class in the resources; {@code
- * ./verify --long} looks for more.
+ * Fuzzes the request reader with Jazzer. A normal run replays the saved inputs in the test resources, and
+ * {@code ./verify --long} searches for new ones.
  */
 @Tag("long")
 class RequestFuzzTest {

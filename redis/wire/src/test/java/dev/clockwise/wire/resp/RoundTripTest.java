@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What is written is read, in both versions. */
+/** Checks that written values parse back unchanged in RESP2 and RESP3. */
 class RoundTripTest {
 
     private static final int DEPTH = 5;
 
-    /** Writes a random value, and gives what its reader should see. */
-    private static Value write(SplittableRandom random, RespWriter out, boolean three, int depth) {
+    /** Writes a random value and returns the expected parse result. */
+    private static Value write(SplittableRandom random, RespWriter out, boolean isResp3, int depth) {
         int kind = random.nextInt(depth == 0 ? 8 : 12);
         return switch (kind) {
             case 0 -> {
@@ -29,7 +29,7 @@ class RoundTripTest {
             }
             case 1 -> {
                 out.error("ERR " + word(random) + "\r\n-x");
-                yield new Value.Error(last(out.out()));
+                yield new Value.Error(lastError(out.out()));
             }
             case 2 -> {
                 long number = random.nextBoolean() ? random.nextInt(-20, 20) : random.nextLong();
@@ -69,7 +69,7 @@ class RoundTripTest {
                 }
                 yield new Value.Nothing();
             }
-            default -> writeMany(random, out, three, depth, kind);
+            default -> writeMany(random, out, isResp3, depth, kind);
         };
     }
 
@@ -78,11 +78,11 @@ class RoundTripTest {
         out.out().writeCharSequence(line + "\r\n", StandardCharsets.US_ASCII);
     }
 
-    private static Value writeMany(SplittableRandom random, RespWriter out, boolean three, int depth, int kind) {
+    private static Value writeMany(SplittableRandom random, RespWriter out, boolean isResp3, int depth, int kind) {
         int count = random.nextInt(4);
         byte type = '*';
         if (kind == 9) {
-            literal(out, (three ? "~" : "*") + count);
+            literal(out, (isResp3 ? "~" : "*") + count);
             type = '~';
         } else if (kind == 10) {
             out.map(count);
@@ -97,18 +97,18 @@ class RoundTripTest {
         List<Value> values = new ArrayList<>();
         for (; count > 0; count--) {
             if (random.nextInt(4) > 0) {
-                values.add(write(random, out, three, depth - 1));
+                values.add(write(random, out, isResp3, depth - 1));
             } else {
                 ByteBuf raw = Unpooled.buffer();
-                values.add(write(random, new RespWriter(raw, three ? 3 : 2), three, depth - 1));
+                values.add(write(random, new RespWriter(raw, isResp3 ? 3 : 2), isResp3, depth - 1));
                 out.raw(raw);
             }
         }
-        return new Value.Values(three ? type : (byte) '*', values);
+        return new Value.Values(isResp3 ? type : (byte) '*', values);
     }
 
-    /** The last line, without its type. */
-    private static String last(ByteBuf out) {
+    /** Returns the last error line, without its type byte. */
+    private static String lastError(ByteBuf out) {
         String all = out.toString(StandardCharsets.UTF_8);
         return all.substring(all.lastIndexOf("\r\n-") < 0 ? 1 : all.lastIndexOf("\r\n-") + 3, all.length() - 2);
     }
@@ -124,13 +124,13 @@ class RoundTripTest {
     @Test
     void repliesRoundTrip() {
         Property.check("written values are read", 3_000, random -> {
-            boolean three = random.nextBoolean();
+            boolean isResp3 = random.nextBoolean();
             UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
             ByteBuf in = memory.buffer();
             int before = random.nextBoolean() ? 0 : random.nextInt(9);
             in.writeZero(before).skipBytes(before);
             int from = in.writerIndex();
-            Value value = write(random, new RespWriter(in, three ? RespWriter.RESP3 : RespWriter.RESP2), three, DEPTH);
+            Value value = write(random, new RespWriter(in, isResp3 ? RespWriter.RESP3 : RespWriter.RESP2), isResp3, DEPTH);
             ByteBuf written = in.copy(from, in.writerIndex() - from);
             in.writeByte('+');
 
@@ -239,7 +239,7 @@ class RoundTripTest {
     }
 
     @Test
-    void oddValuesAreReadAsTheyAre() {
+    void unusualValuesArePreserved() {
         ByteBuf frame = Unpooled.wrappedBuffer(Escaped.latin("*3\r\n:1x\r\n-a\rb\nc\r\r\n=1\r\na\r\n"));
         assertThat(ValueParser.parse(frame))
                 .isEqualTo(new Value.Values(
