@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests how routers are reported whose connections are open but unused, as after the loss of their host. */
+/** Tests the reported state of a router whose connections are open but idle, for example after its host has died. */
 class SilentRouterTest {
     private static final String ROUTER = "router/0123abcd";
     private static final Node NODE = Node.of("a").withAddress("127.0.0.1:1");

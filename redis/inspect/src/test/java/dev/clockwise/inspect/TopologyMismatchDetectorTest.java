@@ -75,14 +75,14 @@ class TopologyMismatchDetectorTest {
 
     @Test
     void versionMismatchIsLoggedOnceAfterGracePeriod() {
-        TopologyMismatchDetector disagreements = new TopologyMismatchDetector("self", log::add);
-        List<Presence> plates = List.of(
+        TopologyMismatchDetector detector = new TopologyMismatchDetector("self", log::add);
+        List<Presence> presences = List.of(
                 new Presence("self", "x", 5, 0, "", null, true),
                 new Presence("same", "x", 5, 0, "", null, true),
                 new Presence("changes", Presence.CHANGING, 5, 0, "", null, true),
                 new Presence("late", "y", 4, 0, "", null, true));
         for (int second = 0; second < 60; second += 10) {
-            disagreements.check(Node.of("a"), plates, second);
+            detector.check(Node.of("a"), presences, second);
             assertThat(log).hasSize(second < TopologyMismatchDetector.GRACE_PERIOD_SECONDS ? 0 : 1);
         }
         assertThat(log.get(0)).contains("router late", "version 4 for 30 s", "version 5");

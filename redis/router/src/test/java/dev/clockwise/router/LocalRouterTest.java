@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
-/** The router in an application, and the settings for frameworks. */
+/** Tests the embedded {@link LocalRouter} and its framework compatibility options. */
 class LocalRouterTest {
 
     private static final String OK = "+OK\r\n";
@@ -38,8 +38,8 @@ class LocalRouterTest {
 
     @BeforeEach
     void startServers() throws Exception {
-        servers.add(own(RedisServer.start("--notify-keyspace-events", "Egx")));
-        servers.add(own(RedisServer.start("--notify-keyspace-events", "Egx")));
+        servers.add(closeAfterTest(RedisServer.start("--notify-keyspace-events", "Egx")));
+        servers.add(closeAfterTest(RedisServer.start("--notify-keyspace-events", "Egx")));
     }
 
     @AfterEach
@@ -49,12 +49,12 @@ class LocalRouterTest {
         }
     }
 
-    private <T extends AutoCloseable> T own(T part) {
-        opened.add(part);
-        return part;
+    private <T extends AutoCloseable> T closeAfterTest(T resource) {
+        opened.add(resource);
+        return resource;
     }
 
-    private Path write(String placement, int nodes, int epoch) throws IOException {
+    private Path writeTopology(String placement, int nodes, int epoch) throws IOException {
         String list = IntStream.range(0, nodes)
                 .mapToObj(i -> "{ id: n" + i + ", address: 'redis://127.0.0.1:"
                         + servers.get(i).port() + "'" + " }")
@@ -65,19 +65,19 @@ class LocalRouterTest {
     }
 
     private LocalRouter start(String placement, int nodes, Option... options) throws IOException {
-        return own(LocalRouter.start(write(placement, nodes, 1).toString(), options));
+        return closeAfterTest(LocalRouter.start(writeTopology(placement, nodes, 1).toString(), options));
     }
 
-    private TestClient talk(LocalRouter router) throws IOException {
-        TestClient talk = own(new TestClient(router.uri().getPort()));
-        assertThat(talk.call("AUTH " + router.uri().getUserInfo().replace(':', ' ')))
+    private TestClient connect(LocalRouter router) throws IOException {
+        TestClient client = closeAfterTest(new TestClient(router.uri().getPort()));
+        assertThat(client.call("AUTH " + router.uri().getUserInfo().replace(':', ' ')))
                 .isEqualTo(OK);
-        return talk;
+        return client;
     }
 
-    private String at(int server, String command) throws IOException {
-        try (TestClient talk = servers.get(server).connect()) {
-            return talk.call(command);
+    private String callServer(int server, String command) throws IOException {
+        try (TestClient client = servers.get(server).connect()) {
+            return client.call(command);
         }
     }
 
@@ -90,12 +90,12 @@ class LocalRouterTest {
                 .orElseThrow();
     }
 
-    private static String exec(TestClient talk, String... commands) throws IOException {
-        assertThat(talk.call("MULTI")).isEqualTo(OK);
+    private static String exec(TestClient client, String... commands) throws IOException {
+        assertThat(client.call("MULTI")).isEqualTo(OK);
         for (String command : commands) {
-            assertThat(talk.call(command)).as(command).isEqualTo("+QUEUED\r\n");
+            assertThat(client.call(command)).as(command).isEqualTo("+QUEUED\r\n");
         }
-        return talk.call("EXEC");
+        return client.call("EXEC");
     }
 
     @Test
@@ -104,11 +104,11 @@ class LocalRouterTest {
         try (Jedis jedis = new Jedis(router.uri());
                 RedisClient lettuce = RedisClient.create(router.uri().toString());
                 StatefulRedisConnection<String, String> connection = lettuce.connect();
-                TestClient stranger = new TestClient(router.uri().getPort())) {
+                TestClient unauthenticated = new TestClient(router.uri().getPort())) {
             jedis.set("user:42", "Ada");
             assertThat(connection.sync().get("user:42")).isEqualTo("Ada");
-            assertThat(stranger.call("GET user:42")).startsWith("-NOAUTH");
-            assertThat(stranger.call("AUTH guess")).startsWith("-WRONGPASS");
+            assertThat(unauthenticated.call("GET user:42")).startsWith("-NOAUTH");
+            assertThat(unauthenticated.call("AUTH guess")).startsWith("-WRONGPASS");
         }
         router.close();
         assertThatThrownBy(() -> new TestClient(router.uri().getPort()).close()).isInstanceOf(ConnectException.class);
@@ -116,19 +116,19 @@ class LocalRouterTest {
 
     @Test
     void keysWithATagPrefixShareANode() throws Exception {
-        TestClient talk = talk(start(SLOTS, 2));
-        assertThat(talk.call("SET bull:0 v")).isEqualTo(OK);
+        TestClient client = connect(start(SLOTS, 2));
+        assertThat(client.call("SET bull:0 v")).isEqualTo(OK);
         for (int i = 0; i < 20; i++) {
-            assertThat(talk.call("RENAME bull:" + i + " bull:" + (i + 1))).isEqualTo(OK);
+            assertThat(client.call("RENAME bull:" + i + " bull:" + (i + 1))).isEqualTo(OK);
         }
-        assertThat(talk.call("RENAME bull:20 other")).startsWith("-CROSSNODE").contains("docs/reference/frameworks.md");
+        assertThat(client.call("RENAME bull:20 other")).startsWith("-CROSSNODE").contains("docs/reference/frameworks.md");
     }
 
     @Test
     void oneNodeAcceptsAllKeys() throws Exception {
-        TestClient talk = talk(start("type: ring", 1));
-        assertThat(talk.call("RPUSH a v") + talk.call("RENAME a b")).isEqualTo(":1\r\n" + OK);
-        assertThat(talk.call("BRPOP a b 1")).contains("b", "v");
+        TestClient client = connect(start("type: ring", 1));
+        assertThat(client.call("RPUSH a v") + client.call("RENAME a b")).isEqualTo(":1\r\n" + OK);
+        assertThat(client.call("BRPOP a b 1")).contains("b", "v");
     }
 
     @Test
@@ -136,11 +136,11 @@ class LocalRouterTest {
         LocalRouter router = start(SLOTS, 2, Option.SPLIT_TRANSACTIONS);
         String a = keyOf(router, 0);
         String b = keyOf(router, 1);
-        TestClient talk = talk(router);
+        TestClient client = connect(router);
         for (String protocol : List.of("2", "3")) {
-            talk.call("HELLO " + protocol);
+            client.call("HELLO " + protocol);
             assertThat(exec(
-                            talk,
+                            client,
                             "PING",
                             "MSET " + a + " 1 " + b + " 5",
                             "INCR " + b,
@@ -151,10 +151,10 @@ class LocalRouterTest {
                     .isEqualTo(
                             "*7\r\n+PONG\r\n+OK\r\n:6\r\n:2\r\n*2\r\n$1\r\n6\r\n$1\r\n2\r\n*2\r\n$1\r\n0\r\n*0\r\n:2\r\n");
         }
-        assertThat(at(0, "INFO commandstats") + at(1, "INFO commandstats"))
+        assertThat(callServer(0, "INFO commandstats") + callServer(1, "INFO commandstats"))
                 .as("one probe and one transaction for each protocol")
                 .containsPattern("(?s)cmdstat_exec:calls=4,.*cmdstat_exec:calls=4,");
-        assertThat(exec(talk, "SET " + a + " 1", "INCR " + a)).isEqualTo("*2\r\n+OK\r\n:2\r\n");
+        assertThat(exec(client, "SET " + a + " 1", "INCR " + a)).isEqualTo("*2\r\n+OK\r\n:2\r\n");
     }
 
     @Test
@@ -162,86 +162,86 @@ class LocalRouterTest {
         LocalRouter router = start(SLOTS, 2, Option.SPLIT_TRANSACTIONS);
         String a = keyOf(router, 0);
         String b = keyOf(router, 1);
-        TestClient talk = talk(router);
-        assertThat(talk.call("WATCH " + a) + talk.call("MULTI")).isEqualTo(OK + OK);
-        assertThat(talk.call("SET " + b + " 1"))
+        TestClient client = connect(router);
+        assertThat(client.call("WATCH " + a) + client.call("MULTI")).isEqualTo(OK + OK);
+        assertThat(client.call("SET " + b + " 1"))
                 .startsWith("-CROSSNODE")
                 .contains("transaction=False", "docs/reference/frameworks.md");
-        assertThat(talk.call("EXEC")).startsWith("-EXECABORT");
-        assertThat(talk.call("MULTI") + talk.call("SET " + a + " 1")).isEqualTo(OK + "+QUEUED\r\n");
-        assertThat(talk.call("RENAME " + a + " " + b)).startsWith("-CROSSNODE");
-        assertThat(talk.call("EXEC")).startsWith("-EXECABORT");
-        assertThat(talk.call("EXISTS " + a + " " + b)).isEqualTo(":0\r\n");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.call("MULTI") + client.call("SET " + a + " 1")).isEqualTo(OK + "+QUEUED\r\n");
+        assertThat(client.call("RENAME " + a + " " + b)).startsWith("-CROSSNODE");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.call("EXISTS " + a + " " + b)).isEqualTo(":0\r\n");
     }
 
     @Test
-    void aNodeThatRefusesItsPartFailsOnlyItsCommandsAndADeadOneFailsAll() throws Exception {
+    void splitTransactionFailsPartlyOnRejectionAndAbortsIfANodeIsDown() throws Exception {
         LocalRouter router = start(SLOTS, 2, Option.SPLIT_TRANSACTIONS);
         String[] both = {"INCR " + keyOf(router, 0), "INCR " + keyOf(router, 1)};
-        TestClient talk = talk(router);
-        assertThat(at(1, "CONFIG SET maxmemory 1")).isEqualTo(OK);
-        assertThat(exec(talk, both))
+        TestClient client = connect(router);
+        assertThat(callServer(1, "CONFIG SET maxmemory 1")).isEqualTo(OK);
+        assertThat(exec(client, both))
                 .startsWith("*2\r\n:1\r\n-ERR this command's node")
                 .contains("OOM")
                 .doesNotContain("EXECABORT");
         servers.get(1).close();
-        await().until(() -> talk.call("GET " + keyOf(router, 1)).startsWith("-NODEDOWN"));
-        assertThat(exec(talk, both)).startsWith("-EXECABORT").contains("NODEDOWN");
-        assertThat(talk.call("GET " + keyOf(router, 0))).isEqualTo("$1\r\n1\r\n");
+        await().until(() -> client.call("GET " + keyOf(router, 1)).startsWith("-NODEDOWN"));
+        assertThat(exec(client, both)).startsWith("-EXECABORT").contains("NODEDOWN");
+        assertThat(client.call("GET " + keyOf(router, 0))).isEqualTo("$1\r\n1\r\n");
     }
 
     @Test
     void exactSubscribersAreCountedOnceAlsoWhenTheirChannelMoves() throws Exception {
         String channel = keyOf(start(SLOTS, 2), 1);
         LocalRouter router = start(SLOTS, 1, Option.EXACT_SUBSCRIBERS);
-        List<TestClient> subscribers = List.of(talk(router), talk(router), talk(router));
+        List<TestClient> subscribers = List.of(connect(router), connect(router), connect(router));
         for (TestClient subscriber : subscribers) {
             assertThat(subscriber.call("SUBSCRIBE " + channel)).endsWith(":1\r\n");
         }
-        TestClient talk = talk(router);
-        assertThat(talk.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
-        write(SLOTS, 2, 2);
+        TestClient client = connect(router);
+        assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
+        writeTopology(SLOTS, 2, 2);
         await().until(() -> router.fleet().table().topology().epoch() == 2);
-        assertThat(talk.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
-        assertThat(talk.call("PUBLISH " + channel + " hello")).isEqualTo(":3\r\n");
+        assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
+        assertThat(client.call("PUBLISH " + channel + " hello")).isEqualTo(":3\r\n");
         for (TestClient subscriber : subscribers) {
             assertThat(subscriber.read()).asString(StandardCharsets.UTF_8).endsWith("hello\r\n");
         }
         subscribers.get(0).close();
         await().untilAsserted(
-                        () -> assertThat(talk.call("PUBSUB NUMSUB " + channel)).endsWith(":2\r\n"));
+                        () -> assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":2\r\n"));
     }
 
     @Test
     void configGetRequiresIdenticalNodesAndConfigSetChangesNothing() throws Exception {
-        TestClient talk = talk(start(SLOTS, 2));
-        assertThat(talk.call("CONFIG GET notify-keyspace-events"))
-                .isEqualTo(at(0, "CONFIG GET notify-keyspace-events"));
-        assertThat(talk.call("CONFIG GET port")).startsWith("-ERR the nodes differ in port (n0 and n1)");
-        assertThat(talk.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
-        assertThat(talk.call("CONFIG SET notify-keyspace-events KEA"))
+        TestClient client = connect(start(SLOTS, 2));
+        assertThat(client.call("CONFIG GET notify-keyspace-events"))
+                .isEqualTo(callServer(0, "CONFIG GET notify-keyspace-events"));
+        assertThat(client.call("CONFIG GET port")).startsWith("-ERR the nodes differ in port (n0 and n1)");
+        assertThat(client.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
+        assertThat(client.call("CONFIG SET notify-keyspace-events KEA"))
                 .startsWith("-ERR CONFIG SET cannot change settings");
-        assertThat(at(0, "CONFIG GET notify-keyspace-events")).contains("gxE");
-        assertThat(at(0, "CONFIG SET masterauth sesame") + at(1, "CONFIG SET masterauth sesame"))
+        assertThat(callServer(0, "CONFIG GET notify-keyspace-events")).contains("gxE");
+        assertThat(callServer(0, "CONFIG SET masterauth sesame") + callServer(1, "CONFIG SET masterauth sesame"))
                 .isEqualTo(OK + OK);
-        assertThat(talk.call("CONFIG GET masterauth") + talk.call("CONFIG GET requirepas*"))
+        assertThat(client.call("CONFIG GET masterauth") + client.call("CONFIG GET requirepas*"))
                 .isEqualTo("*0\r\n*0\r\n");
-        assertThat(talk.call("CONFIG SET masterauth sesame")).startsWith("-ERR").contains("is unknown");
-        talk.call("HELLO 3");
-        assertThat(talk.call("CONFIG GET databases")).isEqualTo("%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
-        assertThat(talk.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
-        assertThat(talk.call("CONFIG GET port")).startsWith("-ERR the nodes differ");
-        assertThat(talk.call("CONFIG GET masterauth")).isEqualTo("%0\r\n");
+        assertThat(client.call("CONFIG SET masterauth sesame")).startsWith("-ERR").contains("is unknown");
+        client.call("HELLO 3");
+        assertThat(client.call("CONFIG GET databases")).isEqualTo("%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
+        assertThat(client.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
+        assertThat(client.call("CONFIG GET port")).startsWith("-ERR the nodes differ");
+        assertThat(client.call("CONFIG GET masterauth")).isEqualTo("%0\r\n");
     }
 
     @Test
     void routerPresentsItselfAsOneStandaloneServer() throws Exception {
-        TestClient talk = talk(start(SLOTS, 2));
-        assertThat(talk.call("READONLY")).isEqualTo("-ERR This instance has cluster support disabled\r\n");
-        String version = at(0, "INFO server").replaceFirst("(?s).*redis_version:(\\S+).*", "$1");
-        assertThat(talk.call("INFO"))
+        TestClient client = connect(start(SLOTS, 2));
+        assertThat(client.call("READONLY")).isEqualTo("-ERR This instance has cluster support disabled\r\n");
+        String version = callServer(0, "INFO server").replaceFirst("(?s).*redis_version:(\\S+).*", "$1");
+        assertThat(client.call("INFO"))
                 .contains("redis_version:" + version + "\r\n", "role:master", "loading:0")
                 .doesNotContain("tcp_port");
-        await().untilAsserted(() -> assertThat(talk.call("HELLO")).contains("\r\n" + version + "\r\n"));
+        await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("\r\n" + version + "\r\n"));
     }
 }

@@ -46,7 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** The whole router runs in the test's thread, on a clock and a network of the test's own. */
+/** Runs the whole router on the test thread, with a virtual clock and an in-memory network. */
 class VirtualClockTest implements Environment {
     private final MockTicker clock = Ticker.newMockTicker();
     private final ManualIoEventLoop loop =
@@ -64,18 +64,18 @@ class VirtualClockTest implements Environment {
     }
 
     @Override
-    public ChannelFuture connect(EventLoop in, NodeAddress address, Duration timeout, ChannelHandler handler) {
+    public ChannelFuture connect(EventLoop eventLoop, NodeAddress address, Duration timeout, ChannelHandler handler) {
         return new Bootstrap()
-                .group(in)
+                .group(eventLoop)
                 .channel(LocalChannel.class)
                 .handler(handler)
                 .connect(new LocalAddress(address.host()));
     }
 
-    private void pass(int minutes) {
+    private void advanceMinutes(int minutes) {
         clock.advance(minutes, TimeUnit.MINUTES);
         while (loop.runNow() > 0) {
-            // until nothing is left to do
+            // Run all tasks that are due.
         }
     }
 
@@ -104,26 +104,26 @@ class VirtualClockTest implements Environment {
                 .childHandler(new EmptyNode())
                 .bind(new LocalAddress("a"))
                 .channel();
-        pass(0);
+        advanceMinutes(0);
         FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofHours(1)))
                 .withChecks(new Checks(null, 3, 3));
         try (TopologySource source = new FixedTopologySource(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))));
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
-            FleetLoop nodes = router.fleet().controlLoop();
+            FleetLoop fleetLoop = router.fleet().controlLoop();
             Connection client = new Connection(
-                    new InProcessClient(nodes, router.newCommandHandler(nodes, ClientPolicy.OPEN), Limits.DEFAULT));
+                    new InProcessClient(fleetLoop, router.newCommandHandler(fleetLoop, ClientPolicy.OPEN), Limits.DEFAULT));
             CompletableFuture<Value> answered = client.send("GET", "user:42");
-            CompletableFuture<String> lost =
+            CompletableFuture<String> unanswered =
                     client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));
-            pass(0);
+            advanceMinutes(0);
             assertThat(answered).isCompletedWithValue(new Value.Nothing());
-            pass(59);
-            assertThat(lost).isNotDone();
-            pass(2);
-            assertThat(lost.getNow("")).contains("OUTCOMEUNKNOWN");
+            advanceMinutes(59);
+            assertThat(unanswered).isNotDone();
+            advanceMinutes(2);
+            assertThat(unanswered.getNow("")).contains("OUTCOMEUNKNOWN");
         } finally {
             ChannelFuture unused = node.close();
-            pass(0);
+            advanceMinutes(0);
         }
     }
 }

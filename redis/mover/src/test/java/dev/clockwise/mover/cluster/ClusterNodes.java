@@ -27,26 +27,26 @@ public final class ClusterNodes {
 
     private ClusterNodes() {}
 
-    /** Its id in a topology. */
+    /** Returns the node's {@code host:port}, which is its ID in a topology. */
     public static String server(LocalRedis node) {
         return LocalRedis.HOST + ":" + node.port();
     }
 
-    /** The strings and numbers of the reply to a line of words, one a line. */
+    /** Sends a space-separated command and returns the values in its reply, one per line. */
     public static String ask(LocalRedis node, String line) {
         return askAll(node, List.of(line)).get(0);
     }
 
-    /** The same for a pipeline. */
+    /** Pipelines the commands and returns each reply in the format of {@link #ask}. */
     public static List<String> askAll(LocalRedis node, List<String> lines) {
-        try (TestClient talk = new TestClient(node.port())) {
-            talk.call("AUTH " + PASSWORD);
+        try (TestClient client = new TestClient(node.port())) {
+            client.call("AUTH " + PASSWORD);
             ByteArrayOutputStream requests = new ByteArrayOutputStream();
             lines.forEach(line -> requests.writeBytes(TestClient.request(TestClient.splitArguments(line))));
-            talk.send(requests.toByteArray());
+            client.send(requests.toByteArray());
             List<String> replies = new ArrayList<>();
             while (replies.size() < lines.size()) {
-                replies.add(values(new String(talk.read(), StandardCharsets.UTF_8)));
+                replies.add(values(new String(client.read(), StandardCharsets.UTF_8)));
             }
             return replies;
         } catch (IOException e) {
@@ -67,12 +67,14 @@ public final class ClusterNodes {
         return ClusterView.parse(ask(node, "CLUSTER NODES"), NodeAddress.of(Node.of(server(node))));
     }
 
-    /** The cluster's own id of a node. */
+    /** Returns the Redis Cluster node ID. */
     public static String id(LocalRedis node) {
         return ask(node, "CLUSTER MYID");
     }
 
-    /** Each of these nodes knows exactly the others, has no open slot, and names the same one owner for each slot. */
+    /**
+     * Asserts that the nodes agree on membership and slot owners, that all slots are assigned, and that none is open.
+     */
     public static void assertAgree(List<LocalRedis> nodes) {
         List<ClusterView> views = nodes.stream().map(ClusterNodes::view).toList();
         Map<String, List<ClusterMember.Range>> claims = views.stream()
@@ -87,9 +89,9 @@ public final class ClusterNodes {
         }
     }
 
-    /** Waits until something holds. */
-    public static void until(String what, Callable<Boolean> condition) {
-        await(what)
+    /** Waits up to ten minutes for the condition. */
+    public static void until(String description, Callable<Boolean> condition) {
+        await(description)
                 .atMost(Duration.ofMinutes(10))
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(10))

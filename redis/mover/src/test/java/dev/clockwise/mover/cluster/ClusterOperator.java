@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 /** Plans and runs moves of the cluster with this name, on the real clock. */
 record ClusterOperator(String name) implements ClusterMover.Listener {
     ClusterSnapshot snapshot() {
-        return visit(cluster -> cluster.settledSnapshot(List.of()));
+        return withClient(cluster -> cluster.settledSnapshot(List.of()));
     }
 
     SlotGoal planWeight(LocalRedis primary, String weight) {
@@ -24,24 +24,24 @@ record ClusterOperator(String name) implements ClusterMover.Listener {
 
     /** Asserts that the pre-flight accepts the goal, and that the mover reaches it. */
     void move(SlotGoal goal, Throttle throttle) {
-        ClusterMover.Result result = visit(cluster -> {
-            ClusterSnapshot now = cluster.settledSnapshot(goal.servers());
-            assertThat(now.problems()).isEmpty();
-            assertThat(SlotPreflight.of(cluster, now, goal, false).findings())
+        ClusterMover.Result result = withClient(cluster -> {
+            ClusterSnapshot current = cluster.settledSnapshot(goal.servers());
+            assertThat(current.problems()).isEmpty();
+            assertThat(SlotPreflight.of(cluster, current, goal, false).findings())
                     .extracting(PreflightFinding::level)
                     .doesNotContain(PreflightFinding.Level.REFUSED, PreflightFinding.Level.RISK);
             ClusterMover mover = ClusterMover.forGoal(goal, cluster, throttle, 0, this);
-            mover.acquireLock(now, false);
+            mover.acquireLock(current, false);
             return mover.run();
         });
         assertThat(result.status()).as("%s", result).isEqualTo(ClusterMover.Status.MOVED);
     }
 
     ClusterMover.Result cancel() {
-        return visit(cluster -> ClusterMover.forCancel(null, cluster, this).run());
+        return withClient(cluster -> ClusterMover.forCancel(null, cluster, this).run());
     }
 
-    private <T> T visit(Function<ClusterClient, T> work) {
+    private <T> T withClient(Function<ClusterClient, T> work) {
         return ClusterClient.withCluster(name, UnaryOperator.identity(), work);
     }
 

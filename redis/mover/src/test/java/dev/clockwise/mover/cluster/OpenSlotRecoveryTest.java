@@ -35,7 +35,7 @@ class OpenSlotRecoveryTest {
     private LocalRedis first;
     private LocalRedis second;
     private ClusterOperator operator;
-    private List<List<ClusterMember.Range>> table;
+    private List<List<ClusterMember.Range>> initialSlots;
 
     @BeforeAll
     void start() throws Exception {
@@ -44,13 +44,13 @@ class OpenSlotRecoveryTest {
         first = cluster.primaries().get(0);
         second = cluster.primaries().get(1);
         operator = new ClusterOperator(cluster.name().replace("//", "//:" + PASSWORD + "@"));
-        table = table();
+        initialSlots = slotsByPrimary();
     }
 
     @AfterEach
-    void allIsAsBefore() {
+    void flushAndAssertInitialSlots() {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
-        assertThat(table()).isEqualTo(table);
+        assertThat(slotsByPrimary()).isEqualTo(initialSlots);
         assertAgree(cluster.primaries());
     }
 
@@ -59,13 +59,13 @@ class OpenSlotRecoveryTest {
         cluster.close();
     }
 
-    private List<List<ClusterMember.Range>> table() {
+    private List<List<ClusterMember.Range>> slotsByPrimary() {
         return cluster.primaries().stream()
                 .map(primary -> view(primary).self().slots())
                 .toList();
     }
 
-    /** The steps are those that a mover has done before it died. Slots that it did not want are moved back. */
+    /** Replays the steps that a mover completed before it died, and checks that the next mover closes the slot. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -76,7 +76,7 @@ class OpenSlotRecoveryTest {
                 "import migrate one forget",
                 "import migrate one two own"
             })
-    void anOpenSlotIsNamedAndClosed(String steps) {
+    void openSlotIsReportedAndClosed(String steps) {
         askAll(first, List.of("SET {b}one 1", "SET {b}two 2"));
         String slot = "CLUSTER SETSLOT " + SLOT;
         for (String step : steps.split(" ", -1)) {
@@ -101,18 +101,18 @@ class OpenSlotRecoveryTest {
         assertAgree(cluster.primaries());
         LocalRedis owner = ask(first, "EXISTS {b}one").equals("1") ? first : second;
         assertThat(ask(owner, "MGET {b}one {b}two")).isEqualTo("1\n2");
-        if (!table().equals(table)) {
-            restoreTable();
+        if (!slotsByPrimary().equals(initialSlots)) {
+            restoreInitialSlots();
         }
     }
 
-    /** The plan has evened the shares out by another slot than the one that was open. */
-    private void restoreTable() {
+    /** Restores the initial slot owners. The mover may have rebalanced with a slot other than the open one. */
+    private void restoreInitialSlots() {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
         for (int i = 0; i < 2; i++) {
             LocalRedis owner = cluster.primaries().get(i);
             LocalRedis other = cluster.primaries().get(1 - i);
-            ClusterMember.Range own = table.get(i).get(0);
+            ClusterMember.Range own = initialSlots.get(i).get(0);
             for (ClusterMember.Range range : view(other).self().slots()) {
                 if (range.first() >= own.first() && range.first() <= own.last()) {
                     String slot = "CLUSTER SETSLOT " + range.first();
@@ -127,7 +127,7 @@ class OpenSlotRecoveryTest {
     }
 
     @Test
-    void oldKeysAtATargetAreNotBroughtBack() {
+    void cancelFailsWhileTheTargetHasStaleKeysInTheSlot() {
         ask(first, "SET {b}one new");
         askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
         ClusterMover.Result refused = operator.cancel();

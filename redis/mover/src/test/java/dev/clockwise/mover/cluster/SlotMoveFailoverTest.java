@@ -28,17 +28,17 @@ class SlotMoveFailoverTest {
 
     @Test
     void moveSurvivesAPlannedSourceFailover() throws Exception {
-        trial("source", "FAILOVER");
+        assertMoveSurvivesFailover("source", "FAILOVER");
     }
 
     @ParameterizedTest
     @Tag("exhaustive")
     @CsvSource({"target, FAILOVER", "source, KILL", "target, KILL", "source, STOP", "target, STOP"})
-    void moveSurvivesAFailoverOfSourceOrTarget(String side, String how) throws Exception {
-        trial(side, how);
+    void moveSurvivesAFailoverOfSourceOrTarget(String side, String trigger) throws Exception {
+        assertMoveSurvivesFailover(side, trigger);
     }
 
-    private static void trial(String side, String how) throws Exception {
+    private static void assertMoveSurvivesFailover(String side, String trigger) throws Exception {
         assumeFalse(RedisBinary.selected().isAtLeast(8, 4), "this server opens no slots");
         try (LocalCluster cluster = LocalCluster.start(3, 1)) {
             ClusterOperator operator = new ClusterOperator(cluster.name());
@@ -63,8 +63,8 @@ class SlotMoveFailoverTest {
             CompletableFuture<Void> move = CompletableFuture.runAsync(
                     () -> operator.move(goal, new Throttle(Throttle.DEFAULT.delay(), 40, 0)),
                     task -> new Thread(task).start());
-            // The mover waits for a second behind its first keys. Both replicas must have that step, for they copy
-            // asynchronously.
+            // The throttle pauses the mover for a second after its first batch. Replication is asynchronous, so wait
+            // until both replicas have that batch.
             until(
                     "the first keys have moved",
                     () -> move.isDone()
@@ -72,20 +72,20 @@ class SlotMoveFailoverTest {
                                     && ask(cluster.replicas().get(0), "DBSIZE")
                                             .equals(ask(primaries.get(0), "DBSIZE"))));
             int shard = side.equals("source") ? 0 : 1;
-            LocalRedis old = primaries.get(shard);
+            LocalRedis oldPrimary = primaries.get(shard);
             LocalRedis successor = cluster.replicas().get(shard);
-            assertThat(view(old).openSlots()).hasSize(1);
-            if (how.equals("FAILOVER")) {
+            assertThat(view(oldPrimary).openSlots()).hasSize(1);
+            if (trigger.equals("FAILOVER")) {
                 ask(successor, "CLUSTER FAILOVER");
             } else {
-                signal(how, old);
+                signal(trigger, oldPrimary);
             }
             until("the replica has taken over", () -> view(successor).self().slotCount() > 0);
             primaries.set(shard, successor);
             move.join();
-            if (how.equals("STOP")) {
-                signal("CONT", old);
-                until("the old primary follows", () -> view(old).self().isReplica());
+            if (trigger.equals("STOP")) {
+                signal("CONT", oldPrimary);
+                until("the old primary follows", () -> view(oldPrimary).self().isReplica());
             }
 
             assertThat(askAll(

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Slot moves on real servers whose settings or data get in the way. */
+/** Tests slot moves on real servers whose configuration or data can make a migration fail. */
 @Tag("long")
 class SlotMoveFaultsTest {
     private static final Path CERTIFICATES =
@@ -66,7 +66,7 @@ class SlotMoveFaultsTest {
     }
 
     /** Starts a source that owns all slots, and a target that has yet to join. */
-    private SlotMoveFixture withJoiner(RedisBinary binary, List<String> source, List<String> target) throws Exception {
+    private SlotMoveFixture withNewTarget(RedisBinary binary, List<String> source, List<String> target) throws Exception {
         List<LocalRedis> servers = new ArrayList<>();
         for (List<String> own : List.of(source, target)) {
             List<String> options = new ArrayList<>(own);
@@ -81,8 +81,8 @@ class SlotMoveFaultsTest {
         return new SlotMoveFixture(servers);
     }
 
-    private SlotMoveFixture withBothPorts(RedisBinary binary, String tlsCluster) throws Exception {
-        SlotMoveFixture move = withJoiner(binary, tlsOptions(tlsCluster), tlsOptions(tlsCluster));
+    private SlotMoveFixture withPlainAndTlsPorts(RedisBinary binary, String tlsCluster) throws Exception {
+        SlotMoveFixture move = withNewTarget(binary, tlsOptions(tlsCluster), tlsOptions(tlsCluster));
         move.fill(0, 10, 1);
         return move;
     }
@@ -118,7 +118,7 @@ class SlotMoveFaultsTest {
     @Test
     @Tag("exhaustive")
     void targetWithoutTheSourcesDatabaseIsRefused() throws Exception {
-        SlotMoveFixture move = withJoiner(OtherServers.valkey(), List.of("--cluster-databases", "4"), List.of());
+        SlotMoveFixture move = withNewTarget(OtherServers.valkey(), List.of("--cluster-databases", "4"), List.of());
         move.fill(0, 5, 1);
         move.fill(3, 10, 1);
 
@@ -293,7 +293,7 @@ class SlotMoveFaultsTest {
         "valkey, no, -command"
     })
     void migrateFindsThePortOfTheClustersTransport(String server, String tlsCluster, String acl) throws Exception {
-        SlotMoveFixture move = withBothPorts(binary(server), tlsCluster);
+        SlotMoveFixture move = withPlainAndTlsPorts(binary(server), tlsCluster);
         run(move.source, "ACL SETUSER default " + acl);
 
         assertThat(move.move().problem()).isNull();
@@ -303,7 +303,7 @@ class SlotMoveFaultsTest {
     @Test
     @Tag("exhaustive")
     void targetThatMigrateCannotReachStopsTheMoveBeforeASlotOpens() throws Exception {
-        SlotMoveFixture move = withBothPorts(redis7(), "yes");
+        SlotMoveFixture move = withPlainAndTlsPorts(redis7(), "yes");
         run(move.target, "ACL SETUSER default -cluster|shards");
 
         assertThat(move.move().problem()).contains("tls-cluster");

@@ -84,7 +84,7 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
         }
     }
 
-    /** Leaves the slot as a killed mover does, with the key <code>{b}0</code> of a database at the target. */
+    /** Simulates a killed mover: opens the slot and migrates only the key <code>{b}0</code> of the given database. */
     void openSlot(int database) {
         run(target, "CLUSTER SETSLOT " + SLOT + " IMPORTING " + run(source, "CLUSTER MYID"));
         run(
@@ -103,7 +103,7 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
     }
 
     SlotPreflight preflight() {
-        return visit(cluster -> SlotPreflight.of(cluster, snapshot(cluster), goal(cluster), false));
+        return withClient(cluster -> SlotPreflight.of(cluster, snapshot(cluster), goal(cluster), false));
     }
 
     List<String> findings() {
@@ -112,17 +112,17 @@ final class SlotMoveFixture implements ClusterMover.Listener, MoverClock {
                 .toList();
     }
 
-    /** Runs the mover without a pre-flight, as if that had missed the problem. */
+    /** Runs the mover without preflight checks, to simulate a problem that they missed. */
     ClusterMover.Result move() {
-        return visit(cluster -> ClusterMover.forGoal(goal(cluster), cluster, Throttle.DEFAULT, 0, this)
+        return withClient(cluster -> ClusterMover.forGoal(goal(cluster), cluster, Throttle.DEFAULT, 0, this)
                 .run());
     }
 
     ClusterMover.Result cancel() {
-        return visit(cluster -> ClusterMover.forCancel(null, cluster, this).run());
+        return withClient(cluster -> ClusterMover.forCancel(null, cluster, this).run());
     }
 
-    private <T> T visit(Function<ClusterClient, T> work) {
+    private <T> T withClient(Function<ClusterClient, T> work) {
         return ClusterClient.withCluster("cluster://" + address(source), UnaryOperator.identity(), this, work);
     }
 

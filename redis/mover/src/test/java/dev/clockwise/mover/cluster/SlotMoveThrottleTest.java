@@ -18,34 +18,34 @@ class SlotMoveThrottleTest {
     @ParameterizedTest
     @CsvSource({"0,0,0", "100,0,10", "0,50000,20", "100,50000,20", "25,50000,40"})
     void theLowerOfTheTwoRatesLimitsTheMove(long keysPerSecond, long bytesPerSecond, long expectedSeconds) {
-        SlotMoveThrottle pace = pace(keysPerSecond, bytesPerSecond, () -> false);
+        SlotMoveThrottle slotThrottle = newThrottle(keysPerSecond, bytesPerSecond, () -> false);
         for (int batch = 0; batch < 10; batch++) {
-            pace.recordProgress(1, 100);
-            pace.await();
+            slotThrottle.recordProgress(1, 100);
+            slotThrottle.await();
         }
         assertThat(clock.elapsed()).isEqualTo(Duration.ofSeconds(expectedSeconds));
     }
 
     @Test
     void idleTimeAllowsOnlyAShortBurst() {
-        SlotMoveThrottle pace = pace(100, 0, () -> false);
+        SlotMoveThrottle slotThrottle = newThrottle(100, 0, () -> false);
         clock.sleep(Duration.ofHours(1));
-        pace.await();
-        pace.recordProgress(1, 100);
-        pace.await();
+        slotThrottle.await();
+        slotThrottle.recordProgress(1, 100);
+        slotThrottle.await();
         assertThat(clock.elapsed()).isEqualTo(Duration.ofHours(1).plusMillis(900));
     }
 
     @Test
     void cancellationEndsAThrottledWait() {
-        SlotMoveThrottle pace = pace(1, 0, () -> clock.elapsed().toSeconds() >= 5);
-        pace.recordProgress(1, 3600);
-        pace.await();
-        assertThat(pace.wasStopped()).isTrue();
+        SlotMoveThrottle slotThrottle = newThrottle(1, 0, () -> clock.elapsed().toSeconds() >= 5);
+        slotThrottle.recordProgress(1, 3600);
+        slotThrottle.await();
+        assertThat(slotThrottle.wasStopped()).isTrue();
         assertThat(clock.elapsed()).isBetween(Duration.ofSeconds(5), Duration.ofMillis(6050));
     }
 
-    private SlotMoveThrottle pace(long keysPerSecond, long bytesPerSecond, BooleanSupplier cancelled) {
+    private SlotMoveThrottle newThrottle(long keysPerSecond, long bytesPerSecond, BooleanSupplier cancelled) {
         Throttle throttle = new Throttle(Throttle.DEFAULT.delay(), keysPerSecond, bytesPerSecond);
         return new SlotMoveThrottle(clock, throttle, BYTES_PER_KEY, cancelled, (slots, keys) -> {});
     }

@@ -9,24 +9,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class StallDetectorTest {
 
-    private final StallDetector patience = new StallDetector(0);
+    private final StallDetector detector = new StallDetector(0);
 
     @ParameterizedTest
     @CsvSource({"false, 91", "true, 16"})
     void timesOutAfterRoundsWithoutProgress(boolean stopped, int seconds) {
         for (int second = 0; second <= seconds; second++) {
-            patience.afterRound(SECONDS.toNanos(second), 7, stopped);
-            assertThat(patience.hasTimedOut()).isEqualTo(second == seconds);
+            detector.afterRound(SECONDS.toNanos(second), 7, stopped);
+            assertThat(detector.hasTimedOut()).isEqualTo(second == seconds);
         }
     }
 
     @Test
     void longMigrationOrCancellationDoesNotCountAsAStall() {
-        patience.afterRound(0, 0, false);
-        patience.afterRound(SECONDS.toNanos(600), 0, false);
-        assertThat(patience.hasTimedOut()).isFalse();
-        assertThat(patience.shouldWarn()).isFalse();
-        patience.afterRound(SECONDS.toNanos(1200), 0, true);
-        assertThat(patience.hasTimedOut()).isFalse();
+        detector.afterRound(0, 0, false);
+        detector.afterRound(SECONDS.toNanos(600), 0, false);
+        assertThat(detector.hasTimedOut()).isFalse();
+        assertThat(detector.shouldWarn()).isFalse();
+        detector.afterRound(SECONDS.toNanos(1200), 0, true);
+        assertThat(detector.hasTimedOut()).isFalse();
     }
 }

@@ -95,7 +95,7 @@ class BigKeyCopierTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void unownedPendingEntryIsPreserved(boolean beforeTheCopy) throws IOException {
-        bigStreamIfKnown("XNACK");
+        createBigStreamAssumingCommand("XNACK");
         if (!beforeTheCopy) {
             copier.copy().join();
         }
@@ -103,25 +103,25 @@ class BigKeyCopierTest extends TwoServers {
         if (beforeTheCopy) {
             copier.copy().join();
         }
-        copyTheRest();
+        finishCopy();
         assertEqualServers("s");
         assertThat(atTarget.call("XPENDING s g")).isEqualTo(atSource.call("XPENDING s g"));
     }
 
     @Test
     void aRetryAddsNoDuplicateAfterTheCopy() throws IOException {
-        bigStreamIfKnown("XCFGSET");
+        createBigStreamAssumingCommand("XCFGSET");
         run(atSource, "XCFGSET s IDMP-DURATION 3000 IDMP-MAXSIZE 500; EXPIRE s 9000");
         String id = atSource.call("XADD s IDMP p m1 * a b");
         copier.copy().join();
-        copyTheRest();
+        finishCopy();
         assertEqualServers("s");
         assertThat(atTarget.call("XADD s IDMP p m1 * a b")).isEqualTo(id);
     }
 
     @Test
     void streamSettingsSurviveAChunkedCopy() throws IOException {
-        bigStreamIfKnown("XCFGSET");
+        createBigStreamAssumingCommand("XCFGSET");
         run(atTarget, "CONFIG SET stream-idmp-maxsize 7");
         run(atSource, "XCFGSET s IDMP-DURATION 3000");
         copier.copy().join();
@@ -132,7 +132,7 @@ class BigKeyCopierTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(ints = {10, 2_100})
     void idmpChangesAreCopiedWithoutAnInvalidation(int entries) throws IOException {
-        assumeKnown("XIDMPRECORD");
+        assumeCommandExists("XIDMPRECORD");
         // The ids lie in the future. Redis forgets the IDMP state of old ones.
         times(entries, "XADD s 9000000000000-# f #");
         copier.copy().join();
@@ -142,21 +142,21 @@ class BigKeyCopierTest extends TwoServers {
                 "XIDMPRECORD s p m2 9000000000000-2",
                 "XCFGSET s IDMP-MAXSIZE 500")) {
             run(atSource, change);
-            copyTheRest();
+            finishCopy();
             assertEqualServers("s");
         }
     }
 
     @Test
-    void aWholeStreamIsCopiedAgainOnlyForItsOwnGroups() throws IOException {
-        bigStreamIfKnown("XNACK");
+    void dumpedStreamIsRecopiedOnlyWhenItsOwnGroupsChange() throws IOException {
+        createBigStreamAssumingCommand("XNACK");
         run(atSource, "XNACK s g FAIL IDS 1 3-1");
         copier.copy().join();
         run(atSource, "XACK other g 1-1");
-        copyTheRest();
+        finishCopy();
         assertThat(atTarget.call("INFO commandstats")).contains("cmdstat_restore:calls=1,");
         run(atSource, "XNACK s g FAIL IDS 1 4-1");
-        copyTheRest();
+        finishCopy();
         assertEqualServers("s");
     }
 
@@ -166,34 +166,34 @@ class BigKeyCopierTest extends TwoServers {
         "VADD,VADD k VALUES 2 # 1 e#,VCARD k"
     })
     void unknownTypeIsCopiedWhole(String name, String write, String read) throws IOException {
-        assumeKnown(name);
+        assumeCommandExists(name);
         times(5_000, write);
         run(atSource, "EXPIRE k 9000");
         assertThat(BigKey.findAmong(nodes.newClient(from), List.of(command("k")))
                         .join())
                 .hasSize(1);
         copier.copy().join();
-        copyTheRest();
+        finishCopy();
         assertThat(atTarget.call(read)).isEqualTo(atSource.call(read));
         assertThat(number(atTarget, "TTL k")).isPositive();
     }
 
-    /** An old server has no unknown type. So a hash gets the name of one. */
+    /** Older servers have only known types, so the test labels a hash as an unknown type. */
     @Test
-    void aWholeKeyIsOneCommandAndTakesLonger() throws IOException {
+    void unknownTypeIsCopiedInOneCommandWithALongerTimeEstimate() throws IOException {
         times(3_000, "HSET k f# #");
-        BigKey size = new BigKey(RespConversions.toArgument("k"), "unknown", 0, 5_000_000);
-        ChunkReader pieces = ChunkReader.of(new CopyConnection(nodes.newClient(from), new AbortSignal()), size, 0);
-        atTarget.call(pieces.next(1).join().get(0));
-        assertThat(pieces.hasMore()).isFalse();
+        BigKey bigKey = new BigKey(RespConversions.toArgument("k"), "unknown", 0, 5_000_000);
+        ChunkReader reader = ChunkReader.of(new CopyConnection(nodes.newClient(from), new AbortSignal()), bigKey, 0);
+        atTarget.call(reader.next(1).join().get(0));
+        assertThat(reader.hasMore()).isFalse();
         assertEqualServers();
-        assertThat(size.copyTime())
-                .isGreaterThan(CopyProgress.estimate(1, size.bytes()).multipliedBy(4));
+        assertThat(bigKey.copyTime())
+                .isGreaterThan(CopyProgress.estimate(1, bigKey.bytes()).multipliedBy(4));
     }
 
     @Test
     void aHugeKeyIsRefusedBeforeItBlocksItsServer() throws IOException {
-        assumeKnown("ARSET");
+        assumeCommandExists("ARSET");
         atSource.call(
                 command("EVAL", "local v = ('x'):rep(2^20) for i = 1, 130 do redis.call('ARSET', 'k', i, v) end", 0));
         assertThat(failure(copier.copy())).hasMessageContainingAll("\"k\"", "the limit is 134217728");
@@ -203,26 +203,26 @@ class BigKeyCopierTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(strings = {"proto-max-bulk-len", "client-query-buffer-limit"})
     void aDumpThatIsTooLargeEndsTheCopy(String limit) throws IOException {
-        assumeKnown("ARSET");
+        assumeCommandExists("ARSET");
         run(atSource, "CONFIG SET rdbcompression no");
         run(atTarget, "CONFIG SET " + limit + " 1mb");
         times(3_000, "ARSET k # " + "x".repeat(1_000));
         assertThat(failure(copier.copy()))
                 .hasMessageContainingAll("\"k\"", "may be too large", limit, ":" + target.port())
-                .matches(stop -> !stop.isRetryable());
+                .matches(error -> !error.isRetryable());
     }
 
-    private void bigStreamIfKnown(String name) throws IOException {
-        assumeKnown(name);
+    private void createBigStreamAssumingCommand(String name) throws IOException {
+        assumeCommandExists(name);
         times(2_500, "XADD s #-1 f #");
         run(atSource, "XGROUP CREATE s g 0; XREADGROUP GROUP g anna COUNT 5 STREAMS s >");
     }
 
-    private void assumeKnown(String name) throws IOException {
+    private void assumeCommandExists(String name) throws IOException {
         assumeFalse(atSource.call(name).startsWith("-ERR unknown command"), "this server lacks " + name);
     }
 
-    private void copyTheRest() {
+    private void finishCopy() {
         copier.compare().join();
         copier.catchUp().join();
         copier.copyBig(copier.dirtyBigKeys()).join();

@@ -49,7 +49,7 @@ class CopierTest extends TwoServers {
     }
 
     @Test
-    void theLastCopyHasEachChange() throws IOException {
+    void finishCopiesAllChangesSinceTheInitialCopy() throws IOException {
         allTypes("", 10);
         run(atSource, "EXPIRE zset 9000");
         copier.copy().join();
@@ -82,7 +82,7 @@ class CopierTest extends TwoServers {
                 "XGROUP DELCONSUMER s g bob",
                 "XSETID s 9999-0")) {
             run(atSource, change);
-            if (entries > BigKey.THRESHOLD_ELEMENTS) { // too slow for the hold, so it needs a pause
+            if (entries > BigKey.THRESHOLD_ELEMENTS) { // too big to copy during the hold, so it is copied separately
                 assertThat(copier.finish().join()).isFalse();
                 copier.copyBig(copier.dirtyBigKeys()).join();
             }
@@ -119,10 +119,10 @@ class CopierTest extends TwoServers {
 
     @ParameterizedTest
     @CsvSource({"true,FLUSHALL", "false,FLUSHALL", "true,CLIENT KILL TYPE normal", "false,CLIENT KILL TYPE normal"})
-    void flushOrLostConnectionIsARetryableFailure(boolean ofSource, String accident) throws IOException {
+    void flushOrLostConnectionIsARetryableFailure(boolean onSource, String faultCommand) throws IOException {
         run(atSource, "SET a 1");
         copier.copy().join();
-        run(ofSource ? atSource : atTarget, accident);
+        run(onSource ? atSource : atTarget, faultCommand);
         assertThat(failure(copier.finish()).isRetryable()).isTrue();
     }
 
@@ -130,7 +130,7 @@ class CopierTest extends TwoServers {
     @CsvSource({"noeviction,out of memory", "allkeys-lru,has evicted"})
     void aFullTargetEndsTheCopy(String policy, String message) throws IOException {
         overfill(policy);
-        assertThat(failure(copier.copy())).hasMessageContaining(message).matches(stop -> !stop.isRetryable());
+        assertThat(failure(copier.copy())).hasMessageContaining(message).matches(error -> !error.isRetryable());
     }
 
     @Test
@@ -157,14 +157,14 @@ class CopierTest extends TwoServers {
     @Test
     void idleConnectionsAreKeptAlive() {
         copier.copy().join();
-        for (TestClient talk : List.of(atSource, atTarget)) {
+        for (TestClient client : List.of(atSource, atTarget)) {
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> talk.call("CLIENT LIST").split("cmd=ping", -1).length == 3);
+                    .until(() -> client.call("CLIENT LIST").split("cmd=ping", -1).length == 3);
         }
     }
 
     @Test
-    void namesTakeBoundedMemory() throws IOException {
+    void memoryForTrackedKeyNamesIsBounded() throws IOException {
         times(5_000, "SET k# #");
         Copier small = copier(Throttle.DEFAULT, 200_000);
         small.copy().join();
@@ -191,20 +191,20 @@ class CopierTest extends TwoServers {
 
     @Test
     void batchSizeAdaptsToServerTimeWithinLimits() {
-        BatchSizer budget = new BatchSizer(
+        BatchSizer sizer = new BatchSizer(
                 new CopyConnection(nodes.newClient(from), new AbortSignal()),
                 new Throttle(Duration.ofNanos(300_000), 0, 0));
-        IntStream.range(0, 50).forEach(turn -> budget.recordServerTime(400));
-        assertThat(budget.sizeMicros()).isEqualTo(150);
-        IntStream.range(0, 50).forEach(turn -> budget.recordServerTime(200));
-        assertThat(budget.sizeMicros()).isEqualTo(900);
+        IntStream.range(0, 50).forEach(turn -> sizer.recordServerTime(400));
+        assertThat(sizer.sizeMicros()).isEqualTo(150);
+        IntStream.range(0, 50).forEach(turn -> sizer.recordServerTime(200));
+        assertThat(sizer.sizeMicros()).isEqualTo(900);
     }
 
     @Test
     void anExpiryFollowsTheClockOfTheTarget() {
         assertThat(new ClockSkew(-3, 2).offsetMillis()).isZero();
-        KeySnapshot reading = new KeySnapshot(new Key(toArgument("k")), "string", 100_000, toArgument("v"), null, null);
-        assertThat(CopyTarget.commands(List.of(reading), new ClockSkew(-60_002, -60_000).offsetMillis())
+        KeySnapshot snapshot = new KeySnapshot(new Key(toArgument("k")), "string", 100_000, toArgument("v"), null, null);
+        assertThat(CopyTarget.commands(List.of(snapshot), new ClockSkew(-60_002, -60_000).offsetMillis())
                         .get(0))
                 .isDeepEqualTo(command("SET", "k", "v", "PXAT", 40_000));
     }
@@ -234,9 +234,12 @@ class CopierTest extends TwoServers {
         assertThat(number(atTarget, "PTTL k")).isGreaterThan(1L << 60);
     }
 
-    /** Subscribers hear only the owner. If the copy expired first and the original after the switch, they would hear nothing. */
+    /**
+     * Subscribers get notifications only from a key's owner. They would miss the expiry if the copy expired before
+     * cutover and the original after it.
+     */
     @Test
-    void anOverdueKeyExpiresAtItsSourceBeforeTheSwitch() throws IOException {
+    void overdueKeyExpiresAtTheSourceBeforeCutover() throws IOException {
         run(atSource, "DEBUG SET-ACTIVE-EXPIRE 0; SET session v PX 1500; SET other v EX 1000");
         copier.copy().join();
         copier.catchUp().join();

@@ -18,7 +18,7 @@ class CopyVerifierTest extends TwoServers {
 
     @ParameterizedTest
     @ValueSource(ints = {10, 2_600})
-    void findsEachPlantedFault(int elements) throws IOException {
+    void detectsEveryInjectedDifference(int elements) throws IOException {
         allTypes("", elements);
         times(3_000, "SET k# # EX 9000");
         copier.copy().join();
@@ -26,19 +26,19 @@ class CopyVerifierTest extends TwoServers {
         run(atTarget, "LMOVE list list LEFT RIGHT; XACK stream g 2-1; DEL k1234; SET extra 1");
         assertThat(failure(copier.compare()))
                 .hasMessageContaining("(differences: 8)")
-                .matches(stop -> !stop.isRetryable());
+                .matches(error -> !error.isRetryable());
     }
 
     @Test
     void smallBatchesDoNotShrinkTheSample() throws IOException {
         times(1_000, "SET k# #");
-        Copier gentle = copier(new Throttle(Duration.ofNanos(1_000), 0, 0), Long.MAX_VALUE);
-        gentle.copy().join();
-        assertThat(gentle.compare().join().sampled()).isGreaterThanOrEqualTo(125);
+        Copier throttled = copier(new Throttle(Duration.ofNanos(1_000), 0, 0), Long.MAX_VALUE);
+        throttled.copy().join();
+        assertThat(throttled.compare().join().sampled()).isGreaterThanOrEqualTo(125);
     }
 
     @Test
-    void findsAnotherExpiryOrType() throws IOException {
+    void detectsDifferentExpiryOrType() throws IOException {
         run(atSource, "SET a 1 EX 9000; SET b 1 EX 9000; SET c 1; SADD d 1");
         copier.copy().join();
         run(atTarget, "PERSIST a; EXPIRE b 5000; EXPIRE c 9000; SET d 1");
@@ -56,7 +56,7 @@ class CopyVerifierTest extends TwoServers {
     }
 
     @Test
-    void writesGiveNoFalseAlarmAndNoneIsLost() throws IOException {
+    void concurrentWritesAreCopiedAndNotReportedAsMismatches() throws IOException {
         allTypes("", 200);
         allTypes("big", 2_600);
         times(2_000, "SET k# #");

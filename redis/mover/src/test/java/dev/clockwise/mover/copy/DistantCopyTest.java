@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Copies through proxies that delay traffic, and that count how often they deliver requests. */
+/** Tests copying over high-latency links. The proxies add the delay and count the request chunks they forward. */
 class DistantCopyTest extends TwoServers {
 
     private static final int KEYS = 12_000;
@@ -93,7 +93,7 @@ class DistantCopyTest extends TwoServers {
         assertThat(batches).as(phase).isGreaterThan(proxy.requestChunks() - before);
     }
 
-    /** A longer queue would exceed the reply timeout. */
+    /** Without backpressure, writes queued for the target would exceed the reply timeout. */
     @Test
     void slowLinkToTheTargetHoldsBackTheReads() throws IOException {
         times(KEYS, "SETRANGE k# 999 x");

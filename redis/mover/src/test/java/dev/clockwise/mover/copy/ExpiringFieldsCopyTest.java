@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The source keeps expired fields, and counts them in HLEN. */
+/** Tests copying hashes with field TTLs. Active expiry is off, so HLEN at the source still counts expired fields. */
 class ExpiringFieldsCopyTest extends TwoServers {
     private static final int FIELDS = 10_000;
 

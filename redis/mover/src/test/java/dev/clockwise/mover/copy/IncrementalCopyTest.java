@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only the changed members of a big collection are copied again, unless a change is not fully known. */
 class IncrementalCopyTest extends TwoServers {
-    /** Too many for a full copy in the hold. */
+    /** Large enough that a collection cannot be copied in full during the hold. */
     private static final int MEMBERS = 10_000;
 
     /** In these commands, @ is a random member, # an integer and % a score. */
@@ -186,7 +186,7 @@ class IncrementalCopyTest extends TwoServers {
     @Test
     void readsOfTheCopierDoNotCountAsTraffic() throws IOException {
         startMonitoring(copier);
-        // The copier names this key several times to read it.
+        // The copier sends this 2 MiB key name several times when it reads the key.
         atSource.call(command("SET", "x".repeat(2 << 20), 1));
         run(atSource, "HSET h m1 new");
         assertThat(copier.finish().join()).isTrue();

@@ -23,8 +23,11 @@ import org.junit.jupiter.api.Tag;
 /** Tests on two real servers. All keys move from the first to the second, unless a test says otherwise. */
 @Tag("every-redis")
 abstract class TwoServers {
-    /** Reads a key in a form that is equal for equal values. It shares no code with the copier. */
-    private static final String CONTENT = """
+    /**
+     * Lua script that returns a stream's metadata and consumer groups in a comparable form, independently of the
+     * copier.
+     */
+    private static final String STREAM_STATE_SCRIPT = """
             local key = KEYS[1]
             local all = {redis.call('TYPE', key).ok}
             if all[1] == 'stream' then
@@ -85,21 +88,21 @@ abstract class TwoServers {
                 nodes, MovingKeys.of(Topology.of(from), Topology.of(to)), List.of(from), List.of(to), throttle, memory);
     }
 
-    /** Runs commands that are parted by semicolons. */
-    static void run(TestClient talk, String commands) throws IOException {
+    /** Runs semicolon-separated commands and asserts that each succeeds. */
+    static void run(TestClient client, String commands) throws IOException {
         for (String each : commands.split("; ", -1)) {
-            assertThat(talk.call(each)).as(each).doesNotStartWith("-");
+            assertThat(client.call(each)).as(each).doesNotStartWith("-");
         }
     }
 
-    /** Runs a command at the source so many times. Each # in it is the number of the turn, from 1. */
+    /** Runs a command {@code count} times at the source, replacing each {@code #} with the 1-based iteration number. */
     final void times(int count, String line) throws IOException {
         String words = "'" + line.replace(" ", "','").replace("#", "'..i..'") + "'";
         atSource.send("EVAL", "for i = 1, " + count + " do redis.call(" + words + ") end return 1", "0");
         assertThat(atSource.readNumber()).isOne();
     }
 
-    /** One key of each type, named like the type with a prefix. */
+    /** Creates one key of each type at the source. Its name is the prefix followed by the type. */
     final void allTypes(String prefix, int elements) throws IOException {
         times(elements, "APPEND " + prefix + "string #" + "x".repeat(100));
         times(elements, "HSET " + prefix + "hash f# #");
@@ -113,21 +116,24 @@ abstract class TwoServers {
                         + prefix + "stream >");
     }
 
-    /** The servers' own digest covers names, values, and whether a key expires. It leaves the groups of streams out. */
+    /**
+     * Asserts that both servers have the same data. DEBUG DIGEST ignores consumer groups, so those of the given streams
+     * are compared separately.
+     */
     final void assertEqualServers(String... streams) throws IOException {
         assertThat(atTarget.call("DBSIZE")).isEqualTo(atSource.call("DBSIZE"));
         assertThat(atTarget.call("DEBUG DIGEST")).startsWith("+").isEqualTo(atSource.call("DEBUG DIGEST"));
         for (String stream : streams) {
-            byte[][] read = command("EVAL", CONTENT, 1, stream);
+            byte[][] read = command("EVAL", STREAM_STATE_SCRIPT, 1, stream);
             assertThat(new String(atTarget.call(read), UTF_8))
                     .startsWith("*")
                     .isEqualTo(new String(atSource.call(read), UTF_8));
         }
     }
 
-    static long number(TestClient talk, String line) throws IOException {
-        talk.send(line.split(" ", -1));
-        return talk.readNumber();
+    static long number(TestClient client, String line) throws IOException {
+        client.send(line.split(" ", -1));
+        return client.readNumber();
     }
 
     static MoveException failure(CompletableFuture<?> step) {

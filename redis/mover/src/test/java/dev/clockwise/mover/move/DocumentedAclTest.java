@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The one ACL user of the manual is enough for the router, the pre-flight and a move. */
+/** Checks that the documented ACL user has every permission that the router, the preflight checks and a move need. */
 class DocumentedAclTest extends OnTwoServers {
 
     @Test

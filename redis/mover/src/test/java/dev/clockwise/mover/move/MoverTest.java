@@ -71,30 +71,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Moves on real servers. Servers a and b begin with 300 keys, and c is empty. Faults strike just before a step. */
+/**
+ * Tests moves on real servers. Servers a and b start with 300 keys between them, and c is empty. Each entry in
+ * {@code faults} runs once, just before its step.
+ */
 @Tag("every-redis")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class MoverTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> KEYS =
             IntStream.range(0, 300).mapToObj(i -> "k" + i).toList();
 
     private final List<RedisServer> servers = new ArrayList<>();
-    private final Map<String, TestClient> talks = new LinkedHashMap<>();
+    private final Map<String, TestClient> clients = new LinkedHashMap<>();
     private final Node a = start("a");
     private final Node b = start("b");
     private final Node c = start("c");
-    private final Topology two = Topology.of(a, b);
-    private final Topology three = two.plus(c);
+    private final Topology twoNodes = Topology.of(a, b);
+    private final Topology threeNodes = twoNodes.plus(c);
     private final Map<Step, Consumer<Mover>> faults = new LinkedHashMap<>();
     private final List<String> bigKeys = new ArrayList<>();
-    private TopologySource source = new FixedTopologySource(two);
-    private Duration patience = LONG;
+    private TopologySource source = new FixedTopologySource(twoNodes);
+    private Duration routerTimeout = LONG_TIMEOUT;
     private boolean forced;
     private Optional<Duration> maxPause = Optional.empty();
 
-    /** The death of a mover. It publishes nothing more. */
+    /** Thrown to simulate a mover crash, after which the mover publishes nothing. */
     private static final class Killed extends Error {
         private static final long serialVersionUID = 1;
     }
@@ -105,7 +108,7 @@ class MoverTest {
         RedisServer server = RedisServer.start();
         Node node = Node.of(id).withAddress("127.0.0.1:" + server.port());
         servers.add(server);
-        talks.put(NodeClientFactory.hostAndPort(node), server.connect());
+        clients.put(NodeClientFactory.hostAndPort(node), server.connect());
         return node;
     }
 
@@ -113,22 +116,22 @@ class MoverTest {
     void fill(@TempDir Path folder) throws IOException {
         faults.clear();
         bigKeys.clear();
-        patience = LONG;
+        routerTimeout = LONG_TIMEOUT;
         forced = false;
         maxPause = Optional.empty();
-        for (TestClient talk : talks.values()) {
-            talk.call("ACL SETUSER default +@all");
-            talk.send("CONFIG", "SET", "save", "");
-            talk.read();
-            talk.call("CONFIG SET maxmemory 0");
-            talk.call("FLUSHALL");
-            talk.call("SCRIPT FLUSH");
-            talk.call("CONFIG RESETSTAT");
+        for (TestClient client : clients.values()) {
+            client.call("ACL SETUSER default +@all");
+            client.send("CONFIG", "SET", "save", "");
+            client.read();
+            client.call("CONFIG SET maxmemory 0");
+            client.call("FLUSHALL");
+            client.call("SCRIPT FLUSH");
+            client.call("CONFIG RESETSTAT");
         }
-        for (Node node : two.nodes()) {
-            ask(node, "MSET " + String.join(" value ", keysOf(two, node)) + " value");
+        for (Node node : twoNodes.nodes()) {
+            call(node, "MSET " + String.join(" value ", keysOf(twoNodes, node)) + " value");
         }
-        follow(folder.resolve("topology.yaml").toString());
+        openStore(folder.resolve("topology.yaml").toString());
     }
 
     @AfterEach
@@ -139,8 +142,8 @@ class MoverTest {
 
     @AfterAll
     void stop() throws IOException {
-        for (TestClient talk : talks.values()) {
-            talk.close();
+        for (TestClient client : clients.values()) {
+            client.close();
         }
         servers.forEach(RedisServer::close);
     }
@@ -149,29 +152,29 @@ class MoverTest {
     void aNodeJoinsAndLeavesUnderWrites() {
         List<String> counters = KEYS.stream().limit(40).map(key -> "n" + key).toList();
         underWrites(counters.stream().map(key -> "INCR " + key).toList(), () -> {
-            MoveOutcome joined = assertEnds(Status.MOVED, move(three));
+            MoveOutcome joined = assertEndsWith(Status.MOVED, move(threeNodes));
             assertThat(joined.removed()).isEqualTo(joined.keys()).isPositive();
             assertThat(joined.hold()).isPositive();
-            assertEnds(Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
+            assertEndsWith(Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
         });
-        two.nodes().forEach(node -> ask(node, "DEL " + String.join(" ", counters)));
-        assertServes(two);
+        twoNodes.nodes().forEach(node -> call(node, "DEL " + String.join(" ", counters)));
+        assertServes(twoNodes);
     }
 
     /** With this many servers, the mover polls only one of them before it raises the fences. */
     @Test
     void tenNodesJoinAndLeaveUnderWrites() throws Exception {
-        List<Node> all = new ArrayList<>(two.nodes());
+        List<Node> all = new ArrayList<>(twoNodes.nodes());
         while (all.size() < 12) {
             RedisServer server = RedisServer.start();
             servers.add(server);
             all.add(Node.of("n" + all.size()).withAddress("127.0.0.1:" + server.port()));
         }
         underWrites(KEYS.stream().limit(40).map(key -> "INCR n" + key).toList(), () -> {
-            assertThat(assertEnds(Status.MOVED, move(Topology.of(two.rule(), all)))
+            assertThat(assertEndsWith(Status.MOVED, move(Topology.of(twoNodes.rule(), all)))
                             .attempts())
                     .isOne();
-            assertThat(assertEnds(Status.MOVED, move(two)).attempts()).isOne();
+            assertThat(assertEndsWith(Status.MOVED, move(twoNodes)).attempts()).isOne();
         });
     }
 
@@ -180,7 +183,7 @@ class MoverTest {
     @ValueSource(strings = {"zk", "etcd"})
     void nodeJoinsAndLeavesUnderWritesWithARemoteStore(String scheme) throws Exception {
         try (Ensemble ensemble = Ensemble.start(scheme, 1)) {
-            follow(ensemble.storeUri("/site"));
+            openStore(ensemble.storeUri("/site"));
             aNodeJoinsAndLeavesUnderWrites();
             source.close();
         }
@@ -188,99 +191,99 @@ class MoverTest {
 
     @Test
     void aBigKeyThatChangesAtTheLastMomentIsPausedAndTheCopyIsKept() {
-        ask(a, "ACL SETUSER default -monitor");
-        ask(c, "ACL SETUSER default -monitor");
+        call(a, "ACL SETUSER default -monitor");
+        call(c, "ACL SETUSER default -monitor");
         String big = unusedKey(a, c);
-        ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         faults.put(Step.PAUSE, mover -> assertThat(bigKeys).containsExactly(big));
-        MoveOutcome outcome = assertEnds(Status.MOVED, move(three));
+        MoveOutcome outcome = assertEndsWith(Status.MOVED, move(threeNodes));
         assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was released"));
         assertThat(outcome.notes()).anyMatch(note -> note.contains(big) && note.contains("will wait"));
         assertThat(outcome.notes()).anyMatch(note -> note.contains(big + " must be copied in full: MONITOR failed"));
         assertThat(outcome.attempts()).isOne();
-        assertThat(ask(c, "HLEN " + big)).isEqualTo(":50001\r\n");
+        assertThat(call(c, "HLEN " + big)).isEqualTo(":50001\r\n");
 
-        underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEnds(Status.MOVED, move(two)));
+        underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertEndsWith(Status.MOVED, move(twoNodes)));
     }
 
-    /** The target stalls until the release is published. The limit is the default one, or 1 s. */
+    /** The target stalls until the mover releases the pause. A null limit selects the default. */
     @ParameterizedTest
     @CsvSource({"PAUSE,1000", "LAST_COPY,1000", "PAUSE,"})
     void stalledPauseIsReleasedAtTheLimit(Step stalled, @Nullable Long limitMillis) {
         maxPause = Optional.ofNullable(limitMillis).map(Duration::ofMillis);
-        patience = limitMillis == null ? Duration.ofSeconds(1) : LONG;
+        routerTimeout = limitMillis == null ? Duration.ofSeconds(1) : LONG_TIMEOUT;
         String big = unusedKey(a, c);
-        ask(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + big);
+        call(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + big);
         Consumer<Mover> stall = mover -> {
-            ask(
+            call(
                     a,
                     "SET "
-                            + keysOf(three, c).stream()
-                                    .filter(keysOf(two, a)::contains)
+                            + keysOf(threeNodes, c).stream()
+                                    .filter(keysOf(twoNodes, a)::contains)
                                     .findFirst()
                                     .orElseThrow() + " new");
-            ask(c, "CLIENT PAUSE 30000 WRITE");
+            call(c, "CLIENT PAUSE 30000 WRITE");
         };
-        Consumer<Mover> change = mover -> ask(a, "RPUSH " + big + " late");
+        Consumer<Mover> change = mover -> call(a, "RPUSH " + big + " late");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         faults.put(Step.PAUSE, stalled == Step.PAUSE ? stall : mover -> faults.put(stalled, stall));
         faults.put(Step.CANCEL, mover -> {
-            ask(c, "CLIENT UNPAUSE");
+            call(c, "CLIENT UNPAUSE");
             assertThat(source.current().deadline()).isEmpty();
         });
 
-        MoveOutcome outcome = move(three);
+        MoveOutcome outcome = move(threeNodes);
 
         assertThat(outcome.problem()).contains("the big key " + big, "released at the limit", "raise --max-pause");
         assertThat(outcome.attempts()).isOne();
-        assertThat(ask(a, "DEL " + big)).isEqualTo(":1\r\n");
-        assertServes(two);
+        assertThat(call(a, "DEL " + big)).isEqualTo(":1\r\n");
+        assertServes(twoNodes);
     }
 
     /** The copy takes 6 s, whereas the estimate would allow less than 4 s. */
     @Test
     void defaultPauseLimitGrowsWhileASlowCopyProgresses() throws IOException {
-        patience = Duration.ofSeconds(1);
+        routerTimeout = Duration.ofSeconds(1);
         String big = unusedKey(a, c);
-        ask(a, "SETRANGE " + big + " 6000000 x");
+        call(a, "SETRANGE " + big + " 6000000 x");
         try (FaultProxy link = FaultProxy.start(servers.get(2).port())) {
-            Consumer<Mover> change = mover -> ask(a, "APPEND " + big + " x");
+            Consumer<Mover> change = mover -> call(a, "APPEND " + big + " x");
             faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
             faults.put(
                     Step.PAUSE,
                     mover -> assertThatCode(() -> link.setFault(NetworkFault.slow(Duration.ZERO, 1_000_000)))
                             .doesNotThrowAnyException());
-            MoveOutcome outcome = assertEnds(Status.MOVED, move(two.plus(c.withAddress("127.0.0.1:" + link.port()))));
+            MoveOutcome outcome = assertEndsWith(Status.MOVED, move(twoNodes.plus(c.withAddress("127.0.0.1:" + link.port()))));
             assertThat(outcome.notes()).anyMatch(note -> note.contains("slower than estimated"));
         }
     }
 
     @Test
-    void claimOfACompletedMoveProvesNothing() {
-        assertEnds(Status.MOVED, move(three));
-        assertEnds(Status.MOVED, move(two));
-        die(Step.CLEAN, three);
+    void cancelIgnoresTheClaimOfACompletedMove() {
+        assertEndsWith(Status.MOVED, move(threeNodes));
+        assertEndsWith(Status.MOVED, move(twoNodes));
+        crashMoveAt(Step.CLEAN, threeNodes);
         evictAllKeysOfTheTarget();
-        ask(c, "SET " + unusedKey(a, c) + " foreign");
+        call(c, "SET " + unusedKey(a, c) + " foreign");
         assertThat(run(source, Mover::cancel).removed()).isZero();
     }
 
     private void evictAllKeysOfTheTarget() {
-        ask(c, "CONFIG SET maxmemory-policy allkeys-lru");
-        ask(c, "CONFIG SET maxmemory 1");
-        await().until(() -> ask(c, "DBSIZE").equals(":0\r\n"));
-        ask(c, "CONFIG SET maxmemory 0");
-        ask(c, "CONFIG SET maxmemory-policy noeviction");
+        call(c, "CONFIG SET maxmemory-policy allkeys-lru");
+        call(c, "CONFIG SET maxmemory 1");
+        await().until(() -> call(c, "DBSIZE").equals(":0\r\n"));
+        call(c, "CONFIG SET maxmemory 0");
+        call(c, "CONFIG SET maxmemory-policy noeviction");
     }
 
     @Test
     void claimReplacesAnEvictedFenceUntilTheCleanup() {
-        die(Step.COMPARE, three);
+        crashMoveAt(Step.COMPARE, threeNodes);
         evictAllKeysOfTheTarget();
-        ask(c, "SET " + unusedKey(a, c) + " copy");
-        assertThat(new MovePlan(source, source.current(), three, false)
+        call(c, "SET " + unusedKey(a, c) + " copy");
+        assertThat(new MovePlan(source, source.current(), threeNodes, false)
                         .preflight(MoveOptions.of("move"), false)
                         .findings())
                 .filteredOn(finding -> finding.name().equals("not-empty"))
@@ -289,25 +292,25 @@ class MoverTest {
         assertThat(run(source, Mover::cancel).removed()).isOne();
 
         evictAllKeysOfTheTarget();
-        ask(c, "SET " + unusedKey(a, c) + " foreign");
+        call(c, "SET " + unusedKey(a, c) + " foreign");
         assertThat(run(source, Mover::cancelByForce).removed()).isZero();
     }
 
     @Test
     void cancelKeepsAndReportsCopiesWithoutAFenceOrAClaim() {
-        die(Step.COMPARE, three);
+        crashMoveAt(Step.COMPARE, threeNodes);
         evictAllKeysOfTheTarget();
-        ask(c, "SCRIPT FLUSH");
-        ask(c, "SET " + unusedKey(a, c) + " unproven");
+        call(c, "SCRIPT FLUSH");
+        call(c, "SET " + unusedKey(a, c) + " unproven");
         MoveOutcome outcome = run(source, Mover::cancel);
         assertThat(outcome.notes()).anyMatch(note -> note.contains("evicted its fence") && note.contains("FLUSHALL"));
-        assertThat(ask(c, "GET " + unusedKey(a, c))).contains("unproven");
+        assertThat(call(c, "GET " + unusedKey(a, c))).contains("unproven");
     }
 
     @Test
     void maxPauseCapsTheDeadlineThatADeadMoverLeaves() {
         maxPause = Optional.of(Duration.ofSeconds(5));
-        die(Step.SEAL, three);
+        crashMoveAt(Step.SEAL, threeNodes);
         assertThat(source.current().deadline().orElseThrow())
                 .isBeforeOrEqualTo(Instant.now().plusSeconds(6));
     }
@@ -315,44 +318,44 @@ class MoverTest {
     @Test
     void maxPauseLimitsTheHoldOfAReplicatedMove() {
         maxPause = Optional.of(Duration.ofMillis(1));
-        assertThat(new MovePlan(source, source.current(), two.withReplicas(2), true)
+        assertThat(new MovePlan(source, source.current(), twoNodes.withReplicas(2), true)
                         .preflight(MoveOptions.of("move").withMaxPause(maxPause), false)
                         .findings())
                 .anyMatch(finding ->
                         finding.name().equals("max-pause") && finding.level() == PreflightFinding.Level.REFUSED);
-        assertThat(run(source, mover -> mover.replicate(two, two.withReplicas(2)))
+        assertThat(run(source, mover -> mover.replicate(twoNodes, twoNodes.withReplicas(2)))
                         .problem())
                 .contains("the moving keys were released at the limit of 1 ms");
-        assertServes(two);
+        assertServes(twoNodes);
     }
 
     /** MONITOR starts only after the first hold has raised the fence. */
     @Test
     void aBigHashThatKeepsChangingIsNotPaused() {
         String big = unusedKey(a, c);
-        ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
-        assertThat(assertEnds(Status.MOVED, move(three)).notes()).noneMatch(note -> note.contains("will wait"));
-        assertThat(ask(c, "HGET " + big + " late")).isEqualTo("$1\r\n2\r\n");
+        assertThat(assertEndsWith(Status.MOVED, move(threeNodes)).notes()).noneMatch(note -> note.contains("will wait"));
+        assertThat(call(c, "HGET " + big + " late")).isEqualTo("$1\r\n2\r\n");
 
         underWrites(
                 List.of("HINCRBY " + big + " count 1"),
-                () -> assertThat(assertEnds(Status.MOVED, move(two)).notes())
+                () -> assertThat(assertEndsWith(Status.MOVED, move(twoNodes)).notes())
                         .noneMatch(note -> note.contains("will wait")));
     }
 
     @Test
     void changingThePlacementOrAnAddressMovesKeys() {
-        Topology slots = two.withRule(SlotsRule.NATIVE);
+        Topology slots = twoNodes.withRule(SlotsRule.NATIVE);
         Topology swapped = slots.with(a.withAddress(b.address())).with(b.withAddress(a.address()));
         for (Topology next : List.of(
-                two.withRule(ModuloRule.NATIVE),
+                twoNodes.withRule(ModuloRule.NATIVE),
                 slots,
                 swapped,
                 swapped.with(b.withAddress(c.address())),
-                three.withRule(RendezvousRule.NATIVE))) {
-            assertEnds(Status.MOVED, move(next));
+                threeNodes.withRule(RendezvousRule.NATIVE))) {
+            assertEndsWith(Status.MOVED, move(next));
             assertServes(next);
         }
     }
@@ -360,41 +363,41 @@ class MoverTest {
     @Test
     void strayKeysAreNeitherCopiedNorServed() {
         String stray = unusedKey(a, c);
-        ask(b, "SET " + stray + " old");
-        ask(c, "SET " + stray + " old");
-        assertEnds(Status.MOVED, move(three));
-        assertThat(ask(b, "DEL " + stray)).as("it may be an only copy").isEqualTo(":1\r\n");
-        assertServes(three);
+        call(b, "SET " + stray + " old");
+        call(c, "SET " + stray + " old");
+        assertEndsWith(Status.MOVED, move(threeNodes));
+        assertThat(call(b, "DEL " + stray)).as("it may be an only copy").isEqualTo(":1\r\n");
+        assertServes(threeNodes);
     }
 
     @Test
     void oneServerUnderTwoNamesLosesNothing() throws IOException {
         try (FaultProxy alias = FaultProxy.start(servers.get(0).port())) {
-            assertThat(move(two.with(a.withAddress("127.0.0.1:" + alias.port())))
+            assertThat(move(twoNodes.with(a.withAddress("127.0.0.1:" + alias.port())))
                             .problem())
                     .contains("are the same server");
         }
-        assertServes(two);
+        assertServes(twoNodes);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"BEGIN", "CLEAN", "COMPARE", "SEAL", "SWITCH"})
     void stoppedMoveLeavesTheFleetUnchanged(Step step) {
         faults.put(step, Mover::stop);
-        assertEnds(Status.CANCELLED, move(three));
-        assertServes(two);
+        assertEndsWith(Status.CANCELLED, move(threeNodes));
+        assertServes(twoNodes);
         assertThat(LastMove.find(source)).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"COMPARE", "SWITCH", "REMOVE"})
-    void theNextMoverEndsTheWorkOfADeadOne(Step step) {
-        Topology replaced = two.with(b.withAddress(c.address()));
-        die(step, replaced);
-        assertEnds(Status.MOVED, run(source, mover -> mover.move(two, replaced)));
+    void nextMoverCompletesACrashedMove(Step step) {
+        Topology replaced = twoNodes.with(b.withAddress(c.address()));
+        crashMoveAt(step, replaced);
+        assertEndsWith(Status.MOVED, run(source, mover -> mover.move(twoNodes, replaced)));
         assertServes(replaced);
 
-        ask(b, "SET " + keysOf(two, b).get(0) + " other");
+        call(b, "SET " + keysOf(twoNodes, b).get(0) + " other");
         assertThat(run(source, Mover::cancel).removed())
                 .as("b has another use now")
                 .isZero();
@@ -403,93 +406,93 @@ class MoverTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aServerThatHasJoinedAnotherFleetIsLeftAlone(int versionsBehind) throws IOException {
-        assertEnds(Status.MOVED, move(two.minus("b")));
-        String runId = ask(b, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+        assertEndsWith(Status.MOVED, move(twoNodes.minus("b")));
+        String runId = call(b, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
         String fence = Fence.encode(source.current().version() - versionsBehind, runId);
-        String key = keysOf(two, b).get(0);
+        String key = keysOf(twoNodes, b).get(0);
         try (TestClient other = servers.get(1).connect()) {
             other.send("MSET", Fence.KEY, fence, key, "other");
             other.read();
         }
         assertThat(run(source, Mover::cancel).removed()).isZero();
-        assertEnds(Status.MOVED, move(three.minus("b")));
-        assertThat(ask(b, "GET " + key)).contains("other");
+        assertEndsWith(Status.MOVED, move(threeNodes.minus("b")));
+        assertThat(call(b, "GET " + key)).contains("other");
     }
 
     @Test
     void aServerOutsideTheFleetIsCleanedOnlyByForce() {
-        die(Step.REMOVE, two.minus("b"));
+        crashMoveAt(Step.REMOVE, twoNodes.minus("b"));
         assertThat(run(source, Mover::cancel).problem()).contains(NodeClientFactory.hostAndPort(b), "--force");
-        assertEnds(Status.CANCELLED, run(source, Mover::cancelByForce));
-        assertServes(two.minus("b"));
+        assertEndsWith(Status.CANCELLED, run(source, Mover::cancelByForce));
+        assertServes(twoNodes.minus("b"));
     }
 
     @Test
     void dataLossOnTheNewOwnerIsReportedBeforeForceIsSuggested() {
-        die(Step.REMOVE, two.minus("b"));
-        ask(a, "FLUSHALL");
+        crashMoveAt(Step.REMOVE, twoNodes.minus("b"));
+        call(a, "FLUSHALL");
         assertThat(run(source, Mover::cancel).problem()).contains("only copies");
     }
 
     @Test
     void canceledMoveDoesNotHideDataLossFromAReverseMove() {
-        die(Step.REMOVE, three);
-        ask(c, "FLUSHALL");
-        die(Step.CLEAN, three.minus("b"));
-        publish(three, "cancel");
-        assertThat(findingsOfMoveTo(two)).contains("only copies");
+        crashMoveAt(Step.REMOVE, threeNodes);
+        call(c, "FLUSHALL");
+        crashMoveAt(Step.CLEAN, threeNodes.minus("b"));
+        publish(threeNodes, "cancel");
+        assertThat(findingsOfMoveTo(twoNodes)).contains("only copies");
     }
 
     @Test
     void copiesOfAKilledReverseMoveAreNotReportedAsARisk() {
-        assertEnds(Status.MOVED, move(three));
-        die(Step.HOLD, two);
-        assertThat(findingsOfMoveTo(two)).contains("not-empty").doesNotContain("only copies");
+        assertEndsWith(Status.MOVED, move(threeNodes));
+        crashMoveAt(Step.HOLD, twoNodes);
+        assertThat(findingsOfMoveTo(twoNodes)).contains("not-empty").doesNotContain("only copies");
     }
 
     @Test
     void copiesOfAMoveAbortedByARouterAreNotReportedAsARisk() {
-        assertEnds(Status.MOVED, move(three));
-        die(Step.SWITCH, two);
+        assertEndsWith(Status.MOVED, move(threeNodes));
+        crashMoveAt(Step.SWITCH, twoNodes);
         publish(source.current().topology(), "router: the hold is past its deadline");
-        assertThat(findingsOfMoveTo(two)).contains("not-empty").doesNotContain("only copies");
+        assertThat(findingsOfMoveTo(twoNodes)).contains("not-empty").doesNotContain("only copies");
     }
 
     @Test
     void cancelAfterTheCutoverReportsThatItIsTooLate() {
         List<Mover> cancelling = new ArrayList<>();
         faults.put(Step.SWITCH, mover -> cancelling.add(Mover.open(source, MoveOptions.of("cancel"))));
-        assertEnds(Status.MOVED, move(three));
+        assertEndsWith(Status.MOVED, move(threeNodes));
         try (Mover late = cancelling.get(0)) {
             MoveOutcome outcome = late.cancel();
             assertThat(outcome.status()).isEqualTo(Status.OVERTAKEN);
             assertThat(outcome.problem()).contains("nothing was cancelled", "--reverse");
         }
-        assertServes(three);
+        assertServes(threeNodes);
     }
 
     private String findingsOfMoveTo(Topology after) {
-        return Preflight.of(source, source.current(), after, false, MoverTest::patient)
+        return Preflight.of(source, source.current(), after, false, MoverTest::withLongTimeouts)
                 .findings()
                 .toString();
     }
 
     @Test
     void aCancelDeletesTheCopiesWhileASourceIsDead() throws IOException {
-        try (FaultProxy mortal = FaultProxy.start(servers.get(1).port())) {
-            Topology before = two.with(b.withAddress("127.0.0.1:" + mortal.port()));
+        try (FaultProxy proxyToB = FaultProxy.start(servers.get(1).port())) {
+            Topology before = twoNodes.with(b.withAddress("127.0.0.1:" + proxyToB.port()));
             publish(before, "apply");
-            die(Step.HOLD, before.plus(c));
+            crashMoveAt(Step.HOLD, before.plus(c));
         }
-        assertEnds(Status.CANCELLED, run(source, Mover::cancel));
-        assertThat(ask(c, "KEYS k*")).startsWith("*0");
+        assertEndsWith(Status.CANCELLED, run(source, Mover::cancel));
+        assertThat(call(c, "KEYS k*")).startsWith("*0");
     }
 
     @Test
     void cleanupKeepsKeysIfTheTargetMayBeAnAliasOfAnUnreachableSource() {
-        publish(two.with(b.withAddress("127.0.0.1:1")), "apply");
+        publish(twoNodes.with(b.withAddress("127.0.0.1:1")), "apply");
         Revision now = source.current();
-        source.propose(now.version(), now.thenCopying(two), "a mover that died at once")
+        source.propose(now.version(), now.thenCopying(twoNodes), "a mover that died at once")
                 .toCompletableFuture()
                 .join();
         assertThat(run(source, Mover::cancel).removed()).isZero();
@@ -497,7 +500,7 @@ class MoverTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SWITCH", "REMOVE"})
-    @SuppressWarnings("try") // the server is to end early
+    @SuppressWarnings("try") // the test closes the server early
     void theOriginalsStayAfterATargetHasRestarted(Step step) throws Exception {
         try (RedisServer first = RedisServer.start();
                 FaultProxy address = FaultProxy.start(first.port())) {
@@ -505,7 +508,7 @@ class MoverTest {
                 address.setTarget(servers.get(2).port());
                 first.close();
             });
-            MoveOutcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
+            MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + address.port())));
             assertThat(outcome.status()).isEqualTo(Status.MOVED);
             assertThat(outcome.removed()).isZero();
             assertThat(outcome.problem()).contains("node \"c\"", "the remaining originals are kept");
@@ -522,7 +525,7 @@ class MoverTest {
             direct.call("MSET " + String.join(" foreign ", KEYS) + " foreign");
             faults.put(Step.COPY, mover -> address.setTarget(foreign.port()));
 
-            MoveOutcome outcome = move(two.plus(c.withAddress("127.0.0.1:" + address.port())));
+            MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + address.port())));
 
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(direct.call("MGET " + String.join(" ", KEYS)).lines().filter("foreign"::equals))
@@ -531,7 +534,7 @@ class MoverTest {
     }
 
     @Test
-    void theDeathOfATargetEndsTheRemoval() throws Exception {
+    void targetCrashStopsTheDeletionOfOriginals() throws Exception {
         RedisServer target = RedisServer.start();
         MoveListener killing = new MoveListener() {
             @Override
@@ -539,61 +542,61 @@ class MoverTest {
                 target.close();
             }
         };
-        Topology after = two.plus(c.withAddress("127.0.0.1:" + target.port()));
+        Topology after = twoNodes.plus(c.withAddress("127.0.0.1:" + target.port()));
         MoveOptions slow = MoveOptions.of("move")
                 .withThrottle(new Throttle(Throttle.DEFAULT.delay(), 2, 0))
                 .withListener(killing)
-                .withNodeOptions(MoverTest::patient);
+                .withNodeOptions(MoverTest::withLongTimeouts);
         try (target;
                 Mover mover = Mover.open(source, slow)) {
-            die(Step.REMOVE, after);
+            crashMoveAt(Step.REMOVE, after);
             MoveOutcome outcome = mover.cancel();
             assertThat(outcome.problem()).contains("node \"c\"");
-            assertThat(outcome.removed()).isLessThan(keysOf(three, c).size());
+            assertThat(outcome.removed()).isLessThan(keysOf(threeNodes, c).size());
         }
     }
 
     @Test
-    void aMoveShutsOutAnAuditThatIsAboutToDelete() {
-        ask(a, "SET " + keysOf(two, b).get(0) + " stray");
+    void moveFencesAnAuditThatIsAboutToDelete() {
+        call(a, "SET " + keysOf(twoNodes, b).get(0) + " stray");
         Revision plain = source.current();
         AtomicLong checks = new AtomicLong();
         BooleanSupplier lateCheck = () -> {
             if (checks.incrementAndGet() == 3) { // the last check before the first batch
-                assertEnds(Status.MOVED, move(two.minus("b")));
+                assertEndsWith(Status.MOVED, move(twoNodes.minus("b")));
             }
             return true;
         };
-        try (Audit audit = Audit.run(plain, List::of, Placement.of(two), 1000, MoverTest::patient)) {
+        try (Audit audit = Audit.run(plain, List::of, Placement.of(twoNodes), 1000, MoverTest::withLongTimeouts)) {
             assertThat(audit.prepareRemoval(lateCheck, true).run(() -> true).stopReason())
                     .contains("MULTI failed");
         }
-        try (Audit late = Audit.run(plain, List::of, Placement.of(two), 1000, MoverTest::patient)) {
+        try (Audit late = Audit.run(plain, List::of, Placement.of(twoNodes), 1000, MoverTest::withLongTimeouts)) {
             assertThat(late.serverResults().get(0).problem()).contains("fenced");
             assertThat(late.prepareRemoval(() -> true, true).run(() -> true).removed())
                     .isZero();
         }
-        assertServes(two.minus("b"));
+        assertServes(twoNodes.minus("b"));
     }
 
     @Test
     void copiesForAnotherTargetAreRemoved() {
-        die(Step.SWITCH, three);
-        assertEnds(Status.MOVED, move(two.minus("b")));
-        assertServes(two.minus("b"));
+        crashMoveAt(Step.SWITCH, threeNodes);
+        assertEndsWith(Status.MOVED, move(twoNodes.minus("b")));
+        assertServes(twoNodes.minus("b"));
     }
 
     @Test
     void theOriginalsStayIfTheTargetIsAppliedWithoutAMove() {
-        faults.put(Step.COPY, mover -> publish(three, "apply"));
-        assertThat(move(three).status()).isEqualTo(Status.OVERTAKEN);
-        assertThat(move(three).removed()).isZero();
+        faults.put(Step.COPY, mover -> publish(threeNodes, "apply"));
+        assertThat(move(threeNodes).status()).isEqualTo(Status.OVERTAKEN);
+        assertThat(move(threeNodes).removed()).isZero();
     }
 
     @Test
     void aRollbackEndsTheRemoval() {
-        faults.put(Step.REMOVE, mover -> publish(two, "rollback"));
-        MoveOutcome outcome = move(three);
+        faults.put(Step.REMOVE, mover -> publish(twoNodes, "rollback"));
+        MoveOutcome outcome = move(threeNodes);
         assertThat(outcome.problem()).contains("rollback");
         assertThat(outcome.removed()).isZero();
     }
@@ -601,40 +604,40 @@ class MoverTest {
     @ParameterizedTest
     @EnumSource(names = {"CLEAN", "SWITCH"})
     void supersededMoverStops(Step step) {
-        faults.put(step, mover -> assertEnds(Status.MOVED, move(three)));
-        assertThat(move(three).status()).isEqualTo(Status.OVERTAKEN);
-        assertServes(three);
+        faults.put(step, mover -> assertEndsWith(Status.MOVED, move(threeNodes)));
+        assertThat(move(threeNodes).status()).isEqualTo(Status.OVERTAKEN);
+        assertServes(threeNodes);
     }
 
     @ParameterizedTest
     @CsvSource({"router: the hold is past its deadline, MOVED", "clockwise move --cancel, CANCELLED"})
-    void moveRestartsAfterAHoldDeadlineButNotAfterACancel(String command, Status end) {
-        faults.put(Step.SWITCH, mover -> publish(two, command));
-        assertEnds(end, move(three));
-        assertServes(end == Status.MOVED ? three : two);
+    void moveRestartsAfterAHoldDeadlineButNotAfterACancel(String command, Status expectedStatus) {
+        faults.put(Step.SWITCH, mover -> publish(twoNodes, command));
+        assertEndsWith(expectedStatus, move(threeNodes));
+        assertServes(expectedStatus == Status.MOVED ? threeNodes : twoNodes);
     }
 
     @Test
     void aCancelMayRaceWithTheDeadline() {
-        die(Step.SWITCH, three);
-        faults.put(Step.CANCEL, mover -> publish(two, "router: the hold is past its deadline"));
-        assertEnds(Status.CANCELLED, run(source, Mover::cancel));
-        assertServes(two);
+        crashMoveAt(Step.SWITCH, threeNodes);
+        faults.put(Step.CANCEL, mover -> publish(twoNodes, "router: the hold is past its deadline"));
+        assertEndsWith(Status.CANCELLED, run(source, Mover::cancel));
+        assertServes(twoNodes);
     }
 
     @Test
     void moveRestartsAfterAFlush() {
-        faults.put(Step.LAST_COPY, mover -> ask(c, "FLUSHALL"));
-        assertThat(assertEnds(Status.MOVED, move(three)).attempts()).isEqualTo(2);
-        assertServes(three);
+        faults.put(Step.LAST_COPY, mover -> call(c, "FLUSHALL"));
+        assertThat(assertEndsWith(Status.MOVED, move(threeNodes)).attempts()).isEqualTo(2);
+        assertServes(threeNodes);
     }
 
     @Test
     void moveFailsAfterTooManyRestarts() {
-        MoveOutcome outcome = move(two.plus(c.withAddress("127.0.0.1:1")));
+        MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:1")));
         assertThat(outcome.status()).isEqualTo(Status.FAILED);
         assertThat(outcome.attempts()).isEqualTo(5);
-        assertServes(two);
+        assertServes(twoNodes);
     }
 
     @ParameterizedTest
@@ -647,76 +650,76 @@ class MoverTest {
         "PLAIN, NEVER, 2"
     })
     void publishWithALostReplyIsResolvedByRereading(Revision.State state, UnclearSource.Arrival arrival, int attempts) {
-        MoveOutcome outcome = run(new UnclearSource(source, state, arrival), mover -> mover.move(two, three));
-        assertThat(assertEnds(Status.MOVED, outcome).attempts()).isEqualTo(attempts);
-        assertServes(three);
+        MoveOutcome outcome = run(new UnclearSource(source, state, arrival), mover -> mover.move(twoNodes, threeNodes));
+        assertThat(assertEndsWith(Status.MOVED, outcome).attempts()).isEqualTo(attempts);
+        assertServes(threeNodes);
     }
 
     @Test
-    void lateRoutersAndMoversAreKilledAndOthersStay() throws IOException {
+    void forcedMoveClosesOnlyOutdatedRouterAndMoverConnections() throws IOException {
         forced = true;
-        patience = Duration.ofMillis(10);
-        try (TestClient stopped = named(0, "stopped/0123abcd,version:0");
+        routerTimeout = Duration.ofMillis(10);
+        try (TestClient stopped = connectWithName(0, "stopped/0123abcd,version:0");
                 TestClient slow =
-                        named(2, "slow/0123abcd,version:" + (source.current().version() + 1));
-                TestClient earlier = named(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
-                TestClient plate = named(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
-                TestClient subscriber = named(0, "stopped/0123abcd")) {
-            assertThat(assertEnds(Status.MOVED, move(three)).notes())
+                        connectWithName(2, "slow/0123abcd,version:" + (source.current().version() + 1));
+                TestClient earlier = connectWithName(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
+                TestClient presence = connectWithName(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
+                TestClient subscriber = connectWithName(0, "stopped/0123abcd")) {
+            assertThat(assertEndsWith(Status.MOVED, move(threeNodes)).notes())
                     .anyMatch(note -> note.contains("stopped/0123abcd has not reached"));
             assertThat(stopped.isClosed()).isTrue();
             assertThat(slow.isClosed()).isTrue();
             assertThat(earlier.isClosed()).isTrue();
-            assertThat(plate.call("PING") + subscriber.call("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
+            assertThat(presence.call("PING") + subscriber.call("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
         }
     }
 
-    /** The router hears nothing from the store from this step on. */
+    /** Simulates a router that receives no topology updates from the given step on. */
     @ParameterizedTest
     @EnumSource(names = {"BEGIN", "HOLD"})
-    void aRouterThatIsCutOffFromTheStoreStopsTheMoveAndServesOn(Step step) throws IOException {
-        patience = Duration.ofMillis(300);
-        long heard = source.current().version() + (step == Step.BEGIN ? 0 : 1);
-        try (Router healthy = Router.connect(source, FleetOptions.of(patient(NodeOptions.of("test"))));
-                TestClient atSource = named(0, "cut/0123abcd,version:" + heard);
-                TestClient atTarget = named(2, "cut/0123abcd,version:" + heard)) {
+    void routerCutOffFromTheStoreFailsTheMoveAndStaysConnected(Step step) throws IOException {
+        routerTimeout = Duration.ofMillis(300);
+        long lastSeenVersion = source.current().version() + (step == Step.BEGIN ? 0 : 1);
+        try (Router healthy = Router.connect(source, FleetOptions.of(withLongTimeouts(NodeOptions.of("test"))));
+                TestClient atSource = connectWithName(0, "cut/0123abcd,version:" + lastSeenVersion);
+                TestClient atTarget = connectWithName(2, "cut/0123abcd,version:" + lastSeenVersion)) {
             healthy.send(TestClient.splitArguments("GET k1")).join();
-            MoveOutcome outcome = move(three);
+            MoveOutcome outcome = move(threeNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.problem()).contains("cut/0123abcd", "--force");
-            rename(atSource, "gone");
-            rename(atTarget, "gone");
+            setClientName(atSource, "gone");
+            setClientName(atTarget, "gone");
         }
-        assertServes(two);
+        assertServes(twoNodes);
     }
 
     @Test
     void supersededMoverReportsItsLeftoverCopies() {
         faults.put(Step.HOLD, mover -> {
             Revision now = source.current();
-            source.propose(now.version(), now.thenCopying(two.minus("b")), "another mover")
+            source.propose(now.version(), now.thenCopying(twoNodes.minus("b")), "another mover")
                     .toCompletableFuture()
                     .join();
         });
-        MoveOutcome outcome = move(three);
+        MoveOutcome outcome = move(threeNodes);
         assertThat(outcome.status()).isEqualTo(Status.OVERTAKEN);
-        assertThat(ask(c, "KEYS k*")).doesNotStartWith("*0");
+        assertThat(call(c, "KEYS k*")).doesNotStartWith("*0");
         assertThat(outcome.problem()).contains("copies", NodeClientFactory.hostAndPort(c));
     }
 
-    /** The other source stalls the mover's reads of small keys, and serves again only when the pause is over. */
+    /** Source b blocks the mover's reads of a small key until the pause of the big key on source a has ended. */
     @Test
     void aBigKeyIsNotPausedForTheCatchUpOfOtherKeys() {
-        ask(a, "ACL SETUSER default -monitor");
+        call(a, "ACL SETUSER default -monitor");
         String big = unusedKey(a, c);
         String small = unusedKey(b, c);
-        ask(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        Consumer<Mover> change = mover -> ask(a, "HINCRBY " + big + " late 1");
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         AtomicReference<Revision> afterPause = new AtomicReference<>();
         faults.put(Step.PAUSE, mover -> {
-            ask(b, "RPUSH " + small + " changed"); // a list is read by the script, which the pause stalls
-            ask(b, "CLIENT PAUSE 20000 WRITE");
+            call(b, "RPUSH " + small + " changed"); // a list is read by the script, which the pause stalls
+            call(b, "CLIENT PAUSE 20000 WRITE");
             long pause = source.current().version() + 1;
             TopologySource watched = source;
             new Thread(() -> {
@@ -726,94 +729,96 @@ class MoverTest {
                                             && watched.current().held().isEmpty());
                             afterPause.set(watched.current());
                         } finally {
-                            ask(b, "CLIENT UNPAUSE");
+                            call(b, "CLIENT UNPAUSE");
                         }
                     })
                     .start();
         });
-        assertEnds(Status.MOVED, move(three));
+        assertEndsWith(Status.MOVED, move(threeNodes));
         assertThat(afterPause.get()).extracting(Revision::state).isEqualTo(Revision.State.COPYING);
-        assertThat(ask(c, "LINDEX " + small + " 0")).contains("changed");
+        assertThat(call(c, "LINDEX " + small + " 0")).contains("changed");
     }
 
     @Test
-    void serversThatHideTheirSettingsSaveTheCopy() throws IOException {
+    void copyIsSavedEvenIfConfigIsForbidden() throws IOException {
         useSnapshots();
-        three.nodes().forEach(node -> ask(node, "ACL SETUSER default -config"));
+        threeNodes.nodes().forEach(node -> call(node, "ACL SETUSER default -config"));
         faults.put(Step.HOLD, mover -> assertSaved(c));
-        assertEnds(Status.MOVED, move(three));
+        assertEndsWith(Status.MOVED, move(threeNodes));
     }
 
     @Test
     void aTargetThatMayNotSaveNeedsForce() throws IOException {
         useSnapshots();
-        ask(c, "ACL SETUSER default -config -bgsave");
-        assertThat(move(three).problem()).contains("node \"c\"", "+bgsave");
-        assertServes(two);
+        call(c, "ACL SETUSER default -config -bgsave");
+        assertThat(move(threeNodes).problem()).contains("node \"c\"", "+bgsave");
+        assertServes(twoNodes);
         forced = true;
-        assertThat(assertEnds(Status.MOVED, move(three)).notes()).anyMatch(note -> note.contains("BGSAVE"));
+        assertThat(assertEndsWith(Status.MOVED, move(threeNodes)).notes()).anyMatch(note -> note.contains("BGSAVE"));
     }
 
-    /** As if BEFORE and AFTER were swapped: the routers serve two nodes, and this document has three. */
+    /**
+     * Simulates swapped BEFORE and AFTER arguments: the routers serve two nodes, but the mover's document has three.
+     */
     @Test
     void noServerIsTouchedIfNoRouterFollows() throws IOException {
-        patience = Duration.ofMillis(10);
-        publish(three, "a draft");
-        try (TestClient router = named(0, "elsewhere/0123abcd,version:0")) {
-            MoveOutcome outcome = move(two);
+        routerTimeout = Duration.ofMillis(10);
+        publish(threeNodes, "a draft");
+        try (TestClient router = connectWithName(0, "elsewhere/0123abcd,version:0")) {
+            MoveOutcome outcome = move(twoNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.problem()).contains("no router follows", "elsewhere/0123abcd");
             assertThat(router.call("CLIENT SETNAME gone")).isEqualTo("+OK\r\n");
         }
-        assertThat(ask(a, "EXISTS " + Fence.KEY)).isEqualTo(":0\r\n");
-        publish(two, "what the routers serve");
-        assertServes(two);
+        assertThat(call(a, "EXISTS " + Fence.KEY)).isEqualTo(":0\r\n");
+        publish(twoNodes, "what the routers serve");
+        assertServes(twoNodes);
     }
 
-    /** The same slip, but the mover was killed while it waited for the routers. */
+    /** BEFORE and AFTER are swapped, and the mover is killed while it waits for the routers. */
     @Test
     void aMoveThatTouchedNoServerHasLeftNoCopies() {
-        publish(three, "a draft");
-        die(Step.CLEAN, two);
+        publish(threeNodes, "a draft");
+        crashMoveAt(Step.CLEAN, twoNodes);
         assertThat(run(source, Mover::cancel).removed()).isZero();
-        publish(two, "what the routers serve");
-        assertServes(two);
+        publish(twoNodes, "what the routers serve");
+        assertServes(twoNodes);
     }
 
     @Test
     void moveThatModifiedNoServerDoesNotExcuseConflictingKeys(@TempDir Path folder) throws IOException {
         source.close();
         source = TopologySource.open(
-                Files.writeString(folder.resolve("draft.yaml"), TopologyDocument.write(three, DocumentFormat.YAML)));
+                Files.writeString(folder.resolve("draft.yaml"), TopologyDocument.write(threeNodes, DocumentFormat.YAML)));
         faults.put(Step.CLEAN, Mover::stop);
-        assertEnds(Status.CANCELLED, move(two));
-        assertThat(findingsOfMoveTo(two)).contains("only copies");
+        assertEndsWith(Status.CANCELLED, move(twoNodes));
+        assertThat(findingsOfMoveTo(twoNodes)).contains("only copies");
     }
 
     @Test
     void routerThatStartsDuringTheCopyMustReachTheTargets() throws IOException {
-        patience = Duration.ofMillis(10);
-        try (TestClient router = named(0, "not-yet")) {
+        routerTimeout = Duration.ofMillis(10);
+        try (TestClient router = connectWithName(0, "not-yet")) {
             faults.put(
                     Step.COMPARE,
-                    mover -> rename(
+                    mover -> setClientName(
                             router,
                             "walled/0123abcd,version:" + source.current().version()));
-            MoveOutcome outcome = move(three);
+            MoveOutcome outcome = move(threeNodes);
             assertThat(outcome.notes())
                     .anyMatch(note -> note.contains("no connection to " + NodeClientFactory.hostAndPort(c)));
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
-            rename(router, "gone");
+            setClientName(router, "gone");
         }
-        assertServes(two);
+        assertServes(twoNodes);
     }
 
     @Test
-    void anOldServerThatIsLostInTheSwitchIsNoReasonToKeepOriginals() {
+    void sourceDisconnectAtCutoverDoesNotMarkOriginalsAsKept() {
         String big = unusedKey(a, c);
-        ask(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        faults.put(Step.SWITCH, mover -> ask(a, "CLIENT KILL TYPE normal"));
-        MoveOutcome outcome = move(three);
+        call(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        faults.put(Step.SWITCH, mover -> call(a, "CLIENT KILL TYPE normal"));
+        MoveOutcome outcome = move(threeNodes);
         assertThat(outcome.status()).isEqualTo(Status.MOVED);
         assertThat(outcome.problem()).contains("node \"a\"");
         assertThat(outcome.originalsKept()).isFalse();
@@ -821,23 +826,23 @@ class MoverTest {
 
     @Test
     void aRouterMustReachTheNewOwners() throws IOException {
-        patience = Duration.ofMillis(10);
+        routerTimeout = Duration.ofMillis(10);
         try (TestClient router =
-                named(0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
-            MoveOutcome outcome = move(three);
+                connectWithName(0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
+            MoveOutcome outcome = move(threeNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.notes())
                     .anyMatch(note ->
                             note.contains("walled/0123abcd has no connection to " + NodeClientFactory.hostAndPort(c)));
-            assertThat(ask(c, "EXISTS " + Fence.KEY)).as("c is untouched").isEqualTo(":0\r\n");
-            rename(router, "gone");
+            assertThat(call(c, "EXISTS " + Fence.KEY)).as("c is untouched").isEqualTo(":0\r\n");
+            setClientName(router, "gone");
         }
-        assertServes(two);
+        assertServes(twoNodes);
     }
 
-    private static void rename(TestClient talk, String name) {
+    private static void setClientName(TestClient client, String name) {
         try {
-            talk.call("CLIENT SETNAME " + name);
+            client.call("CLIENT SETNAME " + name);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -845,62 +850,65 @@ class MoverTest {
 
     @Test
     void keysCanMoveOffAFullServer() {
-        ask(a, "CONFIG SET maxmemory 1");
-        assertThat(ask(a, "SET k v")).startsWith("-OOM");
-        assertEnds(Status.MOVED, move(three));
-        assertServes(three);
+        call(a, "CONFIG SET maxmemory 1");
+        assertThat(call(a, "SET k v")).startsWith("-OOM");
+        assertEndsWith(Status.MOVED, move(threeNodes));
+        assertServes(threeNodes);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {99, Long.MAX_VALUE})
-    void aRouterThatIsAheadConfirmsNothing(long version) throws IOException {
-        try (TestClient foreign = named(0, "foreign/0123abcd,version:" + version)) {
-            assertThat(move(three).problem()).contains("follows another document");
+    void routerWithANewerVersionFailsTheMove(long version) throws IOException {
+        try (TestClient foreign = connectWithName(0, "foreign/0123abcd,version:" + version)) {
+            assertThat(move(threeNodes).problem()).contains("follows another document");
             foreign.call("CLIENT SETNAME gone");
         }
-        assertServes(two);
+        assertServes(twoNodes);
     }
 
     @Test
     void theCopyIsSavedBeforeTheHold() throws IOException {
         useSnapshots();
         faults.put(Step.HOLD, mover -> assertSaved(c));
-        assertEnds(Status.MOVED, move(three));
+        assertEndsWith(Status.MOVED, move(threeNodes));
     }
 
     @Test
     void aBigKeyThatWasCopiedInTheHoldIsSavedBeforeItsOriginalGoes() throws IOException {
         useSnapshots();
         String big = unusedKey(a, c);
-        ask(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        faults.put(Step.SEAL, mover -> ask(a, "HSET " + big + " late 1"));
+        call(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        faults.put(Step.SEAL, mover -> call(a, "HSET " + big + " late 1"));
         faults.put(Step.REMOVE, mover -> assertSaved(c));
-        assertEnds(Status.MOVED, move(three));
+        assertEndsWith(Status.MOVED, move(threeNodes));
     }
 
     @Test
     void theNextMoverSavesBeforeItDeletesOriginals() throws IOException {
-        die(Step.REMOVE, three);
+        crashMoveAt(Step.REMOVE, threeNodes);
         useSnapshots();
         faults.put(Step.REMOVE, mover -> assertSaved(c));
-        assertEnds(Status.CANCELLED, run(source, Mover::cancel));
+        assertEndsWith(Status.CANCELLED, run(source, Mover::cancel));
     }
 
     private void useSnapshots() throws IOException {
-        for (TestClient talk : talks.values()) {
-            talk.send("CONFIG", "SET", "save", "3600 1");
-            talk.read();
+        for (TestClient client : clients.values()) {
+            client.send("CONFIG", "SET", "save", "3600 1");
+            client.read();
         }
     }
 
-    /** Only the fence may have changed since. */
+    /** Asserts that the node has at most one unsaved change, which allows for the fence. */
     private void assertSaved(Node node) {
-        assertThat(ask(node, "INFO persistence")).containsPattern("since_last_save:[01]\r");
+        assertThat(call(node, "INFO persistence")).containsPattern("since_last_save:[01]\r");
     }
 
-    /** Repeats commands that count through a router. Each reply must be the next number. */
+    /**
+     * Runs {@code work} while repeating increment commands through a router, and asserts that none is lost or
+     * duplicated.
+     */
     private void underWrites(List<String> commands, Runnable work) {
-        try (Router router = Router.connect(source, FleetOptions.of(patient(NodeOptions.of("test"))))) {
+        try (Router router = Router.connect(source, FleetOptions.of(withLongTimeouts(NodeOptions.of("test"))))) {
             AtomicLong rounds = new AtomicLong();
             Runnable round = () -> {
                 List<CompletableFuture<Value>> replies = commands.stream()
@@ -923,14 +931,14 @@ class MoverTest {
         }
     }
 
-    private static NodeOptions patient(NodeOptions options) {
-        return options.withConnectTimeout(LONG).withReplyTimeout(LONG);
+    private static NodeOptions withLongTimeouts(NodeOptions options) {
+        return options.withConnectTimeout(LONG_TIMEOUT).withReplyTimeout(LONG_TIMEOUT);
     }
 
-    private void follow(String name) {
+    private void openStore(String name) {
         source.close();
         try (Store store = Stores.open(name)) {
-            StoreSource.create(store, Revision.of(two), "test", false);
+            StoreSource.create(store, Revision.of(twoNodes), "test", false);
         }
         source = TopologySource.open(name);
     }
@@ -942,7 +950,7 @@ class MoverTest {
                 .join();
     }
 
-    private void die(Step step, Topology target) {
+    private void crashMoveAt(Step step, Topology target) {
         faults.put(step, mover -> {
             throw new Killed();
         });
@@ -953,9 +961,9 @@ class MoverTest {
         return run(source, mover -> mover.move(source.current().topology(), target));
     }
 
-    private MoveOutcome run(TopologySource through, Function<Mover, MoveOutcome> work) {
+    private MoveOutcome run(TopologySource topologySource, Function<Mover, MoveOutcome> work) {
         AtomicReference<Mover> running = new AtomicReference<>();
-        MoveListener striking = new MoveListener() {
+        MoveListener faultInjector = new MoveListener() {
             @Override
             public void onStep(Step step) {
                 Optional.ofNullable(faults.remove(step)).ifPresent(fault -> fault.accept(running.get()));
@@ -967,29 +975,31 @@ class MoverTest {
             }
         };
         try (Mover mover = Mover.open(
-                through,
+                topologySource,
                 MoveOptions.of("move")
-                        .withListener(striking)
-                        .withRouterTimeout(patience)
+                        .withListener(faultInjector)
+                        .withRouterTimeout(routerTimeout)
                         .withForce(forced)
                         .withMaxPause(maxPause)
-                        .withNodeOptions(MoverTest::patient))) {
+                        .withNodeOptions(MoverTest::withLongTimeouts))) {
             running.set(mover);
             return work.apply(mover);
         }
     }
 
-    private static MoveOutcome assertEnds(Status end, MoveOutcome outcome) {
+    private static MoveOutcome assertEndsWith(Status expectedStatus, MoveOutcome outcome) {
         assertThat(outcome.problem()).as("%s", outcome.notes()).isNull();
-        assertThat(outcome.status()).isEqualTo(end);
+        assertThat(outcome.status()).isEqualTo(expectedStatus);
         return outcome;
     }
 
-    /** The document is plain, and each server has exactly its own keys. */
+    /**
+     * Asserts that the topology is published with no move in progress, and that each server has exactly its own keys.
+     */
     private void assertServes(Topology topology) {
         assertThat(LeftoverRemover.isStableAt(source.current(), topology)).isTrue();
-        for (Node server : three.nodes()) {
-            assertThat(ask(server, "KEYS *")
+        for (Node server : threeNodes.nodes()) {
+            assertThat(call(server, "KEYS *")
                             .lines()
                             .filter(line -> !line.matches("[*$].*") && !ReservedKeys.ALL.contains(line))
                             .sorted()
@@ -1008,7 +1018,7 @@ class MoverTest {
     }
 
     private String unusedKey(Node from, Node to) {
-        MovingKeys moving = MovingKeys.of(two, three);
+        MovingKeys moving = MovingKeys.of(twoNodes, threeNodes);
         return KEYS.stream()
                 .map(key -> "x" + key)
                 .filter(key -> moving.before().owner(key).equals(from)
@@ -1017,15 +1027,15 @@ class MoverTest {
                 .orElseThrow();
     }
 
-    private TestClient named(int server, String name) throws IOException {
-        TestClient talk = servers.get(server).connect();
-        talk.call("CLIENT SETNAME " + name);
-        return talk;
+    private TestClient connectWithName(int server, String name) throws IOException {
+        TestClient client = servers.get(server).connect();
+        client.call("CLIENT SETNAME " + name);
+        return client;
     }
 
-    private String ask(Node node, String line) {
+    private String call(Node node, String line) {
         try {
-            return Objects.requireNonNull(talks.get(NodeClientFactory.hostAndPort(node)))
+            return Objects.requireNonNull(clients.get(NodeClientFactory.hostAndPort(node)))
                     .call(line);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

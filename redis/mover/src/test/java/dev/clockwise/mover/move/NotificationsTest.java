@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NotificationsTest extends OnTwoServers {
 
     private TestClient client;
-    private TestClient listener;
-    private String moves;
-    private String stays;
+    private TestClient subscriber;
+    private String movingKey;
+    private String stayingKey;
 
     @BeforeEach
     void start() throws Exception {
@@ -31,9 +31,9 @@ class NotificationsTest extends OnTwoServers {
         second.call("CONFIG SET notify-keyspace-events KEA");
         route(firstPort);
         client = client();
-        listener = client();
-        moves = keyOf("b");
-        stays = keyOf("a");
+        subscriber = client();
+        movingKey = keyOf("b");
+        stayingKey = keyOf("a");
     }
 
     @ParameterizedTest
@@ -43,7 +43,7 @@ class NotificationsTest extends OnTwoServers {
         for (int i = 0; i < 100; i++) {
             client.call((i % 2 == 0 ? "SET k" : "SADD k") + i + " v");
         }
-        listener.call(subscription);
+        subscriber.call(subscription);
         try (TopologySource source = TopologySource.open(fleet.file());
                 Mover mover = Mover.open(source, MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)))) {
             MoveOutcome outcome = mover.move(fleet.topology(), fleet.topology().plus(TestFleet.node('b', secondPort)));
@@ -53,38 +53,38 @@ class NotificationsTest extends OnTwoServers {
         assertThat(eventsUntilNow()).isEmpty();
     }
 
-    /** Other routers have switched, and the mover deletes already. */
+    /** Simulates a lagging router: other routers have cut over, and the mover is already deleting the originals. */
     @Test
     void routerThatSeesTheCutoverLateDeliversExactNotifications() throws Exception {
-        listener.call("PSUBSCRIBE __keyevent@0__:*");
-        first.call("SET " + moves + " original");
-        Revision hold = hold();
-        second.call("APPEND " + moves + " copy");
-        announceSwitch(hold);
-        second.call("EXPIRE " + moves + " 1000");
-        first.call("DEL " + moves);
+        subscriber.call("PSUBSCRIBE __keyevent@0__:*");
+        first.call("SET " + movingKey + " original");
+        Revision hold = startHold();
+        second.call("APPEND " + movingKey + " copy");
+        announceCutover(hold);
+        second.call("EXPIRE " + movingKey + " 1000");
+        first.call("DEL " + movingKey);
         fleet.serve(hold.then(hold.next().orElseThrow()));
 
-        assertThat(eventsUntilNow()).containsExactly("set " + moves, "expire " + moves);
+        assertThat(eventsUntilNow()).containsExactly("set " + movingKey, "expire " + movingKey);
     }
 
     @Test
     void oldOwnerKeepsNotifyingAfterAReleasedHold() throws Exception {
-        listener.call("PSUBSCRIBE __keyevent@0__:*");
-        Revision hold = hold();
-        second.call("APPEND " + moves + " copy");
-        announceSwitch(hold);
-        first.call("INCR " + moves);
-        second.call("DEL " + moves);
+        subscriber.call("PSUBSCRIBE __keyevent@0__:*");
+        Revision hold = startHold();
+        second.call("APPEND " + movingKey + " copy");
+        announceCutover(hold);
+        first.call("INCR " + movingKey);
+        second.call("DEL " + movingKey);
         fleet.serve(hold.then(hold.topology()));
 
-        assertThat(eventsUntilNow()).containsExactly("incrby " + moves);
+        assertThat(eventsUntilNow()).containsExactly("incrby " + movingKey);
     }
 
     @Test
     void clientsMayPublishNotificationsAndDoNotSeeTheCutoverChannel() throws Exception {
         apply(Change.NODE_JOINS);
-        listener.call("PSUBSCRIBE __key*");
+        subscriber.call("PSUBSCRIBE __key*");
         for (int i = 0; i < 10; i++) {
             client.call("PUBLISH __keyspace@0__:k" + i + " mine");
             client.call("PUBLISH __keyevent@0__:mine k" + i);
@@ -93,12 +93,12 @@ class NotificationsTest extends OnTwoServers {
         assertThat(client.call("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
     }
 
-    /** Redis 8.8 has these for the fields of hashes. The test publishes them, so that it runs on any version. */
+    /** Redis 8.8 sends subkey notifications for hash fields. The test publishes them itself to run on any version. */
     @Test
     void subkeyNotificationsComeFromTheOwnerToo() throws Exception {
         apply(Change.NODE_JOINS);
-        listener.call("PSUBSCRIBE __*");
-        String key = moves + "a|b";
+        subscriber.call("PSUBSCRIBE __*");
+        String key = movingKey + "a|b";
         for (TestClient server : List.of(first, second)) {
             server.call("PUBLISH __subkeyspace@0__:" + key + " hset|1:f");
             server.call("PUBLISH __subkeyevent@0__:hset " + key.length() + ":" + key + "|1:f");
@@ -108,27 +108,30 @@ class NotificationsTest extends OnTwoServers {
         assertThat(eventsUntilNow()).hasSize(4);
     }
 
-    private Revision hold() throws Exception {
+    private Revision startHold() throws Exception {
         fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
         fleet.serve(fleet.revision().thenHolding(Instant.MAX));
         return fleet.revision();
     }
 
-    private void announceSwitch(Revision hold) throws IOException {
+    private void announceCutover(Revision hold) throws IOException {
         first.call("PUBLISH clockwise:switch " + hold.version());
         second.call("PUBLISH clockwise:switch " + hold.version());
     }
 
-    /** The end of each channel's name, and the payload. A last write at each owner shows that no more will come. */
+    /**
+     * Returns the notifications received so far, each as its channel suffix and payload. A final write to each owner
+     * marks the end.
+     */
     private List<String> eventsUntilNow() throws IOException {
-        client.call("SET " + moves + "end v");
-        client.call("SET " + stays + "end v");
+        client.call("SET " + movingKey + "end v");
+        client.call("SET " + stayingKey + "end v");
         List<String> events = new ArrayList<>();
-        for (int ends = 0; ends < 2; ) {
-            List<String> lines = reply(listener).lines().toList();
+        for (int endMarkers = 0; endMarkers < 2; ) {
+            List<String> lines = reply(subscriber).lines().toList();
             String event = lines.get(lines.size() - 3).replaceFirst(".*__:", "") + " " + lines.get(lines.size() - 1);
             if (event.matches("set .*end")) {
-                ends++;
+                endMarkers++;
             } else if (!event.endsWith("end set") && !lines.contains("subscribe")) {
                 events.add(event);
             }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Moves with a router that lags behind. Connection names stand in for the router. */
+/** Tests moves with a lagging router, which is simulated by connections with a router's client names. */
 @Tag("long")
 class SlowRouterTest {
     private static final String ROUTER = "slow/0123abcd";
@@ -52,7 +52,7 @@ class SlowRouterTest {
         assertThat(outcome.problem()).contains(ROUTER, "another copy of the file", "--patience");
     }
 
-    private MoveOutcome move(boolean replicated, boolean sameTopology, Duration patience, Duration lag)
+    private MoveOutcome move(boolean replicated, boolean sameTopology, Duration routerTimeout, Duration lag)
             throws Exception {
         try (RedisServer first = RedisServer.start();
                 RedisServer second = RedisServer.start();
@@ -71,7 +71,7 @@ class SlowRouterTest {
             try (TopologySource source = TopologySource.open(file);
                     Mover mover = Mover.open(
                             source,
-                            MoveOptions.of("move").withRouterTimeout(patience).withForce(true))) {
+                            MoveOptions.of("move").withRouterTimeout(routerTimeout).withForce(true))) {
                 return replicated
                         ? mover.replicate(before, before.withReplicas(2))
                         : mover.move(before, before.minus("b"));

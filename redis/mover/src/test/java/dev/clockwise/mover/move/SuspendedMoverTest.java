@@ -23,7 +23,7 @@ class SuspendedMoverTest extends OnTwoServers {
     /** Each write of this key queues a kilobyte for the mover. */
     private static final String LONG_NAME = "k".repeat(1000);
 
-    /** More than the socket buffers and the server's memory together. */
+    /** Enough writes to overflow both the socket buffers and the server's memory. */
     private static final int MAX_WRITES = 40_000;
 
     @ParameterizedTest
@@ -37,12 +37,12 @@ class SuspendedMoverTest extends OnTwoServers {
         try (TopologySource source = TopologySource.open(fleet.file());
                 EventLoops loops = EventLoops.start("suspended-mover", 1)) {
             MoveListener suspending = new MoveListener() {
-                private boolean struck;
+                private boolean suspended;
 
                 @Override
                 public void onStep(Step step) {
-                    if (step == Step.COMPARE && !struck) {
-                        struck = true;
+                    if (step == Step.COMPARE && !suspended) {
+                        suspended = true;
                         CompletableFuture.runAsync(
                                         () -> writeWhileTracked(client),
                                         loops.loops().get(0))
@@ -108,7 +108,7 @@ class SuspendedMoverTest extends OnTwoServers {
         }
     }
 
-    /** It runs in the mover's event loop, which does nothing else meanwhile. */
+    /** Writes until the tracking connection closes. Running this on the mover's event loop suspends the mover. */
     private void writeWhileTracked(TestClient client) {
         try {
             for (int i = 0; i < MAX_WRITES && (i % 100 != 0 || count(first, "tracking_clients") > 0); i++) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class TargetFailoverTest {
 
-    private static final int PATIENT_MILLIS = 60_000;
+    private static final int DOWN_AFTER_MILLIS = 60_000;
 
     @TempDir
     private Path folder = Path.of("");
@@ -37,7 +37,7 @@ class TargetFailoverTest {
     @Test
     void aFailoverOfTheTargetRestartsTheCopy() throws Exception {
         try (RedisServer plain = RedisServer.start();
-                WatchedPrimary group = new WatchedPrimary(folder, PATIENT_MILLIS);
+                WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', plain.port())));
                 TestClient client = fleet.talk();
                 TopologySource source = TopologySource.open(fleet.file())) {
@@ -115,10 +115,10 @@ class TargetFailoverTest {
                 @Override
                 public void onStep(Step step) {
                     if (step == Step.COPY) {
-                        become(link, NetworkFault.REFUSING);
+                        injectFault(link, NetworkFault.REFUSING);
                         until(() -> ask(target, "INFO replication").contains("connected_slaves:0"));
                         CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)
-                                .execute(() -> become(link, NetworkFault.NONE));
+                                .execute(() -> injectFault(link, NetworkFault.NONE));
                     }
                 }
             };
@@ -158,7 +158,7 @@ class TargetFailoverTest {
         }
     }
 
-    private static void become(FaultProxy link, NetworkFault fault) {
+    private static void injectFault(FaultProxy link, NetworkFault fault) {
         try {
             link.setFault(fault);
         } catch (IOException e) {

@@ -11,40 +11,40 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A source that gives no answer to the first proposal of one state. */
+/** A topology source that fails the first proposal with a given state, as if the store had not replied. */
 final class UnclearSource implements TopologySource {
-    /** When that proposal reaches the store. A late one comes just before the next. */
+    /** When the unanswered proposal reaches the store. {@code LATE} means just before the next proposal. */
     enum Arrival {
         NOW,
         LATE,
         NEVER
     }
 
-    private final TopologySource real;
+    private final TopologySource delegate;
     private final Revision.State state;
     private final Arrival arrival;
-    private final List<Runnable> late = new ArrayList<>();
-    private boolean struck;
+    private final List<Runnable> delayedProposals = new ArrayList<>();
+    private boolean faultInjected;
 
-    UnclearSource(TopologySource real, Revision.State state, Arrival arrival) {
-        this.real = real;
+    UnclearSource(TopologySource delegate, Revision.State state, Arrival arrival) {
+        this.delegate = delegate;
         this.state = state;
         this.arrival = arrival;
     }
 
     @Override
     public CompletionStage<Revision> propose(long expected, Revision next, String command, NoActiveNode noActiveNode) {
-        late.forEach(Runnable::run);
-        late.clear();
-        if (struck || next.state() != state) {
-            return real.propose(expected, next, command, noActiveNode);
+        delayedProposals.forEach(Runnable::run);
+        delayedProposals.clear();
+        if (faultInjected || next.state() != state) {
+            return delegate.propose(expected, next, command, noActiveNode);
         }
-        struck = true;
-        Runnable arrive = () ->
-                real.propose(expected, next, command).toCompletableFuture().join();
+        faultInjected = true;
+        Runnable deliver = () ->
+                delegate.propose(expected, next, command).toCompletableFuture().join();
         switch (arrival) {
-            case NOW -> arrive.run();
-            case LATE -> late.add(arrive);
+            case NOW -> deliver.run();
+            case LATE -> delayedProposals.add(deliver);
             case NEVER -> {}
         }
         return CompletableFuture.failedFuture(new StoreException(name(), "gave no answer"));
@@ -52,37 +52,37 @@ final class UnclearSource implements TopologySource {
 
     @Override
     public Revision current() {
-        return real.current();
+        return delegate.current();
     }
 
     @Override
     public boolean isRemote() {
-        return real.isRemote();
+        return delegate.isRemote();
     }
 
     @Override
     public String name() {
-        return real.name();
+        return delegate.name();
     }
 
     @Override
     public CompletionStage<Revision> read() {
-        return real.read();
+        return delegate.read();
     }
 
     @Override
     public CompletionStage<Revision> readNewest() {
-        return real.readNewest();
+        return delegate.readNewest();
     }
 
     @Override
     public List<HistoryEntry> history(long first, long last) {
-        return real.history(first, last);
+        return delegate.history(first, last);
     }
 
     @Override
     public Subscription watch(Listener listener) {
-        return real.watch(listener);
+        return delegate.watch(listener);
     }
 
     @Override

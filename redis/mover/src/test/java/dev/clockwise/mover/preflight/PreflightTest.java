@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The node "a" gets another server. So all keys move. */
+/** Tests the preflight checks. Most tests give the only node a new server, so that all keys move. */
 @Timeout(120)
 @Tag("long")
 class PreflightTest {
@@ -54,16 +54,18 @@ class PreflightTest {
     }
 
     @AfterEach
-    void end() {
+    void stopServers() {
         servers.forEach(RedisServer::close);
     }
 
-    /** It ends with PING, so the server does not list it as a client of keys while it closes. */
+    /**
+     * Runs a script. The final PING keeps the closing connection from being reported as a client that accesses keys.
+     */
     private static void run(RedisServer server, String script) throws IOException {
-        try (TestClient talk = server.connect()) {
-            talk.send("EVAL", script, "0");
-            assertThat(talk.read()).asString(StandardCharsets.UTF_8).doesNotStartWith("-");
-            talk.call("PING");
+        try (TestClient direct = server.connect()) {
+            direct.send("EVAL", script, "0");
+            assertThat(direct.read()).asString(StandardCharsets.UTF_8).doesNotStartWith("-");
+            direct.call("PING");
         }
     }
 
@@ -82,7 +84,7 @@ class PreflightTest {
         return check(from, "127.0.0.1:" + to.port(), false);
     }
 
-    private static String told(Preflight preflight) {
+    private static String findingsText(Preflight preflight) {
         return preflight.findings().stream()
                 .filter(finding -> !finding.text().startsWith("no router is connected"))
                 .map(finding -> finding.level() + " " + finding.name() + ": " + finding.text())
@@ -94,15 +96,15 @@ class PreflightTest {
         RedisServer from = filled(server(), 5000);
         RedisServer to = server();
         Preflight preflight = check(from, to);
-        assertThat(told(preflight)).isEmpty();
+        assertThat(findingsText(preflight)).isEmpty();
         assertThat(preflight.exact()).isFalse();
         assertThat(preflight.keys()).isEqualTo(5000);
         assertThat(preflight.bytes()).isBetween(5_000_000L, 6_000_000L);
         assertThat(preflight.copyTime(new Throttle(Duration.ofMillis(1), 100, 0)))
                 .hasSeconds(50);
         assertThat(check(from, "127.0.0.1:" + to.port(), true).exact()).isTrue();
-        try (TestClient talk = to.connect()) {
-            assertThat(talk.call("INFO persistence")).contains("rdb_changes_since_last_save:0");
+        try (TestClient direct = to.connect()) {
+            assertThat(direct.call("INFO persistence")).contains("rdb_changes_since_last_save:0");
         }
     }
 
@@ -122,7 +124,7 @@ class PreflightTest {
         TopologySource source = new FixedTopologySource(before);
         Preflight preflight =
                 Preflight.ofReplication(source, source.current(), before.withReplicas(2), false, options -> options);
-        assertThat(told(preflight)).hasLineCount(1).contains("node \"n0\"", "no maxmemory", "\"n1\"", "2 more");
+        assertThat(findingsText(preflight)).hasLineCount(1).contains("node \"n0\"", "no maxmemory", "\"n1\"", "2 more");
         assertThat(preflight.withFindings(List.of()).findings())
                 .isEqualTo(preflight.findings())
                 .flatMap(PreflightFinding::nodes)
@@ -141,7 +143,7 @@ class PreflightTest {
     })
     void clientVisibleSettingsAreCompared(String setting, String before, String after, String finding)
             throws Exception {
-        String findings = told(check(server("--" + setting, before), server("--" + setting, after)));
+        String findings = findingsText(check(server("--" + setting, before), server("--" + setting, after)));
         assertThat(findings.replaceAll(":.*", "")).isEqualTo(finding);
     }
 
@@ -150,13 +152,13 @@ class PreflightTest {
         Node node = Node.of("NOPERM").withAddress("127.0.0.1:" + server().port());
         TopologySource source = new FixedTopologySource(Topology.of(node));
         Topology after = Topology.of(node.withAddress("127.0.0.1:" + FreePorts.take()));
-        assertThat(told(Preflight.of(source, source.current(), after, false, options -> options)))
+        assertThat(findingsText(Preflight.of(source, source.current(), after, false, options -> options)))
                 .startsWith("REFUSED no-answer");
     }
 
     @Test
     void forbiddenFenceIsAMissingPermission() throws Exception {
-        assertThat(told(check(server(), allowing("+@all -getrange")))).startsWith("REFUSED rights");
+        assertThat(findingsText(check(server(), serverWithAcl("+@all -getrange")))).startsWith("REFUSED rights");
     }
 
     @Test
@@ -196,23 +198,23 @@ class PreflightTest {
     @Test
     void serversThatCannotTakePartAreRefused() throws Exception {
         RedisServer from = server();
-        assertThat(told(check(from, "127.0.0.1:1", false))).startsWith("REFUSED no-answer");
-        assertThat(told(check(from, "localhost:" + from.port(), false))).startsWith("REFUSED same-server");
-        assertThat(told(check(from, server("--replicaof", "127.0.0.1", "1")))).startsWith("REFUSED replica");
-        assertThat(told(check(from, server("--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.take()))))
+        assertThat(findingsText(check(from, "127.0.0.1:1", false))).startsWith("REFUSED no-answer");
+        assertThat(findingsText(check(from, "localhost:" + from.port(), false))).startsWith("REFUSED same-server");
+        assertThat(findingsText(check(from, server("--replicaof", "127.0.0.1", "1")))).startsWith("REFUSED replica");
+        assertThat(findingsText(check(from, server("--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.take()))))
                 .startsWith("REFUSED cluster");
-        assertThat(told(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
+        assertThat(findingsText(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
                 .startsWith("REFUSED rights")
                 .contains("forbids CLIENT KILL, RESTORE:");
-        assertThat(told(check(from, server("--rename-command", "CLIENT", "gone"))))
+        assertThat(findingsText(check(from, server("--rename-command", "CLIENT", "gone"))))
                 .startsWith("REFUSED rights")
                 .contains("unknown command", "CLIENT", "has removed that")
                 .doesNotContain("allow that");
         run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
-        assertThat(told(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
+        assertThat(findingsText(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
     }
 
-    /** A node that neither gives nor takes keys must not share its server either. */
+    /** A target must not share a server with any other node, even one that the move does not affect. */
     @Test
     void runIdsAreComparedWithEveryNode() throws Exception {
         RedisServer bystander = server();
@@ -221,10 +223,10 @@ class PreflightTest {
         Topology before = Topology.of(a, b);
         Topology after = before.with(a.withAddress("localhost:" + bystander.port()));
         TopologySource source = new FixedTopologySource(before);
-        assertThat(told(Preflight.of(source, source.current(), after, false, options -> options)))
+        assertThat(findingsText(Preflight.of(source, source.current(), after, false, options -> options)))
                 .startsWith("REFUSED same-server");
         bystander.close();
-        assertThat(told(Preflight.of(
+        assertThat(findingsText(Preflight.of(
                         source,
                         source.current(),
                         before.with(a.withAddress("127.0.0.1:" + server().port())),
@@ -235,7 +237,7 @@ class PreflightTest {
                 .hasLineCount(1);
     }
 
-    private RedisServer allowing(String rules, String... options) throws Exception {
+    private RedisServer serverWithAcl(String rules, String... options) throws Exception {
         return server(
                 Stream.concat(Stream.of(options), Stream.of(("--user default on nopass ~* " + rules).split(" ", -1)))
                         .toArray(String[]::new));
@@ -245,7 +247,7 @@ class PreflightTest {
     void documentedAclAllowsEveryCheck() throws Exception {
         String manual = Files.readString(Path.of("../../docs/reference/router.md"));
         String rules = manual.replaceFirst("(?s).*\nACL SETUSER clockwise on >PASSWORD ~\\* ([^\n]+).*", "$1");
-        assertThat(told(check(allowing(rules, "--save", "3600 1"), allowing(rules, "--save", "3600 1"))))
+        assertThat(findingsText(check(serverWithAcl(rules, "--save", "3600 1"), serverWithAcl(rules, "--save", "3600 1"))))
                 .isEmpty();
     }
 
@@ -259,25 +261,25 @@ class PreflightTest {
         "-@dangerous, REFUSED rights, INFO"
     })
     void skippedCheckIsReported(String rules, String finding, String command) throws Exception {
-        assertThat(told(check(server("--save", "3600 1"), allowing("&* +@all " + rules, "--save", "3600 1"))))
+        assertThat(findingsText(check(server("--save", "3600 1"), serverWithAcl("&* +@all " + rules, "--save", "3600 1"))))
                 .startsWith(finding)
                 .contains(command);
     }
 
     @Test
-    void aTargetWithoutALimitIsNamed() throws Exception {
-        assertThat(told(check(server(), server("--maxmemory", "0"))))
+    void targetWithoutMaxmemoryIsAWarning() throws Exception {
+        assertThat(findingsText(check(server(), server("--maxmemory", "0"))))
                 .startsWith("WARNING memory")
                 .contains("no maxmemory");
     }
 
     @Test
-    void subscribersNeedTheAnnouncementOfTheSwitch() throws Exception {
-        RedisServer from = allowing("&* +@all -publish");
-        assertThat(told(check(from, server()))).isEmpty();
+    void forbiddenPublishIsAWarningOnlyWithSubscribers() throws Exception {
+        RedisServer from = serverWithAcl("&* +@all -publish");
+        assertThat(findingsText(check(from, server()))).isEmpty();
         try (TestClient subscriber = from.connect()) {
             subscriber.call("PSUBSCRIBE *");
-            assertThat(told(check(from, server()))).startsWith("WARNING notifications");
+            assertThat(findingsText(check(from, server()))).startsWith("WARNING notifications");
         }
     }
 
@@ -289,24 +291,24 @@ class PreflightTest {
         RedisServer from = server();
         try (TestClient router = from.connect()) {
             router.call("CLIENT SETNAME r/0123abcd,serves:changing,version:1,stand-in:0,at:0" + rights);
-            assertThat(told(check(from, server())).replaceFirst(":.*", "")).isEqualTo(finding);
+            assertThat(findingsText(check(from, server())).replaceFirst(":.*", "")).isEqualTo(finding);
         }
     }
 
     @Test
-    void onlyACacheMayRunFull() throws Exception {
+    void insufficientMemoryIsARiskUnlessTheSourceIsACache() throws Exception {
         RedisServer small = server("--maxmemory", "3mb", "--maxmemory-policy", "allkeys-lru");
-        assertThat(told(check(filled(server("--appendonly", "yes"), 4000), small)))
+        assertThat(findingsText(check(filled(server("--appendonly", "yes"), 4000), small)))
                 .contains("RISK memory", "WARNING eviction", "WARNING persistence");
-        assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
+        assertThat(findingsText(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
                 .startsWith("WARNING memory")
                 .hasLineCount(1);
-        assertThat(told(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "volatile-lru"), 4000), small)))
+        assertThat(findingsText(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "volatile-lru"), 4000), small)))
                 .contains("RISK memory", "WARNING eviction");
     }
 
     @Test
-    void keysThatAChangeWithoutAMoveHasLeftAreARisk(@TempDir Path folder) throws Exception {
+    void keysLeftBehindByTopologyApplyAreARisk(@TempDir Path folder) throws Exception {
         Topology full = Topology.of(
                 Node.of("a").withAddress("127.0.0.1:" + filled(server(), 7).port()));
         Topology empty = Topology.of(Node.of("a").withAddress("127.0.0.1:" + server().port()));
@@ -317,19 +319,19 @@ class PreflightTest {
                             source.current().version(), source.current().then(empty), "apply")
                     .toCompletableFuture()
                     .join();
-            assertThat(told(Preflight.of(source, applied, full, false, options -> options)))
+            assertThat(findingsText(Preflight.of(source, applied, full, false, options -> options)))
                     .contains("RISK not-empty: the move deletes 7 keys", "only copies");
         }
     }
 
     /** The user has swapped BEFORE and AFTER, and no router runs. */
     @Test
-    void keysThatNoMoveHasLeftAreARisk() throws Exception {
+    void targetKeysOfUnknownOriginAreARisk() throws Exception {
         Topology served = Topology.of(
                 Node.of("a").withAddress("127.0.0.1:" + filled(server(), 70).port()));
         TopologySource draft =
                 new FixedTopologySource(served.plus(Node.of("b").withAddress("127.0.0.1:" + server().port())));
-        assertThat(told(Preflight.of(draft, draft.current(), served, false, options -> options)))
+        assertThat(findingsText(Preflight.of(draft, draft.current(), served, false, options -> options)))
                 .contains("RISK not-empty", "only copies", "BEFORE and AFTER");
     }
 
@@ -343,7 +345,7 @@ class PreflightTest {
             monitor.call("INFO");
             router.call("CLIENT SETNAME other/0123abcd,version:1");
             router.call("GET k1");
-            assertThat(told(check(server(), to)))
+            assertThat(findingsText(check(server(), to)))
                     .contains(
                             "RISK not-empty: the move deletes 7 keys",
                             "RISK clients",
@@ -355,11 +357,11 @@ class PreflightTest {
 
     @ParameterizedTest
     @CsvSource({"0, WARNING routers", "1, RISK routers", "2, RISK routers", "9223372036854775807, RISK routers"})
-    void aRouterThatFollowsSomethingElseIsNamed(long version, String finding) throws Exception {
+    void routerWithADifferentTopologyIsReported(long version, String finding) throws Exception {
         RedisServer from = server();
         try (TestClient router = from.connect()) {
             router.call("CLIENT SETNAME r/0123abcd,serves:other,version:" + version + ",stand-in:0,at:0,store:writes");
-            assertThat(told(check(from, server()))).startsWith(finding).contains("r/0123abcd");
+            assertThat(findingsText(check(from, server()))).startsWith(finding).contains("r/0123abcd");
         }
     }
 
@@ -372,17 +374,17 @@ class PreflightTest {
         "7.2.4/9.0.0, 7.4.0, WARNING",
         "7.0.15, 6.0.9, REFUSED"
     })
-    void aTargetThatMayRefuseTheDumpIsNamed(String from, String to, String levels) {
+    void targetThatMayRejectTheDumpFormatIsReported(String from, String to, String levels) {
         Node old = Node.of("a").withAddress("from:1");
-        Node heir = old.withAddress("to:1");
-        MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(heir));
+        Node replacement = old.withAddress("to:1");
+        MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(replacement));
         try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
-            KeySample none = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Participants.of(moving), 0);
+            KeySample emptySample = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Participants.of(moving), 0);
             assertThat(new ServerChecks(
                                     Revision.of(Topology.of(old)),
                                     moving,
-                                    List.of(survey(old, from, 0, none)),
-                                    List.of(survey(heir, to, 0, none)),
+                                    List.of(survey(old, from, 0, emptySample)),
+                                    List.of(survey(replacement, to, 0, emptySample)),
                                     node -> true,
                                     Optional::empty)
                             .run().stream()
@@ -407,8 +409,8 @@ class PreflightTest {
         Node b = Node.of("b").withAddress("b:1");
         MovingKeys moving = MovingKeys.of(Topology.of(a, b), Topology.of(a, b)).withCopies(1, 2);
         try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
-            KeySample none = new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Participants.of(moving), 0);
-            List<ServerSurvey> all = List.of(survey(a, one, format, none), survey(b, other, otherFormat, none));
+            KeySample emptySample = new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Participants.of(moving), 0);
+            List<ServerSurvey> all = List.of(survey(a, one, format, emptySample), survey(b, other, otherFormat, emptySample));
             assertThat(ReplicaChecks.checkServers(moving, all, all).stream()
                             .map(finding -> finding.level().name())
                             .collect(Collectors.joining()))
@@ -416,7 +418,7 @@ class PreflightTest {
         }
     }
 
-    /** The version of Valkey follows a slash. */
+    /** Builds a survey. The version is either {@code redisVersion} or {@code redisVersion/valkeyVersion}. */
     private static ServerSurvey survey(Node node, String version, int format, KeySample keys) {
         Map<String, String> fields =
                 new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));

@@ -42,7 +42,7 @@ class NearCacheHistoryTest {
 
     private static final int READS = 100_000;
     private static final int PIPELINE = 8;
-    private static final long LEASE = NearCacheOptions.DEFAULT.lease().toNanos();
+    private static final long LEASE_NANOS = NearCacheOptions.DEFAULT.lease().toNanos();
     private static final byte[] KEY = "hot".getBytes(UTF_8);
 
     /** When each value was acknowledged. */
@@ -50,15 +50,15 @@ class NearCacheHistoryTest {
 
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong writes = new AtomicLong();
-    private final Queue<String> wrongs = new ConcurrentLinkedQueue<>();
+    private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
-    /** No write is open while a node is killed. Such a write may be seen and then vanish, even without a cache. */
-    private final ReadWriteLock writing = new ReentrantReadWriteLock(true);
+    /** Excludes writes while a node is killed. An in-flight write may be read and then lost, even without a cache. */
+    private final ReadWriteLock killLock = new ReentrantReadWriteLock(true);
 
-    private volatile boolean over;
+    private volatile boolean stopped;
 
     @Test
-    void noClientMissesItsWriteNoValueGoesBackAndNoAnswerOutlivesTheLease(@TempDir Path folder) throws Exception {
+    void readsAreMonotonicSeeOwnWritesAndAreStaleForAtMostTheLease(@TempDir Path folder) throws Exception {
         List<RedisServer> servers = new ArrayList<>();
         List<FaultProxy> proxies = new ArrayList<>();
         List<TestFleet> routers = new ArrayList<>();
@@ -96,7 +96,7 @@ class NearCacheHistoryTest {
             String first = routers.get(0).owner("hot");
             move(routers.get(0), topology -> topology.minus(first));
             awaitHits(routers);
-            writing.writeLock().lock();
+            killLock.writeLock().lock();
             try {
                 servers.get(primary(routers.get(0))).close();
                 await(() -> routers.stream()
@@ -106,12 +106,12 @@ class NearCacheHistoryTest {
                                 .notInSync()
                                 .isEmpty()));
             } finally {
-                writing.writeLock().unlock();
+                killLock.writeLock().unlock();
             }
             awaitHits(routers);
             await(() -> reads.get() >= READS);
         } finally {
-            over = true;
+            stopped = true;
             for (Thread client : clients) {
                 client.join();
             }
@@ -119,7 +119,7 @@ class NearCacheHistoryTest {
             proxies.forEach(FaultProxy::close);
             servers.forEach(RedisServer::close);
         }
-        assertThat(wrongs).isEmpty();
+        assertThat(violations).isEmpty();
     }
 
     private static NearCache cache(TestFleet router) {
@@ -130,13 +130,13 @@ class NearCacheHistoryTest {
         return router.owner("hot").charAt(0) - 'a';
     }
 
-    /** Both caches answer, while the key changes. */
+    /** Waits until both caches have served more hits while the key is being written. */
     private void awaitHits(List<TestFleet> routers) {
         long written = writes.get();
         for (TestFleet router : routers) {
             long hits = cache(router).meter().hits();
             await(() ->
-                    !wrongs.isEmpty() || (cache(router).meter().hits() > hits + 2000 && writes.get() > written + 10));
+                    !violations.isEmpty() || (cache(router).meter().hits() > hits + 2000 && writes.get() > written + 10));
         }
     }
 
@@ -160,54 +160,54 @@ class NearCacheHistoryTest {
     }
 
     private void runClient(TestFleet router, int writeEvery) {
-        try (TestClient talk = router.talk()) {
-            long least = 0;
-            for (int round = 1; !over; round++) {
-                least = round % writeEvery == 0 ? Math.max(least, write(talk)) : least;
+        try (TestClient connection = router.talk()) {
+            long minExpected = 0;
+            for (int round = 1; !stopped; round++) {
+                minExpected = round % writeEvery == 0 ? Math.max(minExpected, write(connection)) : minExpected;
                 long start = System.nanoTime();
-                talk.send("GET hot\r\n".repeat(PIPELINE).getBytes(UTF_8));
+                connection.send("GET hot\r\n".repeat(PIPELINE).getBytes(UTF_8));
                 for (int i = 0; i < PIPELINE; i++) {
-                    least = check(new String(talk.read(), UTF_8), least, start);
+                    minExpected = check(new String(connection.read(), UTF_8), minExpected, start);
                 }
                 LockSupport.parkNanos(200_000);
             }
         } catch (IOException | RuntimeException e) {
-            wrongs.add(e.toString());
+            violations.add(e.toString());
         }
     }
 
     /** Returns the new value, or 0 if it is unknown. */
-    private long write(TestClient talk) throws IOException {
-        if (!writing.readLock().tryLock()) {
+    private long write(TestClient connection) throws IOException {
+        if (!killLock.readLock().tryLock()) {
             return 0;
         }
         try {
-            String reply = talk.call("INCR hot");
+            String reply = connection.call("INCR hot");
             long value =
                     reply.startsWith(":") ? Long.parseLong(reply.substring(1).strip()) : 0;
             acknowledgedAt.put(value, System.nanoTime());
             writes.incrementAndGet();
             return value;
         } finally {
-            writing.readLock().unlock();
+            killLock.readLock().unlock();
         }
     }
 
-    /** Returns the least value that the client may read from now on. */
-    private long check(String reply, long least, long start) {
+    /** Records a violation if the reply is stale, and returns the minimum value that the client may read next. */
+    private long check(String reply, long minExpected, long start) {
         if (reply.startsWith("-")) {
-            return least;
+            return minExpected;
         }
         reads.incrementAndGet();
         long value = reply.startsWith("$-1")
                 ? 0
                 : Long.parseLong(reply.lines().toList().get(1));
         Long replacedAt = acknowledgedAt.get(value + 1);
-        if (value < least) {
-            wrongs.add("read " + value + " after its own write or read of " + least);
-        } else if (replacedAt != null && start - replacedAt > LEASE) {
-            wrongs.add("read " + value + ", which was replaced " + (start - replacedAt) + " ns before");
+        if (value < minExpected) {
+            violations.add("read " + value + " after its own write or read of " + minExpected);
+        } else if (replacedAt != null && start - replacedAt > LEASE_NANOS) {
+            violations.add("read " + value + ", which was replaced " + (start - replacedAt) + " ns before");
         }
-        return Math.max(least, value);
+        return Math.max(minExpected, value);
     }
 }

@@ -40,11 +40,11 @@ class RecoveryTest {
 
     @Test
     @Tag("long")
-    void theLossOfMoreNodesThanReplicasWaitsForARecoveryThatNamesIt() throws Exception {
+    void keysThatLostAllCopiesAreUnavailableUntilRecovery() throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2);
                 TestClient client = fleet.router.talk()) {
             fleet.fill(KEYS, "v");
-            String gone = fleet.keyAt("k", "a", "b");
+            String lostKey = fleet.keyAt("k", "a", "b");
             fleet.kill("a");
             fleet.awaitState("a", Member.State.OUT_OF_SYNC);
             fleet.kill("b");
@@ -55,7 +55,7 @@ class RecoveryTest {
             await(() -> fleet.member("a").isInSync()
                     && fleet.member("b").since() > fleet.member("c").since()
                     && fleet.member("b").isInSync());
-            assertThat(client.call("GET " + gone)).startsWith("-NODEDOWN").contains("clockwise recover");
+            assertThat(client.call("GET " + lostKey)).startsWith("-NODEDOWN").contains("clockwise recover");
 
             RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
             assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
@@ -156,7 +156,7 @@ class RecoveryTest {
     }
 
     @Test
-    void aNodeThatCameBackEmptyCountsAgainWhenItLoadsItsSnapshot(@TempDir Path disk) throws Exception {
+    void recoveryUsesASnapshotLoadedAfterAnEmptyRestart(@TempDir Path disk) throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2)) {
             fleet.fill(KEYS, "v");
             fleet.snapshot("a", disk);

@@ -44,19 +44,19 @@ class ReplicatedMoveTest {
     @TempDir
     Path folder;
 
-    /** Counts on some keys until it is closed. Each reply must be the next number. */
-    private static final class Counting implements AutoCloseable {
+    /** Increments counters in the background until closed, and asserts that no increment is lost or duplicated. */
+    private static final class CounterTraffic implements AutoCloseable {
 
-        private final AtomicBoolean over = new AtomicBoolean();
+        private final AtomicBoolean stopped = new AtomicBoolean();
         private final CompletableFuture<Void> work;
 
-        Counting(ReplicatedFleet fleet) {
+        CounterTraffic(ReplicatedFleet fleet) {
             work = CompletableFuture.runAsync(() -> count(fleet), task -> new Thread(task, "counting").start());
         }
 
         private void count(ReplicatedFleet fleet) {
             try (TestClient client = fleet.router.talk()) {
-                for (int round = 1; !over.get(); round++) {
+                for (int round = 1; !stopped.get(); round++) {
                     for (int i = 0; i < 20; i++) {
                         client.send("INCR", "counter" + i);
                     }
@@ -72,17 +72,17 @@ class ReplicatedMoveTest {
 
         @Override
         public void close() {
-            over.set(true);
+            stopped.set(true);
             work.join();
         }
     }
 
     @Test
-    @SuppressWarnings("try") // the counting only runs meanwhile
+    @SuppressWarnings("try") // the background traffic is never referenced in the body
     @Tag("long")
     void replicationBeginsChangesAndEndsUnderTraffic() throws Exception {
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT);
-                Counting counting = new Counting(fleet)) {
+                CounterTraffic traffic = new CounterTraffic(fleet)) {
             fleet.fill(KEYS, "v");
             Node d = fleet.start("d");
             Node e = fleet.start("e");
@@ -107,7 +107,7 @@ class ReplicatedMoveTest {
     }
 
     @Test
-    void aDocumentWithReplicasIsServedAsBeforeUntilReplicationIsAskedFor() throws Exception {
+    void replicasFieldHasNoEffectUntilAMoveStartsReplication() throws Exception {
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT)) {
             fleet.router.change(fleet.router.topology().withReplicas(2).withEpoch(2));
             fleet.fill(KEYS, "v");
@@ -174,26 +174,26 @@ class ReplicatedMoveTest {
     @Test
     void aChangeOfHoldersWithoutAMoveIsRefused() throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2)) {
-            Revision present = fleet.router.revision();
-            Revision smaller = present.then(present.topology().minus("c"));
-            Revision bare = Revision.of(present.version() + 1, present.topology());
+            Revision current = fleet.router.revision();
+            Revision smaller = current.then(current.topology().minus("c"));
+            Revision withoutReplication = Revision.of(current.version() + 1, current.topology());
             try (TopologySource source = TopologySource.open(fleet.router.file())) {
-                assertThatThrownBy(() -> source.propose(present.version(), smaller, "test")
+                assertThatThrownBy(() -> source.propose(current.version(), smaller, "test")
                                 .toCompletableFuture()
                                 .join())
                         .hasMessageContaining("use clockwise move");
-                assertThatThrownBy(() -> source.propose(present.version(), bare, "test")
+                assertThatThrownBy(() -> source.propose(current.version(), withoutReplication, "test")
                                 .toCompletableFuture()
                                 .join())
                         .hasMessageContaining("lacks its replication section");
             }
-            fleet.router.replace(TopologyDocument.write(bare, DocumentFormat.YAML));
+            fleet.router.replace(TopologyDocument.write(withoutReplication, DocumentFormat.YAML));
             await(() ->
                     String.valueOf(fleet.router.router().fleet().refusal()).contains("lacks its replication section"));
             fleet.router.replace(
-                    TopologyDocument.write(smaller.withVersion(present.version() + 2), DocumentFormat.YAML));
+                    TopologyDocument.write(smaller.withVersion(current.version() + 2), DocumentFormat.YAML));
             await(() -> String.valueOf(fleet.router.router().fleet().refusal()).contains("use clockwise move"));
-            assertThat(fleet.router.revision()).isEqualTo(present);
+            assertThat(fleet.router.revision()).isEqualTo(current);
         }
     }
 

@@ -73,7 +73,9 @@ class BackendBoundaryTest {
                     "the mode is tested",
                     access -> access.getName().matches("isCluster|replication|storedReplicas|sentinelStatus")));
 
-    /** A value that is only passed from one call to the next is not a dependency of the class. */
+    /**
+     * Matches calls whose signature has the type. ArchUnit sees no dependency if a value is only passed between calls.
+     */
     private static DescribedPredicate<JavaAccess<?>> signatureHas(DescribedPredicate<JavaClass> type) {
         return DescribedPredicate.describe(
                 "the signature has types that " + type.getDescription(),

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that send much to a node that is not there yet are not read from: the router holds little of it. */
+/** Checks that the router stops reading from clients while their node is connecting, instead of buffering requests. */
 @Timeout(60)
 class BackpressureTest {
 
@@ -30,14 +30,14 @@ class BackpressureTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private static byte[] set() {
+    private static byte[] largeSetRequest() {
         return TestClient.request(
                 "SET".getBytes(StandardCharsets.US_ASCII), "k".getBytes(StandardCharsets.US_ASCII), MEBIBYTE);
     }
 
-    /** Sends so many large requests, and counts those that are sent whole, in a thread of its own. */
-    private static void send(TestClient client, int requests, AtomicInteger sent) {
-        byte[] request = set();
+    /** Sends large requests on a background thread, and counts the completed writes in {@code sent}. */
+    private static void sendInBackground(TestClient client, int requests, AtomicInteger sent) {
+        byte[] request = largeSetRequest();
         Thread thread = new Thread(() -> {
             try {
                 for (int i = 0; i < requests; i++) {
@@ -52,14 +52,14 @@ class BackpressureTest {
         thread.start();
     }
 
-    private static int waiting(TestFleet fleet) throws Exception {
-        int waiting = 0;
+    private static int queuedRequests(TestFleet fleet) throws Exception {
+        int queued = 0;
         for (FleetLoop loop : fleet.router().fleet().loops()) {
-            List<ConnectionStatus> standings =
+            List<ConnectionStatus> statuses =
                     loop.eventLoop().submit(loop::connectionStatuses).get();
-            waiting += standings.stream().mapToInt(ConnectionStatus::waiting).sum();
+            queued += statuses.stream().mapToInt(ConnectionStatus::waiting).sum();
         }
-        return waiting;
+        return queued;
     }
 
     @Test
@@ -73,13 +73,13 @@ class BackpressureTest {
                     TestClient client = fleet.talk();
                     clients.add(client);
                     assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
-                    send(client, REQUESTS, sent);
+                    sendInBackground(client, REQUESTS, sent);
                 }
-                int most = 0;
-                for (int now = waiting(fleet); most == 0 || (now > 0 && most <= 2 * CLIENTS); now = waiting(fleet)) {
-                    most = Math.max(most, now);
+                int maxQueued = 0;
+                for (int queuedNow = queuedRequests(fleet); maxQueued == 0 || (queuedNow > 0 && maxQueued <= 2 * CLIENTS); queuedNow = queuedRequests(fleet)) {
+                    maxQueued = Math.max(maxQueued, queuedNow);
                 }
-                assertThat(most).isBetween(1, 2 * CLIENTS);
+                assertThat(maxQueued).isBetween(1, 2 * CLIENTS);
                 assertThat(new String(clients.get(0).read(), StandardCharsets.UTF_8))
                         .startsWith("-NODEDOWN node");
             } finally {

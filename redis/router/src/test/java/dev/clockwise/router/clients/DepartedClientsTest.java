@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A client sends commands and closes without reading. As at Redis, all of them run. */
+/** Checks that the router, like Redis, executes all commands of a client that disconnects without reading replies. */
 class DepartedClientsTest extends OnTwoServers {
 
     @ParameterizedTest

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The router within a program, in front of three nodes. */
+/** Tests the in-process {@link Router} API against three servers. */
 class JavaClientTest {
 
     private final List<RedisServer> nodes = new ArrayList<>();
@@ -56,14 +56,14 @@ class JavaClientTest {
 
     @BeforeEach
     void connect() throws Exception {
-        List<Node> named = new ArrayList<>();
+        List<Node> topologyNodes = new ArrayList<>();
         for (char id = 'a'; id < 'd'; id++) {
             RedisServer node = RedisServer.start();
             nodes.add(node);
-            named.add(TestFleet.node(id, node.port()));
+            topologyNodes.add(TestFleet.node(id, node.port()));
         }
         Path file = folder.resolve("topology.yaml");
-        Topology topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), named);
+        Topology topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), topologyNodes);
         Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
         source = TopologySource.open(file);
         router = Router.connect(source);
@@ -98,9 +98,9 @@ class JavaClientTest {
     void aRecursiveReplyArrivesAndDisturbsNoOtherCall() {
         router.set("k", "v").join();
         var deep = router.send("EVAL", "local a = {} a[1] = a return a", "1", "k");
-        var behind = router.get("k");
+        var queued = router.get("k");
         assertThat(deep.join().toString()).startsWith("[".repeat(1000)).contains("reached lua stack limit");
-        assertThat(behind.join()).contains("v");
+        assertThat(queued.join()).contains("v");
     }
 
     @Test
@@ -137,7 +137,7 @@ class JavaClientTest {
     }
 
     @Test
-    void commandsOfOneKeyKeepTheirOrderHoweverManyThereAre() {
+    void manyCommandsOnOneKeyRunInOrder() {
         CompletableFuture<Value> last = CompletableFuture.completedFuture(null);
         for (int i = 0; i < 20_000; i++) {
             last = router.send("RPUSH", "list", "" + i);
@@ -175,13 +175,13 @@ class JavaClientTest {
 
     @Test
     void dedicatedConnectionSupportsTransactionsAndBlockingCommands() {
-        try (Connection own = router.connection();
+        try (Connection dedicated = router.connection();
                 Connection other = router.connection()) {
-            CompletableFuture<Value> unused = own.send("MULTI");
-            own.send("INCR", "{t}a").join();
-            own.send("INCR", "{t}b").join();
+            CompletableFuture<Value> unused = dedicated.send("MULTI");
+            dedicated.send("INCR", "{t}a").join();
+            dedicated.send("INCR", "{t}b").join();
             assertThat(router.get("{t}a").join()).isEmpty();
-            assertThat(own.send("EXEC").join()).hasToString("[1, 1]");
+            assertThat(dedicated.send("EXEC").join()).hasToString("[1, 1]");
             other.send("WATCH", "{t}a").join();
             router.set("{t}a", "9").join();
             other.send("MULTI").join();
@@ -193,19 +193,19 @@ class JavaClientTest {
 
     @Test
     void commandCanceledWhileQueuedIsNotSent() throws Exception {
-        CountDownLatch held = new CountDownLatch(1);
-        try (Connection own = router.connection()) {
-            router.fleet().controlLoop().eventLoop().execute(() -> hold(held));
-            CompletableFuture<Value> behind = own.send("SET", "k", "2");
-            assertThat(behind.cancel(false)).isTrue();
-            held.countDown();
-            assertThat(own.send("PING").join()).hasToString("PONG");
+        CountDownLatch unblock = new CountDownLatch(1);
+        try (Connection dedicated = router.connection()) {
+            router.fleet().controlLoop().eventLoop().execute(() -> blockUntil(unblock));
+            CompletableFuture<Value> queued = dedicated.send("SET", "k", "2");
+            assertThat(queued.cancel(false)).isTrue();
+            unblock.countDown();
+            assertThat(dedicated.send("PING").join()).hasToString("PONG");
             assertThat(router.get("k").join()).isEmpty();
         }
     }
 
     /** Keeps the router's thread busy. */
-    private static void hold(CountDownLatch latch) {
+    private static void blockUntil(CountDownLatch latch) {
         try {
             latch.await();
         } catch (InterruptedException e) {
@@ -215,10 +215,10 @@ class JavaClientTest {
 
     @Test
     void commandsFailAfterClose() {
-        Connection own = router.connection();
-        own.send("PING").join();
-        own.close();
-        assertThatThrownBy(() -> own.send("PING").join()).hasMessageContaining("CLOSED");
+        Connection dedicated = router.connection();
+        dedicated.send("PING").join();
+        dedicated.close();
+        assertThatThrownBy(() -> dedicated.send("PING").join()).hasMessageContaining("CLOSED");
         router.close();
         assertThatThrownBy(() -> router.get("k").join()).hasMessageContaining("CLOSED");
     }
@@ -233,9 +233,9 @@ class JavaClientTest {
             Path file = folder.resolve("silent.yaml");
             Topology topology = Topology.of(RingRule.NATIVE, List.of(TestFleet.node('s', silent.port())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
-            try (StoreSource of = TopologySource.open(file)) {
+            try (StoreSource silentSource = TopologySource.open(file)) {
                 CompletableFuture<Void> unanswered;
-                try (Router closing = Router.connect(of)) {
+                try (Router closing = Router.connect(silentSource)) {
                     unanswered = closing.set("k", "1");
                     await().until(() -> silent.asked().stream().anyMatch(line -> line.endsWith("SET k 1")));
                 }
@@ -244,7 +244,7 @@ class JavaClientTest {
         }
     }
 
-    /** One caller's command neither ends nor changes, nor holds up, what all share. */
+    /** A caller must not be able to close, reconfigure or block the connection that all callers share. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -278,7 +278,7 @@ class JavaClientTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // what a caller without that check may pass
+    @SuppressWarnings("NullAway") // passes null deliberately
     void invalidArgumentsDoNotLeakPendingRequests() {
         byte[] none = null;
         for (int i = 0; i <= 1 << 16; i++) {
@@ -287,25 +287,25 @@ class JavaClientTest {
         assertThat(router.get("k").join()).isEmpty();
     }
 
-    /** Whichever of the two is first. */
+    /** Every future must complete, whether its command was submitted before or after the close. */
     @Test
     void commandsThatRaceWithCloseComplete() throws Exception {
         for (int round = 0; round < 100; round++) {
-            Connection own = router.connection();
-            CountDownLatch held = new CountDownLatch(1);
-            router.fleet().controlLoop().eventLoop().execute(() -> hold(held));
+            Connection dedicated = router.connection();
+            CountDownLatch unblock = new CountDownLatch(1);
+            router.fleet().controlLoop().eventLoop().execute(() -> blockUntil(unblock));
             Queue<CompletableFuture<Value>> calls = new ConcurrentLinkedQueue<>();
             CountDownLatch begun = new CountDownLatch(1);
             Thread caller = new Thread(() -> {
                 for (int i = 0; i < 500; i++) {
-                    calls.add(own.send("PING"));
+                    calls.add(dedicated.send("PING"));
                     begun.countDown();
                 }
             });
             caller.start();
             begun.await();
-            own.close();
-            held.countDown();
+            dedicated.close();
+            unblock.countDown();
             caller.join();
             for (CompletableFuture<Value> call : calls) {
                 assertThatThrownBy(() -> call.get(20, TimeUnit.SECONDS)).hasMessageContaining("CLOSED");

@@ -30,18 +30,18 @@ import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.resps.ScanResult;
 import redis.clients.jedis.resps.Tuple;
 
-/** Jedis of today with its default options: a pool of connections. */
+/** Tests the router with Jedis in its default configuration, which uses a connection pool. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JedisClientTest {
 
-    private TestFleet four;
+    private TestFleet fleet;
     private RedisClient redis;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        four = TestFleet.ofServers(folder, 4);
-        redis = RedisClient.create("127.0.0.1", four.port());
+        fleet = TestFleet.ofServers(folder, 4);
+        redis = RedisClient.create("127.0.0.1", fleet.port());
     }
 
     @AfterAll
@@ -49,13 +49,13 @@ class JedisClientTest {
         if (redis != null) {
             redis.close();
         }
-        if (four != null) {
-            four.close();
+        if (fleet != null) {
+            fleet.close();
         }
     }
 
     @BeforeEach
-    void empty() {
+    void deleteAllKeys() {
         assertThat(redis.flushAll()).isEqualTo("OK");
     }
 
@@ -180,18 +180,18 @@ class JedisClientTest {
 
     @Test
     void errorsReachTheClient() {
-        List<String> apart = four.apart();
-        assertThatThrownBy(() -> redis.rename(apart.get(0), apart.get(1)))
+        List<String> crossNodeKeys = fleet.apart();
+        assertThatThrownBy(() -> redis.rename(crossNodeKeys.get(0), crossNodeKeys.get(1)))
                 .isInstanceOf(JedisDataException.class)
                 .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");
         redis.set("s", "text");
         assertThatThrownBy(() -> redis.incr("s")).hasMessage("ERR value is not an integer or out of range");
         assertThatThrownBy(() -> redis.lpush("s", "x")).hasMessageStartingWith("WRONGTYPE");
         try (AbstractTransaction transaction = redis.multi()) {
-            transaction.set(apart.get(0), "1");
-            transaction.set(apart.get(1), "1");
+            transaction.set(crossNodeKeys.get(0), "1");
+            transaction.set(crossNodeKeys.get(1), "1");
             assertThatThrownBy(transaction::exec).hasMessageStartingWith("EXECABORT");
         }
-        assertThat(redis.exists(apart.get(0))).isFalse();
+        assertThat(redis.exists(crossNodeKeys.get(0))).isFalse();
     }
 }

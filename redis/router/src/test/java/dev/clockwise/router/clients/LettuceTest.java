@@ -37,20 +37,20 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lettuce with its default options, which speaks RESP3. */
+/** Tests the router with Lettuce in its default configuration, which uses RESP3. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LettuceTest {
 
-    private TestFleet four;
+    private TestFleet fleet;
     private RedisClient client;
     private StatefulRedisConnection<String, String> connection;
     private RedisCommands<String, String> redis;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        four = TestFleet.ofServers(folder, 4);
-        client = RedisClient.create(RedisURI.create("127.0.0.1", four.port()));
+        fleet = TestFleet.ofServers(folder, 4);
+        client = RedisClient.create(RedisURI.create("127.0.0.1", fleet.port()));
         connection = client.connect();
         redis = connection.sync();
     }
@@ -60,13 +60,13 @@ class LettuceTest {
         if (client != null) {
             client.shutdown(Duration.ZERO, Duration.ofSeconds(2));
         }
-        if (four != null) {
-            four.close();
+        if (fleet != null) {
+            fleet.close();
         }
     }
 
     @BeforeEach
-    void empty() {
+    void deleteAllKeys() {
         assertThat(redis.flushall()).isEqualTo("OK");
     }
 
@@ -158,10 +158,10 @@ class LettuceTest {
     void blockingPopReceivesAnElement() throws Exception {
         try (StatefulRedisConnection<String, String> waiting = client.connect()) {
             RedisFuture<KeyValue<String, String>> popped = waiting.async().blpop(20, "queue");
-            RedisFuture<String> behind = waiting.async().get("s");
+            RedisFuture<String> queuedGet = waiting.async().get("s");
             assertThat(redis.rpush("queue", "job")).isEqualTo(1);
             assertThat(popped.get(20, TimeUnit.SECONDS)).isEqualTo(KeyValue.just("queue", "job"));
-            assertThat(behind.get(20, TimeUnit.SECONDS)).isNull();
+            assertThat(queuedGet.get(20, TimeUnit.SECONDS)).isNull();
             assertThat(waiting.sync().blpop(0.05, "queue")).isNull();
         }
     }
@@ -196,18 +196,18 @@ class LettuceTest {
 
     @Test
     void errorsReachTheClient() {
-        List<String> apart = four.apart();
-        assertThatThrownBy(() -> redis.rename(apart.get(0), apart.get(1)))
+        List<String> crossNodeKeys = fleet.apart();
+        assertThatThrownBy(() -> redis.rename(crossNodeKeys.get(0), crossNodeKeys.get(1)))
                 .isInstanceOf(RedisCommandExecutionException.class)
                 .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");
         redis.set("s", "text");
         assertThatThrownBy(() -> redis.incr("s")).hasMessage("ERR value is not an integer or out of range");
         assertThatThrownBy(() -> redis.lpush("s", "x")).hasMessageStartingWith("WRONGTYPE");
         redis.multi();
-        redis.set(apart.get(0), "1");
-        RedisFuture<String> refused = connection.async().set(apart.get(1), "1");
+        redis.set(crossNodeKeys.get(0), "1");
+        RedisFuture<String> refused = connection.async().set(crossNodeKeys.get(1), "1");
         assertThatThrownBy(redis::exec).hasMessageStartingWith("EXECABORT");
         assertThat(refused.toCompletableFuture()).isCompletedExceptionally();
-        assertThat(redis.exists(apart.get(0))).isZero();
+        assertThat(redis.exists(crossNodeKeys.get(0))).isZero();
     }
 }

@@ -23,37 +23,37 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that know of no router: redis-cli, redis-benchmark, and a program with ioredis. */
+/** Runs unmodified external clients against the router: redis-cli, redis-benchmark and an ioredis script. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ProgramsTest {
 
-    private static final int PATIENCE_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 120;
 
-    private TestFleet four;
+    private TestFleet fleet;
 
     private Path folder = Path.of("");
 
     @BeforeAll
-    void start(@TempDir Path own) throws Exception {
-        folder = own;
-        four = TestFleet.ofServers(folder, 4);
+    void start(@TempDir Path tempDir) throws Exception {
+        folder = tempDir;
+        fleet = TestFleet.ofServers(folder, 4);
     }
 
     @AfterAll
     void close() throws Exception {
-        if (four != null) {
-            four.close();
+        if (fleet != null) {
+            fleet.close();
         }
     }
 
     @BeforeEach
-    void empty() throws Exception {
+    void deleteAllKeys() throws Exception {
         assertThat(cli("", "flushall")).isEqualTo("OK\n");
     }
 
-    /** What a program prints that must end well. */
+    /** Runs a program, asserts that it exits with status 0, and returns its output. */
     private String run(byte[] input, List<String> command, String... environment)
             throws IOException, InterruptedException {
         Path in = Files.write(folder.resolve("in"), input);
@@ -67,7 +67,7 @@ class ProgramsTest {
         }
         Process process = builder.start();
         try {
-            boolean ended = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            boolean ended = process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             String text = Files.readString(out, StandardCharsets.ISO_8859_1);
             assertThat(ended).as(text).isTrue();
             assertThat(process.exitValue()).as(text).isZero();
@@ -83,14 +83,14 @@ class ProgramsTest {
 
     private String cli(byte[] input, String... arguments) throws IOException, InterruptedException {
         List<String> command =
-                new ArrayList<>(List.of(Peer.named("redis-cli").require().toString(), "-p", "" + four.port()));
+                new ArrayList<>(List.of(Peer.named("redis-cli").require().toString(), "-p", "" + fleet.port()));
         command.addAll(List.of(arguments));
         return run(input, command);
     }
 
     @Test
     void redisCliWorksThroughTheRouter() throws Exception {
-        List<String> apart = four.apart();
+        List<String> crossNodeKeys = fleet.apart();
         String lines = String.join(
                 "\n",
                 "mset user:1 Ada user:2 Grace user:3 Edsger",
@@ -108,14 +108,14 @@ class ProgramsTest {
                 "exec",
                 "blpop l 1",
                 "dbsize",
-                "rename " + apart.get(0) + " " + apart.get(1),
+                "rename " + crossNodeKeys.get(0) + " " + crossNodeKeys.get(1),
                 "config get save",
                 "config rewrite");
         String[] replies = cli(lines).split("\n", -1);
         String text = String.join("|", replies).replace("|||", "||");
         assertThat(text)
                 .startsWith("OK|Edsger|Ada||2|2|2|x|y|2|a|b|1|OK|QUEUED|QUEUED|OK|2|l|x|7|CROSSNODE keys of 'rename'"
-                        + " are on different nodes (" + apart.get(0) + " at ")
+                        + " are on different nodes (" + crossNodeKeys.get(0) + " at ")
                 .contains("|save|", "|ERR ");
         assertThat(cli("", "--raw", "-3", "hgetall", "h")).isEqualTo("a 1\nb 2\n");
     }
@@ -150,7 +150,7 @@ class ProgramsTest {
                     List.of(
                             benchmark,
                             "-p",
-                            "" + four.port(),
+                            "" + fleet.port(),
                             "-n",
                             "2000",
                             "-c",
@@ -175,10 +175,10 @@ class ProgramsTest {
         try (InputStream source = Objects.requireNonNull(getClass().getResourceAsStream("ioredis.js"))) {
             Files.write(program, source.readAllBytes());
         }
-        List<String> apart = four.apart();
+        List<String> crossNodeKeys = fleet.apart();
         String text = run(
                 new byte[0],
-                List.of(node, program.toString(), "" + four.port(), apart.get(0), apart.get(1)),
+                List.of(node, program.toString(), "" + fleet.port(), crossNodeKeys.get(0), crossNodeKeys.get(1)),
                 "NODE_PATH",
                 modules.toString());
         assertThat(text).isEqualTo("fine\n");

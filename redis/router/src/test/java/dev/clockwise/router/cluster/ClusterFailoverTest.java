@@ -61,21 +61,21 @@ class ClusterFailoverTest {
                 .isZero();
     }
 
-    /** The cluster replicates asynchronously. So only what the replica has is promised. */
+    /** Waits for the replica to catch up. Replication is asynchronous, so a failover could otherwise lose writes. */
     private void awaitReplica() throws IOException {
         long written = number(primary, "INFO replication", "master_repl_offset:");
         until(() -> number(replica, "INFO replication", "master_repl_offset:") >= written);
     }
 
-    /** Each reply must be the next number. */
-    private static void count(TestFleet fleet, AtomicLong counted, AtomicBoolean done) {
-        try (TestClient talk = fleet.talk()) {
+    /** Increments a counter until {@code done} is set, and asserts that no increment is lost or duplicated. */
+    private static void incrementUntilDone(TestFleet fleet, AtomicLong counted, AtomicBoolean done) {
+        try (TestClient writer = fleet.talk()) {
             TransactionPipeline transactions = new TransactionPipeline("{b}");
             while (!done.get()) {
-                transactions.run(talk);
-                talk.send("INCR b\r\n".repeat(10).getBytes(StandardCharsets.UTF_8));
+                transactions.run(writer);
+                writer.send("INCR b\r\n".repeat(10).getBytes(StandardCharsets.UTF_8));
                 for (int i = 0; i < 10; i++) {
-                    assertThat(read(talk)).isEqualTo(":" + counted.incrementAndGet() + "\r\n");
+                    assertThat(read(writer)).isEqualTo(":" + counted.incrementAndGet() + "\r\n");
                 }
             }
         } catch (IOException e) {
@@ -92,15 +92,15 @@ class ClusterFailoverTest {
             AtomicLong counted = new AtomicLong();
             AtomicBoolean done = new AtomicBoolean();
             CompletableFuture<Void> counter =
-                    CompletableFuture.runAsync(() -> count(fleet, counted, done), task -> new Thread(task).start());
+                    CompletableFuture.runAsync(() -> incrementUntilDone(fleet, counted, done), task -> new Thread(task).start());
             subscriber.call("SUBSCRIBE b");
             blocked.send("BLPOP", "{b}jobs", "0");
             until(() -> number(primary, "INFO clients", "blocked_clients:") == 1 && counted.get() > 0);
 
             assertThat(ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK\r\n");
             until(() -> fleet.owner("b").endsWith(":" + replica.port()));
-            long atSwitch = counted.get();
-            until(() -> counted.get() > atSwitch + 100 || counter.isDone());
+            long countAtFailover = counted.get();
+            until(() -> counted.get() > countAtFailover + 100 || counter.isDone());
             done.set(true);
             counter.join();
 
@@ -116,32 +116,32 @@ class ClusterFailoverTest {
     void commandsWaitOrFailWithTheNodeNameAfterACrash(@TempDir Path other) throws Exception {
         try (TestFleet failing = TestFleet.ofCluster(folder, cluster.name(), null);
                 TestFleet waiting = TestFleet.ofCluster(other, cluster.name() + "?wait=60s", null);
-                TestClient hasty = failing.talk();
-                TestClient patient = waiting.talk();
+                TestClient failFastClient = failing.talk();
+                TestClient waitingClient = waiting.talk();
                 TestClient transaction = waiting.talk();
                 TestClient blocked = waiting.talk()) {
-            assertThat(patient.call("INCR b")).isEqualTo(":1\r\n");
+            assertThat(waitingClient.call("INCR b")).isEqualTo(":1\r\n");
             awaitReplica();
             primary.close();
-            until(() -> hasty.call("GET b").startsWith("-NODEDOWN"));
+            until(() -> failFastClient.call("GET b").startsWith("-NODEDOWN"));
 
-            patient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
+            waitingClient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
             until(() -> waiting.router().fleet().statuses().stream()
                     .anyMatch(status ->
                             status.node().id().endsWith(":" + primary.port()) && status.state() != NodeState.UP));
-            patient.send("INCR b\r\nMGET b a\r\nINCR b\r\n".getBytes(StandardCharsets.UTF_8));
+            waitingClient.send("INCR b\r\nMGET b a\r\nINCR b\r\n".getBytes(StandardCharsets.UTF_8));
             TransactionPipeline pipeline = new TransactionPipeline("{b}");
             pipeline.send(transaction);
             transaction.send("MULTI\r\nRPUSH {b}jobs job\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
             blocked.send("BLPOP", "{b}jobs", "0");
 
-            assertThat(read(patient) + read(patient) + read(patient) + read(patient))
+            assertThat(read(waitingClient) + read(waitingClient) + read(waitingClient) + read(waitingClient))
                     .isEqualTo("$1\r\n1\r\n:2\r\n*2\r\n$1\r\n2\r\n$-1\r\n:3\r\n");
             assertThat(pipeline.readErrors(transaction)).isEmpty();
             assertThat(read(transaction) + read(transaction) + read(transaction))
                     .endsWith("*1\r\n:1\r\n");
             assertThat(read(blocked)).endsWith("job\r\n");
-            until(() -> hasty.call("GET b").equals("$1\r\n3\r\n"));
+            until(() -> failFastClient.call("GET b").equals("$1\r\n3\r\n"));
         }
     }
 

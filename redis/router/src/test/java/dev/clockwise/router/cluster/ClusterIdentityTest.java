@@ -7,13 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which clusters with new node ids count as a rebuild of the router's own. */
+/** Tests when a cluster with new node IDs is recognized as a rebuild of the router's cluster. */
 class ClusterIdentityTest {
 
     private final ClusterView own = view("a1", "b2", "c3");
     private final ClusterIdentity identity = new ClusterIdentity();
 
-    /** Each owner is a digit of its id and the last digit of its address. The first one was asked. */
+    /** Builds the first owner's view. An owner such as "a1" has the node ID "aaa..." and the address 10.0.0.1. */
     private static ClusterView view(String... owners) {
         String reply = IntStream.range(0, owners.length)
                 .mapToObj(i -> owners[i].substring(0, 1).repeat(40) + " 10.0.0." + owners[i].charAt(1) + ":1@2 "

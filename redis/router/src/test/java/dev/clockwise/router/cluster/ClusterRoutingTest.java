@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that know nothing of clusters, through the router, while slots move. Each test has its own slot. */
+/** Tests standalone clients against a routed Redis Cluster while slots migrate. Each test uses its own slot. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ClusterRoutingTest {
@@ -155,8 +155,8 @@ class ClusterRoutingTest {
     @Test
     void standaloneTopologyOfClusterNodesSuggestsAClusterUri(@TempDir Path folder) throws IOException {
         try (TestFleet plain = TestFleet.of(folder, List.of(source.port()));
-                TestClient talk = plain.talk()) {
-            assertThat(talk.call("GET k")).startsWith("-NODEDOWN").contains("use cluster://127.0.0.1:" + source.port());
+                TestClient connection = plain.talk()) {
+            assertThat(connection.call("GET k")).startsWith("-NODEDOWN").contains("use cluster://127.0.0.1:" + source.port());
         }
     }
 
@@ -169,7 +169,7 @@ class ClusterRoutingTest {
     }
 
     @Test
-    void aProgramFindsTheClusterBehindADeadSeed() throws Exception {
+    void embeddedRouterSkipsADeadSeed() throws Exception {
         RedisServer gone = RedisServer.start();
         gone.close();
         try (ClusterSource read =
@@ -243,7 +243,10 @@ class ClusterRoutingTest {
         assertThat(number(source, "INFO errorstats", "errorstat_MOVED:count=")).isGreaterThan(before);
     }
 
-    /** A slot that returns before the router has seen it leave may cost a TRYAGAIN. So the writers get past their old calls. */
+    /**
+     * Waits until each writer's in-flight commands have completed. Moving a slot back before the router has seen it
+     * leave could cause a TRYAGAIN.
+     */
     private void awaitWriters(List<CompletableFuture<Void>> writers) throws IOException {
         for (int i = 0; i < 3; i++) {
             long first = length("#list" + i);
@@ -260,13 +263,13 @@ class ClusterRoutingTest {
 
     /** Keeps ten commands in flight. Each reply is the list's length, so it shows the order. */
     private void push(String list, AtomicBoolean done) {
-        try (TestClient talk = fleet.talk()) {
+        try (TestClient connection = fleet.talk()) {
             int sent = 1;
             for (int answered = 1; answered < sent || !done.get(); answered++) {
                 while (sent < answered + 10 && (sent == answered || !done.get())) {
-                    send(talk, "RPUSH " + list + " " + sent++);
+                    send(connection, "RPUSH " + list + " " + sent++);
                 }
-                assertThat(read(talk)).isEqualTo(":" + (answered + 1) + "\r\n");
+                assertThat(read(connection)).isEqualTo(":" + (answered + 1) + "\r\n");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -401,7 +404,9 @@ class ClusterRoutingTest {
         }
     }
 
-    /** A node that a move has just removed answers so, until the router has read the cluster again. */
+    /**
+     * A node that a move has just removed replies with CLUSTERDOWN until the router refreshes its view of the cluster.
+     */
     @Test
     void commandIsRetriedWhenANodeReportsAnUnservedSlot() throws IOException {
         int number = ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8));

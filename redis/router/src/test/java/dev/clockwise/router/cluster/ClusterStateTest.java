@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Names of clusters, and what a router concludes from one view after another. */
+/** Tests cluster URI parsing, and the state that a router derives from successive CLUSTER NODES replies. */
 class ClusterStateTest {
 
     private static final ClusterAddress ADDRESS = ClusterAddress.parse("cluster://seed");
 
-    /** Each line is {@code ID FLAGS PRIMARY EPOCH SLOTS}, where an id is one digit. Node 1 was asked. */
+    /** Builds the view of node 1. Each line is {@code ID FLAGS PRIMARY EPOCH SLOTS}, with single-digit IDs. */
     private static ClusterView view(String... lines) {
         StringBuilder reply = new StringBuilder();
         for (String line : lines) {
@@ -32,7 +32,7 @@ class ClusterStateTest {
         return ClusterView.parse(reply.toString(), new NodeAddress("seed", 6379, false, null, null));
     }
 
-    private static ClusterState calm() {
+    private static ClusterState healthyState() {
         return ClusterState.of(view("1 master - 1 0-99", "2 master - 2 100-16383", "3 slave 2 2"), ADDRESS, null);
     }
 
@@ -41,10 +41,10 @@ class ClusterStateTest {
         assertThat(ClusterState.of(
                                 view("1 master - 1 0-99", "2 master,fail - 2 100-16383", "3 slave 2 2"),
                                 ADDRESS,
-                                calm())
+                                healthyState())
                         .failing())
                 .containsExactly("10.0.0.2:6379");
-        assertThat(ClusterState.of(view("1 master - 1 0-99", "2 master,fail - 2 100-16383"), ADDRESS, calm())
+        assertThat(ClusterState.of(view("1 master - 1 0-99", "2 master,fail - 2 100-16383"), ADDRESS, healthyState())
                         .failing())
                 .isEmpty();
     }
@@ -52,13 +52,13 @@ class ClusterStateTest {
     @Test
     void aReplacedPrimaryIsDistrustedUntilItIsAReplica() {
         ClusterView takeover = view("1 master - 1 0-99", "2 master - 2", "3 master - 3 100-16383");
-        ClusterState later = ClusterState.of(takeover, ADDRESS, ClusterState.of(takeover, ADDRESS, calm()));
+        ClusterState later = ClusterState.of(takeover, ADDRESS, ClusterState.of(takeover, ADDRESS, healthyState()));
         assertThat(later.replaced()).containsExactly("10.0.0.2:6379");
         assertThat(ClusterState.of(view("1 master - 1 0-99", "2 slave 3 3", "3 master - 3 100-16383"), ADDRESS, later)
                         .replaced())
                 .isEmpty();
-        assertThat(later.isNewerThan(calm().view())).isTrue();
-        assertThat(calm().isNewerThan(takeover)).isFalse();
+        assertThat(later.isNewerThan(healthyState().view())).isTrue();
+        assertThat(healthyState().isNewerThan(takeover)).isFalse();
     }
 
     @ParameterizedTest
@@ -71,7 +71,7 @@ class ClusterStateTest {
         "'2 master,fail - 2', 3 master - 3 100-16383, false"
     })
     void aLiveOwnerIsDisputedIfGossipShowsHalfAFailover(String owner, String replica, boolean disputed) {
-        assertThat(calm().disputedOwnerIn(view("1 master - 1 0-99", owner, replica))
+        assertThat(healthyState().disputedOwnerIn(view("1 master - 1 0-99", owner, replica))
                         .isPresent())
                 .isEqualTo(disputed);
     }
@@ -79,13 +79,13 @@ class ClusterStateTest {
     @Test
     void knownReplicaIsKeptWhenGossipListsItAsAnEmptyPrimary() {
         ClusterView stale = view("1 master - 1 0-99", "2 master - 2 100-16383", "3 master - 0");
-        assertThat(ClusterState.withKnownReplicas(calm().view(), stale)).isEqualTo(calm().view());
+        assertThat(ClusterState.withKnownReplicas(healthyState().view(), stale)).isEqualTo(healthyState().view());
     }
 
     @Test
     void disagreementAboutAnOwnerWithoutAddressIsNoTopologyChange() {
         ClusterState one = ClusterState.of(
-                view("1 master - 1 0-99", "2 master,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, calm());
+                view("1 master - 1 0-99", "2 master,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, healthyState());
         ClusterState other = ClusterState.of(
                 view("1 master - 1 0-99", "2 master,fail,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, one);
         assertThat(other.differsFrom(one)).isFalse();
@@ -94,14 +94,14 @@ class ClusterStateTest {
     @Test
     void aDrainedPrimaryIsNotReplaced() {
         ClusterState drained =
-                ClusterState.of(view("1 master - 3 0-16383", "2 master - 2", "3 slave 2 2"), ADDRESS, calm());
+                ClusterState.of(view("1 master - 3 0-16383", "2 master - 2", "3 slave 2 2"), ADDRESS, healthyState());
         assertThat(drained.replaced()).isEmpty();
         assertThat(drained.topology().nodes()).extracting(Node::isActive).containsExactly(true, false);
     }
 
     @Test
     void aRedirectMayNameAHostOrAnAddress() {
-        assertThat(calm().primaries())
+        assertThat(healthyState().primaries())
                 .containsKeys("host-2:6379", "10.0.0.2:6379")
                 .doesNotContainKey("10.0.0.3:6379");
     }

@@ -107,7 +107,7 @@ class PlannedFailoverTest {
         clientsSeeNoErrorDuringPlannedFailovers(server, settings);
     }
 
-    /** Each write counts, so a lost, repeated or reordered one shows in the replies. */
+    /** Starts clients that increment counters, so that a lost, repeated or reordered write shows in the replies. */
     private static void startKeyCommands(FailoverTraffic traffic, String tag, String sha) {
         for (String commands : List.of(
                 "INCR @single",

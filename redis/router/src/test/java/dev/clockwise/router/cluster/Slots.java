@@ -28,8 +28,8 @@ final class Slots {
     }
 
     static String ask(LocalRedis server, String line) throws IOException {
-        try (TestClient talk = new TestClient(server.port())) {
-            return talk.call(line);
+        try (TestClient client = new TestClient(server.port())) {
+            return client.call(line);
         }
     }
 
@@ -49,7 +49,7 @@ final class Slots {
         return ask(server, "CLUSTER MYID").split("\r\n", -1)[1];
     }
 
-    private static void order(LocalRedis server, String line) throws IOException {
+    private static void runOrFail(LocalRedis server, String line) throws IOException {
         assertThat(ask(server, line)).as(line).startsWith("+");
     }
 
@@ -60,13 +60,13 @@ final class Slots {
     Slots open() throws IOException {
         until(() -> number(to, "CLUSTER INFO", "cluster_current_epoch:")
                 >= number(from, "CLUSTER INFO", "cluster_my_epoch:"));
-        order(to, "CLUSTER SETSLOT " + slot + " IMPORTING " + id(from));
-        order(from, "CLUSTER SETSLOT " + slot + " MIGRATING " + id(to));
+        runOrFail(to, "CLUSTER SETSLOT " + slot + " IMPORTING " + id(from));
+        runOrFail(from, "CLUSTER SETSLOT " + slot + " MIGRATING " + id(to));
         return this;
     }
 
     Slots migrate(String name) throws IOException {
-        order(from, "MIGRATE 127.0.0.1 " + to.port() + " " + name + " 0 60000");
+        runOrFail(from, "MIGRATE 127.0.0.1 " + to.port() + " " + name + " 0 60000");
         return this;
     }
 
@@ -76,8 +76,8 @@ final class Slots {
         for (int i = 2; i < lines.size(); i += 2) {
             migrate(lines.get(i));
         }
-        order(to, "CLUSTER SETSLOT " + slot + " NODE " + id(to));
-        order(from, "CLUSTER SETSLOT " + slot + " NODE " + id(to));
+        runOrFail(to, "CLUSTER SETSLOT " + slot + " NODE " + id(to));
+        runOrFail(from, "CLUSTER SETSLOT " + slot + " NODE " + id(to));
     }
 
     void move() throws IOException {

@@ -62,14 +62,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A command belongs to the executor until its reply: it is retried, waits for follow-up work, and keeps its order. */
+/** Tests that the executor retries commands, delays replies for follow-up work, and preserves command order. */
 class CommandExecutorTest {
     @TempDir
     private Path folder = Path.of("");
 
     private RedisServer server;
     private TestClient direct;
-    /** Takes connections, and answers no handshake. */
+    /** Accepts connections but never replies to the handshake. */
     private ServerSocket silent;
 
     @BeforeEach
@@ -90,14 +90,14 @@ class CommandExecutorTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The replies to commands that wait for a silent node when that gets the address of the server. */
+    /** Queues commands for an unresponsive node, points that node at the real server, and returns the replies. */
     private List<String> repliesAfterNewAddress(String... lines) throws Exception {
-        Duration patient = Duration.ofMinutes(1);
+        Duration longTimeout = Duration.ofMinutes(1);
         try (TestFleet fleet = TestFleet.of(
                         folder,
                         List.of(silent.getLocalPort()),
                         options -> new FleetOptions(
-                                options.nodes().withConnectTimeout(patient).withReplyTimeout(patient),
+                                options.nodes().withConnectTimeout(longTimeout).withReplyTimeout(longTimeout),
                                 options.policy(),
                                 options.checks(),
                                 options.events()));
@@ -129,19 +129,19 @@ class CommandExecutorTest {
         assertThat(direct.call("LRANGE k 0 -1")).isEqualTo("*1\r\n$4\r\nlate\r\n");
     }
 
-    /** A router with so little memory that a reply of 300 KB is a backlog. */
+    /** A router whose memory budget is so small that a 300 KB reply triggers backpressure. */
     private static final class SmallFleet extends TestFleet {
         SmallFleet(Path folder, Topology first) throws IOException {
             super(folder, first);
             EventLoops loops = EventLoops.start("small", 1, DescriptorBudget.unlimited(), new MemoryBudget(8 << 20));
             closeLater(loops::close);
-            FleetOptions usual = options(Duration.ofMinutes(1));
-            FleetOptions patient = new FleetOptions(
-                    usual.nodes().withConnectTimeout(Duration.ofMinutes(1)),
-                    usual.policy(),
-                    usual.checks(),
-                    usual.events());
-            RedisRouter router = new RedisRouter(openSource(), loops, patient, STAND_IN_LIFE);
+            FleetOptions defaults = options(Duration.ofMinutes(1));
+            FleetOptions longTimeout = new FleetOptions(
+                    defaults.nodes().withConnectTimeout(Duration.ofMinutes(1)),
+                    defaults.policy(),
+                    defaults.checks(),
+                    defaults.events());
+            RedisRouter router = new RedisRouter(openSource(), loops, longTimeout, STAND_IN_LIFE);
             closeLater(router::close);
             attach(router, 0);
         }
@@ -150,7 +150,7 @@ class CommandExecutorTest {
     @Test
     void heldCommandResumesWhenTheNextReadIsPostponed() throws Exception {
         Node b = TestFleet.node('b', server.port());
-        Replies replies = new Replies();
+        RecordingSink replies = new RecordingSink();
         try (TestFleet fleet = new SmallFleet(folder, Topology.of(TestFleet.node('a', silent.getLocalPort()), b))) {
             Map<String, String> keyOf = new HashMap<>();
             IntStream.range(0, 100).forEach(i -> keyOf.put(fleet.owner("k" + i), "k" + i));
@@ -178,7 +178,7 @@ class CommandExecutorTest {
         }
     }
 
-    /** The places of its arguments are freed while it is in flight, so it cannot be planned again. */
+    /** A command with over 512 arguments frees its argument offsets while in flight, so it cannot be routed again. */
     @ParameterizedTest
     @ValueSource(ints = {512, 513})
     void onlyACommandOfFewArgumentsIsRetried(int arguments) throws Exception {
@@ -187,8 +187,8 @@ class CommandExecutorTest {
                 .startsWith(arguments == 512 ? ":510" : "-NODEDOWN");
     }
 
-    /** Gives the key x follow-up work, and notes for which keys a route is asked. */
-    private static final class FollowedUp implements KeyPolicy {
+    /** Attaches follow-up work to the key x, and records the keys for which a route is requested. */
+    private static final class FollowUpPolicy implements KeyPolicy {
         private final CompletableFuture<String> work = new CompletableFuture<>();
         private final List<String> routed = new CopyOnWriteArrayList<>();
 
@@ -204,7 +204,7 @@ class CommandExecutorTest {
         }
     }
 
-    private static final class Replies implements ReplySink {
+    private static final class RecordingSink implements ReplySink {
         private final List<String> all = new CopyOnWriteArrayList<>();
 
         @Override
@@ -238,8 +238,8 @@ class CommandExecutorTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aReplyWaitsForFollowUpWorkAndOtherKeysNeedNoRoute(boolean succeeds) throws Exception {
-        FollowedUp policy = new FollowedUp();
-        Replies replies = new Replies();
+        FollowUpPolicy policy = new FollowUpPolicy();
+        RecordingSink replies = new RecordingSink();
         try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
             FleetLoop loop = fleet.router().fleet().controlLoop();
             ClientSession session = loop.eventLoop()
@@ -310,7 +310,7 @@ class CommandExecutorTest {
         RetryingBackend(FleetLoop loop, ReplicaReader replicaReader) {
             super(
                     loop,
-                    new RoutePlanner(loop, loop.table(), new FollowedUp(), MultiKeyRule.SAME_NODE),
+                    new RoutePlanner(loop, loop.table(), new FollowUpPolicy(), MultiKeyRule.SAME_NODE),
                     new ScriptRegistry(loop, loop.table(), any -> ScriptPolicy.DEFAULT),
                     replicaReader);
         }
@@ -334,7 +334,7 @@ class CommandExecutorTest {
 
     @Test
     void queuedCommandsResumeWhenTheFirstIsRetriedDuringItsAttempt() throws Exception {
-        Replies replies = new Replies();
+        RecordingSink replies = new RecordingSink();
         try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
             FleetLoop loop = fleet.router().fleet().controlLoop();
             loop.eventLoop().execute(() -> {

@@ -34,7 +34,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
             assertThat(client.call("BLPOP list 0")).contains("element");
         }
         assertThat(count(first, "rejected_connections")).isZero();
-        assertThat(count(first, "total_connections_received")).isLessThan(25); // they are used again
+        assertThat(count(first, "total_connections_received")).isLessThan(25); // connections are reused
     }
 
     @Test
@@ -68,7 +68,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
 
     @Test
     void pooledConnectionCarriesNoStateToTheNextClient() throws Exception {
-        List<TestClient> oneOfEachLoop = List.of(client(), client());
+        List<TestClient> clientPerLoop = List.of(client(), client());
         for (String commands : List.of(
                 "WATCH k",
                 "WATCH k,QUIT",
@@ -90,7 +90,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
                 assertThat(earlier.call(command)).isNotEmpty();
             }
             assertThat(first.call("INCR k")).startsWith(":");
-            for (TestClient next : oneOfEachLoop) {
+            for (TestClient next : clientPerLoop) {
                 assertThat(next.call("WATCH other")).isEqualTo(OK); // borrows a pooled connection
                 assertThat(inTransaction(next, "GET none")).as(commands).isEqualTo("*1\r\n" + NULL);
             }

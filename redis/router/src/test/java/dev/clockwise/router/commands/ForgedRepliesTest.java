@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Redis 7.0 copies line ends from a script into its error. No other command gets the rest of that error. */
+/**
+ * Redis 7.0 copies CRLF from a script into its error reply, so the rest of the error looks like another reply. These
+ * tests check that the router never delivers it as the reply to another command.
+ */
 class ForgedRepliesTest extends OnTwoServers {
 
     private static final String VALUE = "$1\r\nv\r\n";
@@ -23,11 +26,11 @@ class ForgedRepliesTest extends OnTwoServers {
         return client;
     }
 
-    private static String faulty(String rest) {
-        return "#!lua\t\"a\\r\\n" + rest + "\"\nx";
+    private static String scriptInjecting(String injected) {
+        return "#!lua\t\"a\\r\\n" + injected + "\"\nx";
     }
 
-    /** One write, so that all commands are on their way before the first reply. */
+    /** Sends the commands in one write, so that all are in flight before the first reply. */
     private static void pipeline(TestClient client, String... lines) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (String line : lines) {
@@ -42,12 +45,12 @@ class ForgedRepliesTest extends OnTwoServers {
         TestClient client = start();
         assertThat(client.call("HELLO " + version)).contains("proto");
         int count = 0;
-        for (String rest : List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
-            String script = faulty(rest);
+        for (String injected : List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
+            String script = scriptInjecting(injected);
             for (String command : List.of(
                     "EVAL " + script + " 1 k",
                     "EVAL_RO " + script + " 0",
-                    "EVAL error({err='a\\r\\n" + rest + "'}) 1 k",
+                    "EVAL error({err='a\\r\\n" + injected + "'}) 1 k",
                     "SCRIPT LOAD " + script,
                     "FUNCTION LOAD " + script)) {
                 pipeline(client, command, "INCR n", "EVAL return(7) 1 k", "GET k");
@@ -62,9 +65,9 @@ class ForgedRepliesTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"+forged", "garbage", "*2"})
-    void theNextTransactionGetsItsOwnReplies(String rest) throws Exception {
+    void theNextTransactionGetsItsOwnReplies(String injected) throws Exception {
         TestClient client = start();
-        pipeline(client, "MULTI", "EVAL " + faulty(rest) + " 1 k", "EXEC", "MULTI", "GET k", "EXEC");
+        pipeline(client, "MULTI", "EVAL " + scriptInjecting(injected) + " 1 k", "EXEC", "MULTI", "GET k", "EXEC");
         assertThat(reply(client) + reply(client) + reply(client)).startsWith(OK + QUEUED + "*1\r\n-ERR");
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(OK + QUEUED + "*1\r\n" + VALUE);
     }
@@ -73,7 +76,7 @@ class ForgedRepliesTest extends OnTwoServers {
     void aNodeThatRefusesPingRunsScriptsAndForgesNothing() throws Exception {
         TestClient client = start();
         assertThat(first.call("ACL SETUSER default -ping")).isEqualTo(OK);
-        pipeline(client, "EVAL return(7) 1 k", "INCR n", "EVAL " + faulty("-NOPERM\\r\\n+forged") + " 1 k", "GET k");
+        pipeline(client, "EVAL return(7) 1 k", "INCR n", "EVAL " + scriptInjecting("-NOPERM\\r\\n+forged") + " 1 k", "GET k");
         assertThat(reply(client) + reply(client) + reply(client)).startsWith(":7\r\n:1\r\n-ERR");
         assertThat(reply(client)).isEqualTo(VALUE);
     }
@@ -93,10 +96,10 @@ class ForgedRepliesTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"+ping", "-ping"})
-    void aLongForgedErrorKeepsTheSharedConnection(String right) throws Exception {
+    void aLongForgedErrorKeepsTheSharedConnection(String aclRule) throws Exception {
         TestClient client = start();
-        assertThat(first.call("ACL SETUSER default " + right)).isEqualTo(OK);
-        pipeline(client, "EVAL " + faulty("-".repeat(300_000)) + " 1 k", "INCR n");
+        assertThat(first.call("ACL SETUSER default " + aclRule)).isEqualTo(OK);
+        pipeline(client, "EVAL " + scriptInjecting("-".repeat(300_000)) + " 1 k", "INCR n");
         assertThat(reply(client)).startsWith("-");
         assertThat(reply(client)).isEqualTo(":1\r\n");
     }

@@ -13,7 +13,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes get the functions that they lack. Other code under the same name is reported, and never spread. */
+/** Checks that missing function libraries are copied to nodes, and that conflicting ones are logged but not copied. */
 class FunctionsTest extends OnTwoServers {
 
     @BeforeEach
@@ -23,11 +23,11 @@ class FunctionsTest extends OnTwoServers {
     }
 
     /** Loads a library with one function of the same name. */
-    private static void load(TestClient talk, String name, int result) throws IOException {
+    private static void load(TestClient connection, String name, int result) throws IOException {
         String code = "#!lua name=" + name + "\nredis.register_function('" + name + "', function() return " + result
                 + " end)";
-        talk.send("FUNCTION", "LOAD", "REPLACE", code);
-        assertThat(reply(talk)).startsWith("$");
+        connection.send("FUNCTION", "LOAD", "REPLACE", code);
+        assertThat(reply(connection)).startsWith("$");
     }
 
     private static void awaitResult(TestClient server, String function, int result) {

@@ -20,17 +20,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replies of several nodes become one, whatever one of them says. */
+/** Tests how replies from several nodes are merged when one node fails or sends a malformed reply. */
 class JoinedRepliesTest {
 
-    private static final String NO_SUCH_REPLY =
+    private static final String UNEXPECTED_REPLY_ERROR =
             "-ERR unexpected reply from a node: the command may have been executed\r\n";
 
     @TempDir
     private Path folder = Path.of("");
 
-    /** A node that has each key, whose value is the key; it counts what it deletes and lists nothing. */
-    private static @Nullable String good(int connection, List<String> command) {
+    /** Replies as a healthy node. MGET returns each key as its own value, DEL finds every key, and KEYS is empty. */
+    private static @Nullable String healthyReply(int connection, List<String> command) {
         List<String> keys = command.subList(1, command.size());
         return switch (command.get(0).toUpperCase(Locale.ROOT)) {
             case "PING" -> "+PONG\r\n";
@@ -56,15 +56,15 @@ class JoinedRepliesTest {
         return "$" + key.length() + "\r\n" + key + "\r\n";
     }
 
-    /** A node that gives this reply to commands that go to several nodes. */
-    private static ScriptedNode odd(@Nullable String reply) throws Exception {
+    /** Starts a node that answers multi-node commands with the given reply, or not at all if it is null. */
+    private static ScriptedNode faultyNode(@Nullable String reply) throws Exception {
         return new ScriptedNode((connection, command) -> switch (command.get(0).toUpperCase(Locale.ROOT)) {
-            case "PING", "CLIENT", "GET", "GETRANGE", "INFO", "HELLO", "COMMAND" -> good(connection, command);
-            default -> command.contains(ReservedKeys.REPLICATION) ? good(connection, command) : reply;
+            case "PING", "CLIENT", "GET", "GETRANGE", "INFO", "HELLO", "COMMAND" -> healthyReply(connection, command);
+            default -> command.contains(ReservedKeys.REPLICATION) ? healthyReply(connection, command) : reply;
         });
     }
 
-    private static boolean isOfFirst(TestFleet fleet, String key) {
+    private static boolean isOnFirstNode(TestFleet fleet, String key) {
         return fleet.router().fleet().table().placement().owner(key).id().equals("a");
     }
 
@@ -72,17 +72,17 @@ class JoinedRepliesTest {
         return IntStream.range(0, count).mapToObj(i -> "key" + i).toList();
     }
 
-    private static String ask(TestClient client, String command, List<String> keys) throws Exception {
+    private static String call(TestClient client, String command, List<String> keys) throws Exception {
         List<byte[]> words = new ArrayList<>();
         words.add(command.getBytes(StandardCharsets.US_ASCII));
         keys.forEach(key -> words.add(key.getBytes(StandardCharsets.US_ASCII)));
         return new String(client.call(words.toArray(new byte[0][])), StandardCharsets.ISO_8859_1);
     }
 
-    /** The values in the order of the keys, with an error for each of the first node. */
-    private static String expected(TestFleet fleet, List<String> keys, String error) {
+    /** Returns the expected MGET reply, with the error in place of each value from the first node. */
+    private static String expectedMgetReply(TestFleet fleet, List<String> keys, String error) {
         StringBuilder reply = new StringBuilder("*" + keys.size() + "\r\n");
-        keys.forEach(key -> reply.append(isOfFirst(fleet, key) ? error : value(key)));
+        keys.forEach(key -> reply.append(isOnFirstNode(fleet, key) ? error : value(key)));
         return reply.toString();
     }
 
@@ -92,12 +92,12 @@ class JoinedRepliesTest {
             })
     void malformedReplyOfOneNodeKeepsOtherValuesInOrder(String reply) throws Exception {
         String bytes = reply.replace("|", "\r\n") + (reply.endsWith("|") ? ":1\r\n".repeat(1001) : "\r\n");
-        try (ScriptedNode odd = odd(bytes);
-                ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
-                TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
+        try (ScriptedNode faulty = faultyNode(bytes);
+                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
                 TestClient client = fleet.talk()) {
             List<String> keys = keys(1000);
-            assertThat(ask(client, "MGET", keys)).isEqualTo(expected(fleet, keys, NO_SUCH_REPLY));
+            assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, UNEXPECTED_REPLY_ERROR));
             assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
         }
     }
@@ -105,16 +105,16 @@ class JoinedRepliesTest {
     @ParameterizedTest
     @ValueSource(strings = {"+OK", "$1|1", "*1|:1", "$-1", "#t"})
     void nonIntegerReplyIsNotSummed(String reply) throws Exception {
-        try (ScriptedNode odd = odd(reply.replace("|", "\r\n") + "\r\n");
-                ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
-                TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
+        try (ScriptedNode faulty = faultyNode(reply.replace("|", "\r\n") + "\r\n");
+                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
                 TestClient client = fleet.talk()) {
             for (String command : List.of("DEL", "UNLINK", "EXISTS", "TOUCH")) {
-                assertThat(ask(client, command, keys(100))).as(command).isEqualTo(NO_SUCH_REPLY);
+                assertThat(call(client, command, keys(100))).as(command).isEqualTo(UNEXPECTED_REPLY_ERROR);
             }
-            assertThat(client.call("DBSIZE")).isEqualTo(NO_SUCH_REPLY);
+            assertThat(client.call("DBSIZE")).isEqualTo(UNEXPECTED_REPLY_ERROR);
             if (!reply.startsWith("*")) {
-                assertThat(client.call("KEYS *")).isEqualTo(NO_SUCH_REPLY);
+                assertThat(client.call("KEYS *")).isEqualTo(UNEXPECTED_REPLY_ERROR);
             }
             assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
         }
@@ -122,17 +122,17 @@ class JoinedRepliesTest {
 
     @Test
     void nodeErrorFailsItsKeysOrTheWholeCommand() throws Exception {
-        try (ScriptedNode odd = odd("-LOADING soon\r\n");
-                ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
-                TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
+        try (ScriptedNode faulty = faultyNode("-LOADING soon\r\n");
+                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
                 TestClient client = fleet.talk()) {
             List<String> keys = keys(10_000);
-            assertThat(ask(client, "MGET", keys)).isEqualTo(expected(fleet, keys, "-LOADING soon\r\n"));
+            assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, "-LOADING soon\r\n"));
             for (String command : List.of("EXISTS", "TOUCH")) {
-                assertThat(ask(client, command, keys)).as(command).isEqualTo("-LOADING soon\r\n");
+                assertThat(call(client, command, keys)).as(command).isEqualTo("-LOADING soon\r\n");
             }
             for (String command : List.of("DEL", "UNLINK", "MSET")) {
-                assertThat(ask(client, command, keys))
+                assertThat(call(client, command, keys))
                         .as(command)
                         .isEqualTo("-LOADING soon; 1 of 2 nodes succeeded\r\n");
             }
@@ -142,38 +142,40 @@ class JoinedRepliesTest {
 
     @Test
     void onlyKeysOfAnUnresponsiveNodeGetErrors() throws Exception {
-        try (ScriptedNode silent = odd(null);
-                ScriptedNode other = new ScriptedNode(JoinedRepliesTest::good);
-                TestFleet fleet = TestFleet.of(folder, List.of(silent.port(), other.port()), Duration.ofMillis(300));
+        try (ScriptedNode silent = faultyNode(null);
+                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(silent.port(), healthy.port()), Duration.ofMillis(300));
                 TestClient client = fleet.talk()) {
             List<String> keys = keys(10_000);
-            String reply = ask(client, "MGET", keys);
+            String reply = call(client, "MGET", keys);
             String error = reply.substring(reply.indexOf('-'), reply.indexOf("\r\n", reply.indexOf('-')) + 2);
             assertThat(error).startsWith("-OUTCOMEUNKNOWN node \"a\"");
-            assertThat(reply).isEqualTo(expected(fleet, keys, error));
+            assertThat(reply).isEqualTo(expectedMgetReply(fleet, keys, error));
         }
     }
 
-    /** While a node is down what changes something is done elsewhere, and says so; what only asks says what failed. */
+    /**
+     * While a node is down, writes still run on the other node and report partial success. Reads only report the error.
+     */
     @Test
     void partialFailureReportsHowManyNodesSucceeded() throws Exception {
-        RedisServer gone = RedisServer.start();
-        gone.close();
-        try (RedisServer there = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(gone.port(), there.port()));
+        RedisServer stopped = RedisServer.start();
+        stopped.close();
+        try (RedisServer running = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(stopped.port(), running.port()));
                 TestClient client = fleet.talk()) {
             List<String> keys = keys(10);
-            String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + gone.port() + " is down (";
-            String half = "; 1 of 2 nodes succeeded\r\n";
-            assertThat(ask(client, "MSET", keys(20))).startsWith(down).endsWith(half);
+            String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + stopped.port() + " is down (";
+            String partialSuccess = "; 1 of 2 nodes succeeded\r\n";
+            assertThat(call(client, "MSET", keys(20))).startsWith(down).endsWith(partialSuccess);
             for (String command : List.of("DEL", "UNLINK")) {
-                assertThat(ask(client, command, keys)).startsWith(down).endsWith(half);
+                assertThat(call(client, command, keys)).startsWith(down).endsWith(partialSuccess);
             }
-            assertThat(client.call("FLUSHALL")).startsWith(down).endsWith(half);
+            assertThat(client.call("FLUSHALL")).startsWith(down).endsWith(partialSuccess);
             for (String command : List.of("DBSIZE", "KEYS *")) {
                 assertThat(client.call(command)).startsWith(down).endsWith(": nothing was sent\r\n");
             }
-            assertThat(ask(client, "EXISTS", keys)).startsWith(down).endsWith(": nothing was sent\r\n");
+            assertThat(call(client, "EXISTS", keys)).startsWith(down).endsWith(": nothing was sent\r\n");
             assertThat(client.call("INFO"))
                     .contains("clockwise_nodes:2\r\nclockwise_nodes_down:1\r\n")
                     .contains("# Server");

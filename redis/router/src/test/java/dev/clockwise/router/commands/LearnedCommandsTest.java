@@ -13,16 +13,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the router learns of its nodes' own commands. */
+/** Tests how the router discovers additional commands from the COMMAND replies of its nodes. */
 class LearnedCommandsTest {
 
     @TempDir
     private Path folder = Path.of("");
 
-    private static String asks(TestClient client, String line, String expectedStart) throws IOException {
-        long end = System.nanoTime() + 20_000_000_000L;
+    private static String awaitReply(TestClient client, String line, String expectedStart) throws IOException {
+        long deadline = System.nanoTime() + 20_000_000_000L;
         String reply = client.call(line);
-        while (!reply.startsWith(expectedStart) && System.nanoTime() < end) {
+        while (!reply.startsWith(expectedStart) && System.nanoTime() < deadline) {
             reply = client.call(line);
         }
         assertThat(reply).as(line).startsWith(expectedStart);
@@ -47,13 +47,13 @@ class LearnedCommandsTest {
                 TaughtNode b = new TaughtNode("-NOPERM this user has no permissions\r\n");
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
                 TestClient client = fleet.talk()) {
-            String ofA = keyOf(fleet, "a");
-            String ofB = keyOf(fleet, "b");
-            asks(client, "FOO.SET " + ofA + " value", "+FOO");
-            asks(client, "foo.set " + ofB + " value", "+FOO");
-            assertThat(a.came()).containsOnly("foo.set " + ofA);
-            assertThat(b.came()).containsOnly("foo.set " + ofB);
-            assertThat(client.call("FOO.SET " + ofA))
+            String keyOnA = keyOf(fleet, "a");
+            String keyOnB = keyOf(fleet, "b");
+            awaitReply(client, "FOO.SET " + keyOnA + " value", "+FOO");
+            awaitReply(client, "foo.set " + keyOnB + " value", "+FOO");
+            assertThat(a.came()).containsOnly("foo.set " + keyOnA);
+            assertThat(b.came()).containsOnly("foo.set " + keyOnB);
+            assertThat(client.call("FOO.SET " + keyOnA))
                     .isEqualTo("-ERR wrong number of arguments for 'foo.set' command\r\n");
             assertThat(client.call("FOO.NONE k")).startsWith("-ERR unknown command 'FOO.NONE'");
             assertThat(a.questions()).isEqualTo(1);
@@ -62,30 +62,30 @@ class LearnedCommandsTest {
 
     @Test
     void aNewerNodeMayTakeMoreArgumentsButNoMoreKeys() throws Exception {
-        String told = command("zrank", -3, "readonly", 1, 1)
+        String commandSpecs = command("zrank", -3, "readonly", 1, 1)
                 + command("strlen", -2, "readonly", 1, -1)
                 + command("foo.set", 3, "write", 1, 1);
-        try (TaughtNode a = new TaughtNode("*3\r\n" + told);
+        try (TaughtNode a = new TaughtNode("*3\r\n" + commandSpecs);
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
                 TestClient client = fleet.talk()) {
-            asks(client, "FOO.SET k value", "+FOO");
+            awaitReply(client, "FOO.SET k value", "+FOO");
             assertThat(client.call("ZRANK k member WITHSCORE")).doesNotStartWith("-");
             assertThat(client.call("ZRANK k")).startsWith("-ERR wrong number of arguments");
             assertThat(client.call("STRLEN k other")).startsWith("-ERR wrong number of arguments");
         }
     }
 
-    /** Redis 6.2 lists these two words among its commands. */
+    /** Redis 6.2 lists {@code post} and {@code host:} in its COMMAND reply. */
     @Test
     void httpKeywordsAreNeverAddedAsCommands() throws Exception {
-        String told = command("post", -1, "readonly", 0, 0)
+        String commandSpecs = command("post", -1, "readonly", 0, 0)
                 + command("host:", -1, "readonly", 0, 0)
                 + command("foo.set", 3, "write", 1, 1);
-        try (TaughtNode a = new TaughtNode("*3\r\n" + told);
+        try (TaughtNode a = new TaughtNode("*3\r\n" + commandSpecs);
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port()))) {
             for (String line : List.of("POST / HTTP/1.1", "Host: x")) {
                 try (TestClient browser = fleet.talk()) {
-                    asks(browser, "FOO.SET k value", "+FOO");
+                    awaitReply(browser, "FOO.SET k value", "+FOO");
                     assertThat(browser.call(line)).startsWith("-ERR this is a Redis port, not an HTTP port");
                     assertThat(browser.isClosed()).isTrue();
                 }
@@ -99,7 +99,7 @@ class LearnedCommandsTest {
                 TaughtNode b = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 2, 2));
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
                 TestClient client = fleet.talk()) {
-            assertThat(asks(client, "FOO.SET k value", "-ERR command 'foo.set' is refused: nodes '"))
+            assertThat(awaitReply(client, "FOO.SET k value", "-ERR command 'foo.set' is refused: nodes '"))
                     .endsWith("disagree about where its keys are\r\n");
         }
     }
@@ -113,7 +113,7 @@ class LearnedCommandsTest {
                 TestClient client = fleet.talk()) {
             assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
             fleet.change(fleet.topology().plus(TestFleet.node('b', b.port())));
-            asks(client, "FOO.SET k value", "+FOO");
+            awaitReply(client, "FOO.SET k value", "+FOO");
             assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
             await().untilAsserted(() -> assertThat(a.questions()).isEqualTo(1));
             assertThat(b.questions()).isEqualTo(1);
@@ -128,7 +128,7 @@ class LearnedCommandsTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port(), c.port()));
                 TestClient client = fleet.talk()) {
             for (String node : List.of("a", "b", "c")) {
-                asks(client, "FOO.SET " + keyOf(fleet, node) + " value", "+FOO");
+                awaitReply(client, "FOO.SET " + keyOf(fleet, node) + " value", "+FOO");
                 assertThat(client.call("GET " + keyOf(fleet, node))).isEqualTo("$-1\r\n");
             }
         }
@@ -141,10 +141,10 @@ class LearnedCommandsTest {
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
                 TestClient client = fleet.talk()) {
             b.restart("8.10.0", "*0\r\n");
-            asks(client, "FOO.OLD k", "+FOO");
+            awaitReply(client, "FOO.OLD k", "+FOO");
             assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
             a.restart("8.8.0", "*1\r\n" + command("foo.set", 3, "write", 1, 1));
-            asks(client, "FOO.SET k value", "+FOO");
+            awaitReply(client, "FOO.SET k value", "+FOO");
             await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("8.8.0"));
         }
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A pipeline has the effect that it has at Redis, also when it ends early, resets or loses its node. */
+/** Checks that pipelines behave as on Redis when the client disconnects early, sends RESET, or a node fails. */
 class PipelineOrderTest {
     @TempDir
     private Path folder = Path.of("");
@@ -30,8 +30,8 @@ class PipelineOrderTest {
         return commands.replace(";", "\r\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Does what {@code printf … | nc -N} does. */
-    private static String sendAndEnd(int port, String commands) throws IOException {
+    /** Sends the commands, half-closes the socket like {@code nc -N}, and returns all replies. */
+    private static String sendAndHalfClose(int port, String commands) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(30_000);
             socket.getOutputStream().write(lines(commands));
@@ -41,8 +41,8 @@ class PipelineOrderTest {
     }
 
     @Test
-    void aHalfClosedClientGetsWhatRedisGives() throws Exception {
-        try (RedisServer alone = RedisServer.start();
+    void halfClosedClientGetsTheSameRepliesAsFromRedis() throws Exception {
+        try (RedisServer reference = RedisServer.start();
                 TestFleet fleet = TestFleet.ofServers(folder, 2)) {
             for (String commands : List.of(
                     "INCR n;".repeat(1000),
@@ -54,16 +54,16 @@ class PipelineOrderTest {
                     "INCR n;BLPOP q 0;INCR n;",
                     "RPUSH q b;LLEN q;GET n;",
                     "SUBSCRIBE news;")) {
-                assertThat(sendAndEnd(fleet.port(), commands))
+                assertThat(sendAndHalfClose(fleet.port(), commands))
                         .as("%.40s", commands)
-                        .isEqualTo(sendAndEnd(alone.port(), commands));
+                        .isEqualTo(sendAndHalfClose(reference.port(), commands));
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"RESET", "HELLO 2"})
-    void aWriteDoesNotOvertakeAcrossAChangeOfTheConnection(String change) throws Exception {
+    void writesStayInOrderAcrossAProtocolSwitch(String change) throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1);
                 TestClient client = fleet.talk()) {
             for (int round = 0; round < 50; round++) {
@@ -80,18 +80,18 @@ class PipelineOrderTest {
     @ValueSource(strings = {"LRANGE q 0 -1", "KEYS q", "SCAN 0", "DBSIZE"})
     void aReadIsNotSentAgainAfterALaterWriteOfItsClient(String read) throws Exception {
         try (RedisServer server = RedisServer.start();
-                FaultProxy line = FaultProxy.start(server.port());
-                TestFleet fleet = TestFleet.of(folder, List.of(line.port()), Duration.ofSeconds(30));
+                FaultProxy proxy = FaultProxy.start(server.port());
+                TestFleet fleet = TestFleet.of(folder, List.of(proxy.port()), Duration.ofSeconds(30));
                 TestClient direct = server.connect();
                 TestClient client = fleet.talk()) {
             assertThat(client.call("RPUSH q a")).isEqualTo(":1\r\n");
-            line.setFault(NetworkFault.DROP_REPLIES);
+            proxy.setFault(NetworkFault.DROP_REPLIES);
             client.send(lines(read + ";DEL q;LLEN q;"));
             await().untilAsserted(
                             () -> assertThat(direct.call("INFO commandstats")).contains("cmdstat_llen"));
             server.signal("STOP");
-            line.setFault(NetworkFault.NONE);
-            line.resetAll();
+            proxy.setFault(NetworkFault.NONE);
+            proxy.resetAll();
             server.signal("CONT");
 
             assertThat(client.read()).asString(StandardCharsets.US_ASCII).startsWith("-OUTCOMEUNKNOWN");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients see who send commands to three nodes through the router. */
+/** Tests client-visible command behavior through a router with three nodes. */
 @Tag("every-redis")
 class RoutedCommandsTest {
 
@@ -58,7 +58,7 @@ class RoutedCommandsTest {
         return fleet.router().fleet().table().placement().owner(key).id();
     }
 
-    /** A key that a node owns. */
+    /** Returns a key that the node owns. */
     private String keyOf(String node) {
         for (int i = 0; ; i++) {
             if (owner("k" + i).equals(node)) {
@@ -105,7 +105,7 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void keysOfOneCommandThatAreAtOneNodeByChanceAreRefusedToo() throws IOException {
+    void keysThatShareANodeOnlyByChanceAreRejected() throws IOException {
         String key = keyOf("a");
         String other = null;
         for (int i = 0; other == null; i++) {
@@ -121,7 +121,7 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void repliesComeInTheOrderOfRequestsHoweverManyAreSent() throws IOException {
+    void longPipelineGetsRepliesInRequestOrder() throws IOException {
         int count = 10_000;
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (int i = 0; i < count; i++) {
@@ -150,7 +150,7 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void aTransactionHasTheNodeOfItsFirstKey() throws IOException {
+    void transactionIsPinnedToTheNodeOfItsFirstKey() throws IOException {
         assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
         assertThat(client.call("PING")).isEqualTo("+QUEUED\r\n");
         assertThat(client.call("SET {t}a 1")).isEqualTo("+QUEUED\r\n");
@@ -164,7 +164,7 @@ class RoutedCommandsTest {
         assertThat(client.call("EXISTS " + keyOf("a"))).isEqualTo(":0\r\n");
     }
 
-    /** EXEC comes before the first reply of the node. */
+    /** The commands are pipelined, so EXEC arrives before the node's first reply. */
     @Test
     void queuedCommandsGetRepliesEvenIfExecIsRejected() throws IOException {
         String key = keyOf("a");
@@ -214,7 +214,7 @@ class RoutedCommandsTest {
         assertThat(client.call("EXEC")).isEqualTo("*-1\r\n");
     }
 
-    /** A page in a browser can send that to a port of this machine. */
+    /** Guards against cross-protocol attacks, in which a web page sends an HTTP request to a local port. */
     @Test
     void httpRequestClosesTheConnection() throws IOException {
         for (String line : List.of("POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: x\r\n")) {
@@ -238,18 +238,18 @@ class RoutedCommandsTest {
         assertThat(client.isClosed()).isTrue();
     }
 
-    /** A line of CLIENT LIST could be made up otherwise. */
+    /** Spaces or newlines in a name would let a client forge CLIENT LIST entries. */
     @Test
     void invalidClientNamesAreRejectedBySetnameAndHello() throws IOException {
-        String no = "-ERR Client names cannot contain spaces, newlines or special characters.\r\n";
+        String expectedError = "-ERR Client names cannot contain spaces, newlines or special characters.\r\n";
         for (String name : List.of("a b", "a\nid=1 addr=x", "ü")) {
             byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
             byte[][] hello = TestClient.splitArguments("HELLO 2 SETNAME x");
             hello[3] = bytes;
-            assertThat(text(client.call(hello))).isEqualTo(no);
+            assertThat(text(client.call(hello))).isEqualTo(expectedError);
             byte[][] named = TestClient.splitArguments("CLIENT SETNAME x");
             named[2] = bytes;
-            assertThat(text(client.call(named))).isEqualTo(no);
+            assertThat(text(client.call(named))).isEqualTo(expectedError);
         }
         assertThat(client.call("CLIENT GETNAME")).isEqualTo("$-1\r\n");
     }
@@ -288,7 +288,7 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void aNodeThatIsGoneFailsItsKeysAloneAndServesAgainWhenItIsBack() throws Exception {
+    void nodeOutageFailsOnlyItsKeysUntilItRestarts() throws Exception {
         String a = keyOf("a");
         String b = keyOf("b");
         client.call("MSET " + a + " 1 " + b + " 2");
@@ -301,10 +301,10 @@ class RoutedCommandsTest {
         assertThat(client.call("GET " + b)).isEqualTo("$1\r\n2\r\n");
         nodes.set(0, RedisServer.start(port));
         String reply;
-        long end = System.nanoTime() + 20_000_000_000L;
+        long deadline = System.nanoTime() + 20_000_000_000L;
         do {
             reply = client.call("SET " + a + " again");
-        } while (reply.startsWith("-") && System.nanoTime() < end);
+        } while (reply.startsWith("-") && System.nanoTime() < deadline);
         assertThat(reply).isEqualTo("+OK\r\n");
         assertThat(client.call("GET " + a)).isEqualTo("$5\r\nagain\r\n");
     }
@@ -346,28 +346,27 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void inlineCommandsWithoutACommandAreUnknown() throws IOException {
+    void inlineCommandsRunAndUnknownOnesAreRejected() throws IOException {
         client.send("SET inline 1\r\nnothing x\r\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(text(client.read())).isEqualTo("+OK\r\n");
         assertThat(text(client.read())).isEqualTo("-ERR unknown command 'nothing', with args beginning with: 'x' \r\n");
     }
 
-    /** It takes connections and commands, and says nothing. */
     @Test
     void commandsTimeOutOnAnUnresponsiveNode() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                TestFleet alone = TestFleet.of(
+                TestFleet silentFleet = TestFleet.of(
                         Files.createDirectory(folder.resolve("silent")),
                         List.of(silent.getLocalPort()),
                         Duration.ofMillis(300));
-                TestClient talk = alone.talk()) {
+                TestClient connection = silentFleet.talk()) {
             String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + silent.getLocalPort();
-            assertThat(talk.call("GET k")).startsWith(down);
-            assertThat(talk.call("BLPOP k 0")).startsWith(down);
-            assertThat(talk.call("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(talk.call("GET k")).isEqualTo("+QUEUED\r\n");
-            assertThat(talk.call("EXEC")).startsWith("-EXECABORT ").contains(down.substring(1));
-            assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
+            assertThat(connection.call("GET k")).startsWith(down);
+            assertThat(connection.call("BLPOP k 0")).startsWith(down);
+            assertThat(connection.call("MULTI")).isEqualTo("+OK\r\n");
+            assertThat(connection.call("GET k")).isEqualTo("+QUEUED\r\n");
+            assertThat(connection.call("EXEC")).startsWith("-EXECABORT ").contains(down.substring(1));
+            assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 }

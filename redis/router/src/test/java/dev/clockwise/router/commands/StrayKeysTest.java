@@ -35,7 +35,7 @@ class StrayKeysTest extends OnTwoServers {
         assertThat(server.call(command.toString())).isEqualTo(OK);
     }
 
-    /** Writes a key at each node. Each has a stray twin at the other node. */
+    /** Writes one key to each node. The other node already has a stray key with the same name. */
     private List<String> write(TestClient client) throws IOException {
         List<String> keys = List.of(keyOf("a") + 7, keyOf("b") + 7);
         for (String key : keys) {

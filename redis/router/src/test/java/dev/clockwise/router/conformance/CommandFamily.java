@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * Commands that belong together, as forms with places for what is drawn: K is a key of the family, V a value, I a whole
- * number, N a small one, F a number with decimals, X a field or member, T a time to live, A a time to come.
- * Left out is what the router answers in its own way, what has no order, and what reports the time.
+ * Groups of related command templates for randomized tests. The placeholders are K (key), V (value), I (integer), N
+ * (small integer), F (floating-point number), X (field or member), T (TTL) and A (future timestamp). Commands with
+ * router-specific, unordered or time-dependent replies are excluded.
  */
 enum CommandFamily {
     KEYS(
@@ -342,18 +342,18 @@ enum CommandFamily {
     };
     private static final String[] FIELDS = {"f", "g", "h", "1", "2", "10", "", "f\u0000\r\n", "\u00fe", "fg"};
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of cannot be changed; the checker knows annotations only
-    private final List<String> forms;
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable, but the checker only recognizes annotations
+    private final List<String> templates;
 
-    CommandFamily(String... forms) {
-        this.forms = List.of(forms);
+    CommandFamily(String... templates) {
+        this.templates = List.of(templates);
     }
 
-    /** A command with what is drawn; now and then with a word too many or too few. */
+    /** Returns a random template with its placeholders filled in, occasionally with an extra or a missing argument. */
     String line(SplittableRandom random) {
         List<String> words = new ArrayList<>();
-        for (String word : forms.get(random.nextInt(forms.size())).split(" ", -1)) {
-            words.add(drawn(word, random));
+        for (String word : templates.get(random.nextInt(templates.size())).split(" ", -1)) {
+            words.add(expand(word, random));
         }
         if (random.nextInt(40) == 0 && words.size() > 1) {
             words.remove(words.size() - 1);
@@ -363,29 +363,29 @@ enum CommandFamily {
         return String.join(" ", words);
     }
 
-    private static String drawn(String word, SplittableRandom random) {
+    private static String expand(String word, SplittableRandom random) {
         if (word.length() == 2 && (word.charAt(0) == '(' || word.charAt(0) == '[') && word.charAt(1) < 'Z') {
-            return word.charAt(0) + drawn(word.substring(1), random);
+            return word.charAt(0) + expand(word.substring(1), random);
         }
         return switch (word) {
-            case "K" -> key(random);
-            case "V" -> one(VALUES, random);
-            case "I" -> one(INTEGERS, random);
+            case "K" -> randomKey(random);
+            case "V" -> pick(VALUES, random);
+            case "I" -> pick(INTEGERS, random);
             case "N" -> Integer.toString(random.nextInt(20));
-            case "F" -> one(DECIMALS, random);
-            case "X" -> one(FIELDS, random);
+            case "F" -> pick(DECIMALS, random);
+            case "X" -> pick(FIELDS, random);
             case "T" -> Integer.toString(1000 + random.nextInt(1 << 20));
             case "A" -> Long.toString(4_000_000_000_000L + 1_000_000L * random.nextInt(1 << 20));
             default -> random.nextInt(8) == 0 ? word.toUpperCase(Locale.ROOT) : word;
         };
     }
 
-    private static String key(SplittableRandom random) {
+    private static String randomKey(SplittableRandom random) {
         int number = random.nextInt(5);
         return number == 4 ? "k\u0000\r\n\u00ff" : "k" + number;
     }
 
-    private static String one(String[] all, SplittableRandom random) {
-        return all[random.nextInt(all.length)];
+    private static String pick(String[] choices, SplittableRandom random) {
+        return choices[random.nextInt(choices.length)];
     }
 }

@@ -18,7 +18,7 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
 
     private static final int COMMANDS = 60;
 
-    /** Redis 6.2 has no sharded channels, and 7.0 reworded the errors that the router gives to the other lines. */
+    /** Commands that are skipped on Redis 6.2, which lacks sharded channels and words some errors differently. */
     private static final Pattern SINCE_7 =
             Pattern.compile("SSUBSCRIBE|SUNSUBSCRIBE|spublish|CLIENT ID x|NONE x|GET none|EXISTS none");
 
@@ -79,12 +79,12 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
     }
 
     void compare(List<String> lines, int version) {
-        try (TestClient directly = new TestClient(redis.port());
+        try (TestClient direct = new TestClient(redis.port());
                 TestClient routed = fleet.talk();
                 TestClient publisher = new TestClient(redis.port());
                 TestClient routedPublisher = fleet.talk()) {
             assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":0\r\n");
-            directly.call("HELLO " + version);
+            direct.call("HELLO " + version);
             routed.call("HELLO " + version);
             for (String line : lines) {
                 boolean publishes = line.startsWith("publish") || line.startsWith("spublish");
@@ -92,16 +92,16 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
                     assertThat(routedPublisher.call(line)).as(line).isEqualTo(publisher.call(line));
                     afterPublish.run();
                 } else {
-                    directly.send(TestClient.request(TestClient.splitArguments(line)));
+                    direct.send(TestClient.request(TestClient.splitArguments(line)));
                     routed.send(TestClient.request(TestClient.splitArguments(line)));
                 }
-                compareFrames(line, directly, routed);
+                compareFrames(line, direct, routed);
                 if (line.equals("RESET")) {
-                    directly.call("HELLO " + version);
+                    direct.call("HELLO " + version);
                     routed.call("HELLO " + version);
                 }
             }
-            for (TestClient each : List.of(directly, routed)) {
+            for (TestClient each : List.of(direct, routed)) {
                 each.call("RESET");
             }
         } catch (IOException e) {
@@ -109,27 +109,29 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
         }
     }
 
-    /** All that Redis sends for a line, which ends before the answer to a PING, comes through the router too. */
-    private static void compareFrames(String line, TestClient directly, TestClient routed) throws IOException {
-        byte[] fence = TestClient.request(TestClient.splitArguments("PING fence"));
-        directly.send(fence);
+    /** Asserts that the router sends the same frames as Redis for a command. A PING marks the end of the frames. */
+    private static void compareFrames(String line, TestClient direct, TestClient routed) throws IOException {
+        byte[] endMarker = TestClient.request(TestClient.splitArguments("PING fence"));
+        direct.send(endMarker);
         List<String> expected = new ArrayList<>();
-        String frame = text(directly.read());
-        for (; !frame.contains("fence"); frame = text(directly.read())) {
+        String frame = text(direct.read());
+        for (; !frame.contains("fence"); frame = text(direct.read())) {
             expected.add(frame);
         }
         List<String> actual = new ArrayList<>();
         for (int i = 0; i < expected.size(); i++) {
             actual.add(text(routed.read()));
         }
-        routed.send(fence);
-        String fenced = text(routed.read());
-        assertThat(ordered(line, actual)).as(line).isEqualTo(ordered(line, expected));
-        assertThat(fenced).as(line).isEqualTo(frame);
+        routed.send(endMarker);
+        String markerReply = text(routed.read());
+        assertThat(normalizeOrder(line, actual)).as(line).isEqualTo(normalizeOrder(line, expected));
+        assertThat(markerReply).as(line).isEqualTo(frame);
     }
 
-    /** Redis promises no order of the patterns that one message has, and of what is left at once. */
-    private static List<String> ordered(String line, List<String> frames) {
+    /**
+     * Sorts frames whose order Redis does not guarantee: pattern matches of one message, and unsubscribe-all replies.
+     */
+    private static List<String> normalizeOrder(String line, List<String> frames) {
         if (line.startsWith("publish")) {
             return frames.stream().sorted().toList();
         }

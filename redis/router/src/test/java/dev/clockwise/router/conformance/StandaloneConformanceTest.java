@@ -11,7 +11,7 @@ class StandaloneConformanceTest extends CommandConformance {
         return closeAfterAll(TestFleet.ofServers(folder, 4));
     }
 
-    /** CI has time for four sequences. {@code -Dclockwise.cases=N} runs 12 times N. */
+    /** Runs 4 sequences by default to keep CI fast, and 12 * N with {@code -Dclockwise.cases=N}. */
     @Override
     int cases() {
         return Integer.getInteger("clockwise.cases") == null ? 4 : 12;

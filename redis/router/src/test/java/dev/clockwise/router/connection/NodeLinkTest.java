@@ -13,11 +13,11 @@ import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
-/** How a channel to a node ends, and what is said of it. */
+/** Tests the disconnect reason that is reported when a node connection fails. */
 class NodeLinkTest {
 
-    private static final class Losses implements NodeLink.Listener {
-        private final List<String> why = new ArrayList<>();
+    private static final class DisconnectRecorder implements NodeLink.Listener {
+        private final List<String> reasons = new ArrayList<>();
 
         @Override
         public void onConnected(NodeLink link) {}
@@ -37,33 +37,33 @@ class NodeLinkTest {
 
         @Override
         public void onLost(NodeLink link, DisconnectReason reason) {
-            why.add(reason.text());
+            reasons.add(reason.text());
         }
     }
 
-    /** A node that requires a certificate says so after the handshake, in TLS 1.3: that is no fault of the router. */
+    /** In TLS 1.3, a server reports a missing client certificate only after the client has finished the handshake. */
     @Test
     void tlsFailureAfterTheHandshakeIsReportedAsTheDisconnectReason() {
         for (Throwable thrown : new Throwable[] {
             new DecoderException(new SSLHandshakeException("Received fatal alert: certificate_required")),
             new SSLHandshakeException("Received fatal alert: certificate_required")
         }) {
-            Losses losses = new Losses();
+            DisconnectRecorder recorder = new DisconnectRecorder();
             EmbeddedChannel channel = new EmbeddedChannel();
             NodeLink link = new NodeLink(
-                    losses,
+                    recorder,
                     new WriteBatcher(channel.eventLoop()),
                     RedisProtocol.RESP2,
                     Limits.DEFAULT,
                     MemoryBudget.UNBOUNDED);
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
-            assertThat(losses.why)
+            assertThat(recorder.reasons)
                     .containsExactly(
                             "TLS connection failed: Received fatal alert: certificate_required; the server requires a"
                                     + " trusted client certificate: set nodes.tls.certificate or --nodes-certificate (in a Java application, NodeOptions.withSslContext)");
             channel.finishAndReleaseAll();
-            assertThat(losses.why).hasSize(1);
+            assertThat(recorder.reasons).hasSize(1);
         }
     }
 }

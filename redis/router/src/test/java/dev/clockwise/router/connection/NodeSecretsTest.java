@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Passwords of nodes are shown nowhere. */
+/** Checks that node passwords never appear in formatted addresses or error messages. */
 class NodeSecretsTest {
 
     @Test
@@ -45,11 +45,11 @@ class NodeSecretsTest {
                 .hasMessageNotContaining("s3");
     }
 
-    /** A server that is no Redis may repeat what it was sent. */
+    /** A server that does not know AUTH may echo the arguments in its error. */
     @Test
-    void aNodeThatRepeatsThePasswordIsNotQuoted() {
+    void passwordEchoedByANodeIsRedacted() {
         NodeAddress address = NodeAddress.of(Node.of("a").withAddress("redis://someone:s3cret@10.0.0.1"));
-        List<String> why = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
         List<Call> calls = new ArrayList<>();
         CompletableFuture<?> unused = new Handshake(
                         Node.of("a"),
@@ -59,7 +59,7 @@ class NodeSecretsTest {
                         calls::add)
                 .run(RedisProtocol.RESP2, 0, handshake -> {})
                 .thenAccept(
-                        result -> why.add(((Handshake.Rejected) result).cause().text()));
+                        result -> reasons.add(((Handshake.Rejected) result).cause().text()));
         Call first = calls.get(0);
         first.complete(
                 Unpooled.copiedBuffer(
@@ -67,7 +67,7 @@ class NodeSecretsTest {
                         StandardCharsets.UTF_8),
                 0);
         calls.stream().skip(1).forEach(call -> call.fail(new Failure(Failure.Kind.DOWN, "closed")));
-        assertThat(why).hasSize(1);
-        assertThat(why.get(0)).contains("unknown command").doesNotContain("s3cret");
+        assertThat(reasons).hasSize(1);
+        assertThat(reasons.get(0)).contains("unknown command").doesNotContain("s3cret");
     }
 }

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node that runs an endless script is busy, not down. Clients can end the script. */
 class BusyNodeTest extends OnTwoServers {
 
-    /** With tabs, so that it is one word. */
-    private static final String ENDLESS = "while\ttrue\tdo\tend";
+    /** Uses tabs because the test client splits arguments at spaces. */
+    private static final String ENDLESS_SCRIPT = "while\ttrue\tdo\tend";
 
     private final List<NodeState> states = new CopyOnWriteArrayList<>();
 
@@ -45,14 +45,14 @@ class BusyNodeTest extends OnTwoServers {
     }
 
     /** Starts a SCRIPT or a FUNCTION at node a, and waits until the node is busy. */
-    private void run(String kind, TestClient caller) throws IOException {
+    private void startEndlessScript(String kind, TestClient caller) throws IOException {
         assumeTrue(serversKnow(kind), "Redis 6.2 has no functions");
         if (kind.equals("FUNCTION")) {
-            String library = "#!lua\tname=endless\nredis.register_function('f',function()" + ENDLESS + "\tend)";
+            String library = "#!lua\tname=endless\nredis.register_function('f',function()" + ENDLESS_SCRIPT + "\tend)";
             assertThat(caller.call("FUNCTION LOAD " + library)).contains("endless");
             send(caller, "FCALL f 1 " + keyOf("a"));
         } else {
-            send(caller, "EVAL " + ENDLESS + " 1 " + keyOf("a"));
+            send(caller, "EVAL " + ENDLESS_SCRIPT + " 1 " + keyOf("a"));
         }
         eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
     }
@@ -82,7 +82,7 @@ class BusyNodeTest extends OnTwoServers {
     @ValueSource(strings = {"SCRIPT", "FUNCTION"})
     void scriptStartedDirectlyOnANodeCanBeKilled(String kind) throws Exception {
         start(Duration.ofSeconds(5));
-        run(kind, closedLater(new TestClient(firstPort)));
+        startEndlessScript(kind, closedLater(new TestClient(firstPort)));
         assertBusyAndNotDown();
         assertKilled(kind, client());
     }
@@ -92,19 +92,19 @@ class BusyNodeTest extends OnTwoServers {
     void theKillDoesNotWaitBehindTheScript(String kind) throws Exception {
         start(Duration.ofSeconds(5));
         List<TestClient> clients = List.of(client(), client(), client());
-        run(kind, clients.get(0));
-        assertKilled(kind, clients.get(2)); // of the same loop as the caller
+        startEndlessScript(kind, clients.get(0));
+        assertKilled(kind, clients.get(2)); // on the same event loop as the caller
         assertThat(reply(clients.get(0))).contains("killed by user");
     }
 
-    /** One of the two loops also carries the checks. */
+    /** Runs on each event loop, because only one of them also sends the health checks. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     @Tag("long")
     void slowScriptSentThroughTheRouterCanBeKilled(int loop) throws Exception {
         start(Duration.ofSeconds(1));
         TestClient caller = List.of(client(), client()).get(loop);
-        run("SCRIPT", caller);
+        startEndlessScript("SCRIPT", caller);
         assertThat(reply(caller)).startsWith("-OUTCOMEUNKNOWN");
         assertBusyAndNotDown();
         assertKilled("SCRIPT", caller);

@@ -18,34 +18,36 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node behind a name or a virtual address, which leads to another server after a failover. A proxy stands in for it. */
+/**
+ * Tests a node whose DNS name or virtual IP points to another server after a failover. A proxy simulates the address.
+ */
 @Tag("long")
 class DemotedPrimaryTest {
 
     @TempDir
     private Path folder = Path.of("");
 
-    private RedisServer old;
+    private RedisServer oldPrimary;
     private RedisServer successor;
     private FaultProxy address;
 
     @BeforeEach
     void start() throws Exception {
-        old = RedisServer.start();
+        oldPrimary = RedisServer.start();
         successor = RedisServer.start();
-        address = FaultProxy.start(old.port());
+        address = FaultProxy.start(oldPrimary.port());
     }
 
     @AfterEach
     void stop() {
         address.close();
-        old.close();
+        oldPrimary.close();
         successor.close();
     }
 
-    private static String ask(RedisServer server, String line) throws IOException {
-        try (TestClient talk = server.connect()) {
-            return talk.call(line);
+    private static String call(RedisServer server, String line) throws IOException {
+        try (TestClient client = server.connect()) {
+            return client.call(line);
         }
     }
 
@@ -60,14 +62,14 @@ class DemotedPrimaryTest {
                 TestClient reader = fleet.talk()) {
             writer.call("SET k old");
             assertThat(reader.call("GET k")).endsWith("old\r\n");
-            ask(successor, "SET k new");
-            ask(old, "REPLICAOF 127.0.0.1 " + successor.port());
+            call(successor, "SET k new");
+            call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
             address.setTarget(successor.port());
 
             assertThat(writer.call("SET k late")).startsWith("-READONLY");
 
             eventually(() -> assertThat(writer.call("SET k newer")).isEqualTo("+OK\r\n"));
-            eventually(() -> assertThat(ask(old, "CLIENT LIST")).doesNotContain("name=test"));
+            eventually(() -> assertThat(call(oldPrimary, "CLIENT LIST")).doesNotContain("name=test"));
             assertThat(reader.call("GET k")).endsWith("newer\r\n");
         }
     }
@@ -77,7 +79,7 @@ class DemotedPrimaryTest {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
                 TestClient reader = fleet.talk()) {
             assertThat(reader.call("GET k")).isEqualTo("$-1\r\n");
-            ask(old, "REPLICAOF 127.0.0.1 " + successor.port());
+            call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
 
             eventually(() ->
                     assertThat(reader.call("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
@@ -94,7 +96,7 @@ class DemotedPrimaryTest {
                 TestClient consumer = fleet.talk()) {
             producer.call("SET where old");
             fleet.awaitDone("a");
-            ask(successor, "SET where new");
+            call(successor, "SET where new");
             address.setTarget(successor.port());
 
             consumer.send("BLPOP", "jobs", "0");
@@ -112,9 +114,9 @@ class DemotedPrimaryTest {
                 TestClient second = fleet.talk()) {
             first.send("BLPOP", "jobs", "0");
             second.send("XREAD", "BLOCK", "0", "STREAMS", "events", "$");
-            eventually(() -> assertThat(ask(old, "INFO clients")).contains("blocked_clients:2"));
+            eventually(() -> assertThat(call(oldPrimary, "INFO clients")).contains("blocked_clients:2"));
 
-            old.signal("STOP");
+            oldPrimary.signal("STOP");
 
             assertThat(first.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("the server stopped responding");
             assertThat(second.read()).asString().startsWith("-OUTCOMEUNKNOWN");
@@ -125,7 +127,7 @@ class DemotedPrimaryTest {
     void blockedCommandsEndWhenTheAddressLeadsToAnotherServer() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
                 TestClient blocked = fleet.talk();
-                TestClient direct = old.connect()) {
+                TestClient direct = oldPrimary.connect()) {
             blocked.send("BLPOP", "jobs", "0");
             eventually(() -> assertThat(direct.call("INFO clients")).contains("blocked_clients:1"));
             fleet.awaitDone("a");

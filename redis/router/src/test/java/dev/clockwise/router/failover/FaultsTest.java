@@ -31,16 +31,16 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three real servers, one of which something happens to while clients pipeline commands: whatever it is, no reply goes
- * astray, each command is answered in its time, errors name the node, keys of the others are served, what was
- * acknowledged is there, what was not sent is not, nothing is done twice, and all is served again when it is over.
+ * Injects faults into one of three real servers while clients pipeline commands. Checks that every command gets its own
+ * reply in time, that errors name the faulty node, and that other nodes keep serving. Acknowledged writes must be
+ * applied exactly once, unsent writes never, and service must resume after the fault.
  */
 @Timeout(120)
 @Tag("long")
 class FaultsTest {
 
     private static final int CLIENTS = 5;
-    private static final Duration BOUND = Load.BOUND;
+    private static final Duration TIMEOUT = Load.BOUND;
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(400);
     private static final List<String> ONE_OF_EACH_KIND =
             List.of("refusing", "mute", "too slow", "reset amid a reply", "stalled amid a reply", "answering HTTP");
@@ -72,30 +72,30 @@ class FaultsTest {
         }
     }
 
-    private LoadRules rules(boolean forgetful) {
-        return new LoadRules(fleet.router().fleet(), Set.of("a"), forgetful);
+    private LoadRules rules(boolean mayLoseData) {
+        return new LoadRules(fleet.router().fleet(), Set.of("a"), mayLoseData);
     }
 
-    /** A step of a test. */
-    private interface Act {
+    /** Injects or clears a fault. */
+    private interface FaultAction {
         void run() throws IOException, InterruptedException;
     }
 
-    private void check(String name, boolean forgetful, Act begin, Act end) throws Exception {
-        try (Load load = Load.start(fleet, rules(forgetful), CLIENTS)) {
+    private void assertRecoversUnderLoad(String name, boolean mayLoseData, FaultAction injectFault, FaultAction clearFault) throws Exception {
+        try (Load load = Load.start(fleet, rules(mayLoseData), CLIENTS)) {
             load.served();
-            begin.run();
+            injectFault.run();
             load.answered(3);
-            long over = System.nanoTime();
-            end.run();
+            long clearedAtNanos = System.nanoTime();
+            clearFault.run();
             load.served();
-            Duration again = Duration.ofNanos(System.nanoTime() - over);
+            Duration recoveryTime = Duration.ofNanos(System.nanoTime() - clearedAtNanos);
             load.answered(2);
-            System.out.println(name + ": serving again after " + again.toMillis() + " ms; " + load.audit());
+            System.out.println(name + ": serving again after " + recoveryTime.toMillis() + " ms; " + load.audit());
         }
     }
 
-    /** By themselves: no other node stands in for one. */
+    /** Returns whether every node is up, so that no key is rerouted. */
     private boolean allAreUp() {
         return fleet.router().fleet().statuses().stream().allMatch(status -> status.state() == NodeState.UP);
     }
@@ -141,7 +141,7 @@ class FaultsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("faultsOfEachKind")
     void routerRecoversFromNetworkFaults(String name, NetworkFault fault) throws Exception {
-        check(name, false, () -> proxy.setFault(fault), () -> proxy.setFault(NetworkFault.NONE));
+        assertRecoversUnderLoad(name, false, () -> proxy.setFault(fault), () -> proxy.setFault(NetworkFault.NONE));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -151,7 +151,7 @@ class FaultsTest {
         routerRecoversFromNetworkFaults(name, fault);
     }
 
-    /** Others stand in: values may be forgotten, but none comes back that a later one has replaced. */
+    /** With rerouting, the faulty node's keys may lose acknowledged writes. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("plainFaults")
     void reroutingRouterRecoversFromNetworkFaults(String name, NetworkFault fault) throws Exception {
@@ -162,9 +162,9 @@ class FaultsTest {
                 REPLY_TIMEOUT,
                 options ->
                         options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
-        check(name + ", rerouted", true, () -> proxy.setFault(fault), () -> {
+        assertRecoversUnderLoad(name + ", rerouted", true, () -> proxy.setFault(fault), () -> {
             proxy.setFault(NetworkFault.NONE);
-            await("all nodes up").atMost(BOUND).until(this::allAreUp);
+            await("all nodes up").atMost(TIMEOUT).until(this::allAreUp);
         });
     }
 
@@ -177,7 +177,7 @@ class FaultsTest {
 
     @Test
     void routerRecoversFromAKilledNode() throws Exception {
-        check("killed", true, () -> first.close(), () -> {
+        assertRecoversUnderLoad("killed", true, () -> first.close(), () -> {
             first = RedisServer.start();
             proxy.setTarget(first.port());
         });
@@ -185,12 +185,12 @@ class FaultsTest {
 
     @Test
     void routerRecoversFromASuspendedNode() throws Exception {
-        check("stopped", false, () -> first.signal("STOP"), () -> first.signal("CONT"));
+        assertRecoversUnderLoad("stopped", false, () -> first.signal("STOP"), () -> first.signal("CONT"));
     }
 
     @Test
     void routerRecoversFromRepeatedConnectionLoss() throws Exception {
-        check(
+        assertRecoversUnderLoad(
                 "lost ten times",
                 false,
                 () -> {
@@ -201,25 +201,25 @@ class FaultsTest {
                 () -> proxy.setFault(NetworkFault.NONE));
     }
 
-    /** An element for a client that waits may be gone with its node: the client gets an error, and is served when it asks again. */
+    /** The node may already have popped an element, so the router reports an unknown outcome and the client retries. */
     @Test
     void blockedClientGetsAnErrorWhenItsNodeIsLost() throws Exception {
         String key = keyOf("a");
         try (TestClient waiting = fleet.talk();
                 TestClient other = fleet.talk()) {
             waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
-            await().atMost(BOUND).until(() -> blocked() == 1);
+            await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
             proxy.resetAll();
             assertThat(text(waiting.read())).startsWith("-OUTCOMEUNKNOWN node \"a\" at ");
             waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
-            await().atMost(BOUND).until(() -> blocked() == 1);
-            await().atMost(BOUND).until(() -> other.call("RPUSH " + key + " v").startsWith(":"));
+            await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
+            await().atMost(TIMEOUT).until(() -> other.call("RPUSH " + key + " v").startsWith(":"));
             assertThat(text(waiting.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
         }
     }
 
-    /** How many clients wait at the first server. */
-    private int blocked() throws IOException {
+    /** Returns the number of blocked clients on the first server. */
+    private int blockedClients() throws IOException {
         try (TestClient direct = new TestClient(first.port())) {
             return Integer.parseInt(
                     direct.call("INFO clients").split("blocked_clients:", -1)[1].split("\r\n", -1)[0]);
@@ -238,7 +238,7 @@ class FaultsTest {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** The node begins to hear after the client was informed of the failure: nothing must be done late. */
+    /** The node becomes reachable after the client has received the error. The transaction must not run late. */
     @Test
     void transactionWithAFailedCommandIsNotExecuted() throws Exception {
         String key = keyOf("a");
@@ -249,7 +249,7 @@ class FaultsTest {
             assertThat(client.call("RPUSH {" + key + "}l v")).isEqualTo("+QUEUED\r\n");
             assertThat(client.call("EXEC")).startsWith("-EXECABORT ").contains("node \"a\"");
             proxy.setFault(NetworkFault.NONE);
-            await().atMost(BOUND).until(() -> client.call("EXISTS " + key + " {" + key + "}l"), ":0\r\n"::equals);
+            await().atMost(TIMEOUT).until(() -> client.call("EXISTS " + key + " {" + key + "}l"), ":0\r\n"::equals);
             assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
             assertThat(client.call("SET " + key + " 2")).isEqualTo("+QUEUED\r\n");
             assertThat(client.call("EXEC")).isEqualTo("*1\r\n+OK\r\n");

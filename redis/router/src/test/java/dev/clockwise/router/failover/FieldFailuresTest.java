@@ -26,13 +26,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How routers went wrong in the field, each as a small story: three nodes that keep what they have while they are cut off. */
+/**
+ * Reproduces known production failures of Redis proxies and clients. Each of the three nodes is behind a fault proxy,
+ * so it keeps its data while unreachable.
+ */
 @Timeout(60)
 @Tag("long")
 class FieldFailuresTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(5);
-    private static final List<NetworkFault> CUT_OFF =
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final List<NetworkFault> OUTAGE_FAULTS =
             List.of(NetworkFault.REFUSING, NetworkFault.DROP_REQUESTS, NetworkFault.STALLED);
 
     @TempDir
@@ -48,14 +51,14 @@ class FieldFailuresTest {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             nodes.add(RedisServer.start());
-            ports.add(reached(i).port());
+            ports.add(startProxy(i).port());
         }
         fleet = TestFleet.of(folder, ports, Duration.ofMillis(300));
         client = fleet.talk();
     }
 
-    /** A new way to a node, which has another port. */
-    private FaultProxy reached(int node) throws IOException {
+    /** Starts another proxy for a node, which gives the node a new address. */
+    private FaultProxy startProxy(int node) throws IOException {
         FaultProxy proxy = FaultProxy.start(nodes.get(node).port());
         proxies.add(proxy);
         return proxy;
@@ -78,13 +81,13 @@ class FieldFailuresTest {
         }
     }
 
-    private String served(String line) {
-        return await().atMost(BOUND)
+    private String awaitSuccess(String line) {
+        return await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> client.call(line), reply -> !reply.startsWith("-"));
     }
 
-    private void assertNobodyElseHolds(String key) throws IOException {
+    private void assertAbsentFromOtherNodes(String key) throws IOException {
         for (int i = 1; i < 3; i++) {
             try (TestClient node = nodes.get(i).connect()) {
                 assertThat(node.call("EXISTS " + key)).isEqualTo(":0\r\n");
@@ -92,38 +95,41 @@ class FieldFailuresTest {
         }
     }
 
-    /** Ejecting servers made others hold k, and serve what they held when their turn came again. */
+    /** Proxies that eject a failed server write its keys elsewhere, and serve those stale values in the next outage. */
     @Test
-    void anOwnerThatLeavesAndReturnsIsNeverReplaced() throws Exception {
+    void keysOfAnUnreachableOwnerAreNotRerouted() throws Exception {
         String key = keyOf("a");
-        String gone = "node \"a\" at 127.0.0.1:" + proxies.get(0).port();
-        for (NetworkFault fault : CUT_OFF) {
+        String nodeDescription = "node \"a\" at 127.0.0.1:" + proxies.get(0).port();
+        for (NetworkFault fault : OUTAGE_FAULTS) {
             assertThat(client.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
             proxies.get(0).setFault(fault);
-            assertThat(client.call("GET " + key)).startsWith("-").contains(gone);
+            assertThat(client.call("GET " + key)).startsWith("-").contains(nodeDescription);
             String second = client.call("SET " + key + " 2");
-            assertThat(second).startsWith("-").contains(gone);
-            assertNobodyElseHolds(key);
+            assertThat(second).startsWith("-").contains(nodeDescription);
+            assertAbsentFromOtherNodes(key);
             proxies.get(0).setFault(NetworkFault.NONE);
-            /* What was deaf may yet hear what was sent to it, where the client was informed that nobody knows. */
-            assertThat(served("GET " + key)).isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
+            /**
+             * A stalled write may still arrive, which is allowed only if the client was told that its outcome is
+             * unknown.
+             */
+            assertThat(awaitSuccess("GET " + key)).isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
             assertThat(client.call("SET " + key + " 3")).isEqualTo("+OK\r\n");
             proxies.get(0).setFault(fault);
-            assertThat(client.call("GET " + key)).startsWith("-").contains(gone);
-            assertNobodyElseHolds(key);
+            assertThat(client.call("GET " + key)).startsWith("-").contains(nodeDescription);
+            assertAbsentFromOtherNodes(key);
             proxies.get(0).setFault(NetworkFault.NONE);
-            assertThat(served("GET " + key)).isEqualTo("$1\r\n3\r\n");
+            assertThat(awaitSuccess("GET " + key)).isEqualTo("$1\r\n3\r\n");
         }
     }
 
-    /** A half-dead MGET answered nothing at all, and split tags crashed. */
+    /** Guards against an MGET that gets no reply when one node is down, and against crashes on unbalanced hash tags. */
     @Test
-    void keysOfADeadNodeAreErrorsAmongValues() throws Exception {
+    void mgetReturnsErrorsOnlyForKeysOfTheDeadNode() throws Exception {
         String a = keyOf("a");
         String b = keyOf("b");
         String c = keyOf("c");
         client.call("MSET " + a + " A " + b + " B " + c + " C {" + a + "}x AX {" + b + "}x BX");
-        for (NetworkFault fault : CUT_OFF) {
+        for (NetworkFault fault : OUTAGE_FAULTS) {
             proxies.get(0).setFault(fault);
             String[] replies = client.call(
                             "MGET " + String.join(" ", b, a, c, "{" + a + "}x", "{" + b + "}x", "{" + a, "}{", b, a))
@@ -151,11 +157,11 @@ class FieldFailuresTest {
                     .startsWith("-")
                     .contains("node \"a\"");
             proxies.get(0).setFault(NetworkFault.NONE);
-            assertThat(served("GET " + a)).isEqualTo("$1\r\nA\r\n");
+            assertThat(awaitSuccess("GET " + a)).isEqualTo("$1\r\nA\r\n");
         }
     }
 
-    /** Clients that resolved their servers once never found them again. */
+    /** Guards against resolving server addresses only once, at startup. */
     @Test
     void everyNodeMovesToAnotherPortUnderLoad() throws Exception {
         LoadRules rules = new LoadRules(fleet.router().fleet(), Set.of("a", "b", "c"), false);
@@ -167,17 +173,17 @@ class FieldFailuresTest {
             load.answered(2);
             Topology next = fleet.topology();
             for (int i = 0; i < 3; i++) {
-                next = next.with(TestFleet.node((char) ('a' + i), reached(i).port()));
+                next = next.with(TestFleet.node((char) ('a' + i), startProxy(i).port()));
             }
             fleet.change(next);
-            Duration again = load.served();
+            Duration recoveryTime = load.served();
             load.answered(2);
-            System.out.println("all moved: serving again after " + again.toMillis() + " ms; " + load.audit());
+            System.out.println("all moved: serving again after " + recoveryTime.toMillis() + " ms; " + load.audit());
         }
         assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
     }
 
-    /** As before, but nothing breaks: what is in flight ends at the old address. */
+    /** The old address stays reachable, so in-flight commands complete there. */
     @Test
     void changingANodesAddressLosesNoWrites() throws Exception {
         LoadRules rules = new LoadRules(fleet.router().fleet(), Set.of(), false);
@@ -185,14 +191,14 @@ class FieldFailuresTest {
             load.served();
             for (int i = 0; i < 5; i++) {
                 fleet.change(
-                        fleet.topology().with(TestFleet.node('a', reached(0).port())));
+                        fleet.topology().with(TestFleet.node('a', startProxy(0).port())));
                 load.answered(1);
             }
             System.out.println("five times another way: " + load.audit());
         }
     }
 
-    /** The old way is slow, and the new one is fast. A client's second command must not be there first. */
+    /** The old connection is stalled. A client's second command must not overtake its first on the new connection. */
     @ParameterizedTest
     @ValueSource(strings = {"APPEND %s 2", "MSET %s 2", "EVAL redis.call('append',KEYS[1],2) 1 %s"})
     void commandOnTheNewConnectionWaitsForThoseOnTheOldOne(String second) throws Exception {
@@ -201,15 +207,15 @@ class FieldFailuresTest {
         fleet = TestFleet.of(folder, proxies.stream().map(FaultProxy::port).toList(), Duration.ofSeconds(30));
         client = fleet.talk();
         String key = keyOf("a");
-        String sign = keyOf("b");
+        String markerKey = keyOf("b");
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
         try (TestClient a = nodes.get(0).connect();
                 TestClient b = nodes.get(1).connect()) {
             proxies.get(0).setFault(NetworkFault.STALLED);
             client.send("APPEND", key, "1");
-            client.send("SET", sign, "the first command has left");
-            await().until(() -> b.call("EXISTS " + sign).equals(":1\r\n"));
-            fleet.change(fleet.topology().with(TestFleet.node('a', reached(0).port())));
+            client.send("SET", markerKey, "the first command has left");
+            await().until(() -> b.call("EXISTS " + markerKey).equals(":1\r\n"));
+            fleet.change(fleet.topology().with(TestFleet.node('a', startProxy(0).port())));
 
             long before = fleet.requests();
             client.send(TestClient.request(TestClient.splitArguments(second.replace("%s", key))));

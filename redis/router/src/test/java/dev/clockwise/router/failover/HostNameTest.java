@@ -36,14 +36,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node has a host name. Two servers listen on its port, at different loopback addresses. */
+/** Tests DNS changes for a node's host name. Two servers use the same port at different loopback addresses. */
 @SuppressWarnings("NullAway.Init")
 class HostNameTest {
     private static final String NAME = "a.test";
     private static final String OLD_IP = "127.0.0.2";
     private static final String NEW_IP = "127.0.0.3";
     private static final String OK = "+OK\r\n";
-    private static final Duration OFTEN = Duration.ofMillis(30);
+    private static final Duration FAST_REFRESH = Duration.ofMillis(30);
     private static final Duration NEVER = Duration.ofHours(1);
 
     @TempDir
@@ -112,7 +112,7 @@ class HostNameTest {
 
     @Test
     void editedHostsFileIsFollowed() throws Exception {
-        MockDns dns = startDns(OFTEN);
+        MockDns dns = startDns(FAST_REFRESH);
         dns.writeHostsFile(OLD_IP + " " + NAME + "\n");
         TestFleet fleet = startRouter("old");
         dns.writeHostsFile("# moved\r\n" + NEW_IP + " A.Test\r\n");
@@ -137,7 +137,7 @@ class HostNameTest {
 
     @Test
     void rotatingAndFlappingAnswersKeepAllConnectionsOnOneServer() throws Exception {
-        MockDns dns = startDns(OFTEN, OLD_IP, NEW_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP, NEW_IP);
         TestFleet fleet = startRouter("old");
         dns.setByQuery(NAME, query -> query % 3 == 0 ? List.of(OLD_IP, NEW_IP) : List.of(NEW_IP));
         dns.awaitQueries(10);
@@ -148,7 +148,7 @@ class HostNameTest {
 
     @Test
     void lastAnswerStaysInUseWhileDnsFails() throws Exception {
-        MockDns dns = startDns(OFTEN, OLD_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
         TestClient subscriber = resources.add(fleet.talk());
         subscriber.call("SUBSCRIBE news");
@@ -182,7 +182,7 @@ class HostNameTest {
 
     @Test
     void workingAddressIsKeptUntilItsReplacementPassesTheHandshake() throws Exception {
-        MockDns dns = startDns(OFTEN, OLD_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
         ask(newServer, "REPLICAOF 127.0.0.1 " + ports.get(1));
         dns.set(NAME, NEW_IP);
@@ -200,7 +200,7 @@ class HostNameTest {
     @Test
     void workingAddressIsNotLeftForANonemptyServerWithoutAMark() throws Exception {
         ask(newServer, "DEL clockwise:replication");
-        MockDns dns = startDns(OFTEN, OLD_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
         dns.set(NAME, NEW_IP);
         Warnings.await(NEW_IP, OLD_IP + " stays in use");
@@ -209,7 +209,7 @@ class HostNameTest {
 
     @Test
     void switchFailsNoWriteAndNeverReturnsToTheOldServer() throws Exception {
-        MockDns dns = startDns(OFTEN, OLD_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
         ask(newServer, "SET counter 1000000000");
         List<TestClient> clients = List.of(resources.add(fleet.talk()), resources.add(fleet.talk()));
@@ -230,7 +230,7 @@ class HostNameTest {
 
     @Test
     void switchMovesBlockedCommandsAndEndsWatchesAndSubscriptions() throws Exception {
-        MockDns dns = startDns(OFTEN, OLD_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
         TestClient worker = resources.add(fleet.talk());
         TestClient watcher = resources.add(fleet.talk());
@@ -252,7 +252,7 @@ class HostNameTest {
 
     @Test
     void nearCacheDropsTheValuesOfTheOldServer() throws Exception {
-        MockDns dns = startDns(OFTEN, OLD_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = resources.add(TestFleet.withNearCache(
                 folder, List.of(oldServer.port()), new NearCacheOptions(NEVER, 100_000), options -> options));
         fleet.change(fleet.topology().with(node()));
@@ -270,7 +270,7 @@ class HostNameTest {
     @Test
     @Tag("long")
     void replicatedNodeIsResyncedAtItsNewAddressOnceTheOldServerStops() throws Exception {
-        MockDns dns = startDns(OFTEN, OLD_IP);
+        MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         ReplicatedFleet fleet = resources.add(new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT));
         oldAddress.setTarget(fleet.server("a").port());
         fleet.router.change(fleet.router.topology().with(node()));
@@ -290,7 +290,7 @@ class HostNameTest {
     @Test
     @Tag("long")
     void namesOfASentinelAndItsPrimaryAreFollowed() throws Exception {
-        MockDns dns = startDns(OFTEN, "127.0.0.1");
+        MockDns dns = startDns(FAST_REFRESH, "127.0.0.1");
         dns.writeHostsFile("127.0.0.1 localhost");
         int sentinelPort =
                 resources.add(new SentinelServer(ports.get(1), oldServer, 0)).port();
@@ -312,7 +312,7 @@ class HostNameTest {
     @Tag("long")
     void announcedNameOfAClusterMemberIsFollowed() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-announce-hostname");
-        MockDns dns = startDns(OFTEN, "127.0.0.1");
+        MockDns dns = startDns(FAST_REFRESH, "127.0.0.1");
         LocalCluster cluster = resources.add(LocalCluster.start(
                 1, 0, "--cluster-announce-hostname", NAME, "--cluster-preferred-endpoint-type", "hostname"));
         TestFleet fleet = resources.add(TestFleet.ofCluster(folder, cluster.name(), null));
@@ -326,6 +326,6 @@ class HostNameTest {
     private void awaitFollowed(MockDns dns, String name, int serverPort) throws IOException {
         FaultProxy address = resources.add(FaultProxy.start(new InetSocketAddress(NEW_IP, serverPort), serverPort));
         dns.writeHostsFile(NEW_IP + " " + name);
-        await().during(OFTEN.multipliedBy(10)).until(() -> address.openConnections() > 0);
+        await().during(FAST_REFRESH.multipliedBy(10)).until(() -> address.openConnections() > 0);
     }
 }

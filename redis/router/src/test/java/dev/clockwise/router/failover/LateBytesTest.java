@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A write with an unknown outcome never undoes a later write. */
+/** Checks that a timed-out write that the network delivers late never overwrites a newer write. */
 @Tag("every-redis")
 @Tag("long")
 class LateBytesTest {
@@ -50,7 +50,7 @@ class LateBytesTest {
         node.close();
     }
 
-    private TestFleet fleet() throws IOException {
+    private TestFleet startFleet() throws IOException {
         return TestFleet.of(folder, List.of(network.port()), options -> options.withChecks(new Checks(null, 2, 2)));
     }
 
@@ -64,7 +64,7 @@ class LateBytesTest {
         return new String(client.read(), StandardCharsets.UTF_8);
     }
 
-    private TestClient transaction(TestFleet fleet, String value) throws IOException {
+    private TestClient openTransaction(TestFleet fleet, String value) throws IOException {
         TestClient client = client(fleet);
         assertThat(client.call("WATCH other")).as("it gets its connection").isEqualTo(OK);
         assertThat(client.call("MULTI")).isEqualTo(OK);
@@ -72,25 +72,25 @@ class LateBytesTest {
         return client;
     }
 
-    private List<TestClient> stranded(TestFleet fleet, int count) throws IOException {
-        List<TestClient> old = new ArrayList<>();
-        while (old.size() < count) {
-            old.add(transaction(fleet, "old"));
+    private List<TestClient> openStalledTransactions(TestFleet fleet, int count) throws IOException {
+        List<TestClient> stalled = new ArrayList<>();
+        while (stalled.size() < count) {
+            stalled.add(openTransaction(fleet, "old"));
         }
         network.setFaultOnExisting(NetworkFault.STALLED);
-        return old;
+        return stalled;
     }
 
-    private static void executeInVain(List<TestClient> old) throws IOException {
-        for (TestClient client : old) {
+    private static void execAndAssertOutcomeUnknown(List<TestClient> stalled) throws IOException {
+        for (TestClient client : stalled) {
             client.send("EXEC");
         }
-        for (TestClient client : old) {
+        for (TestClient client : stalled) {
             assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN");
         }
     }
 
-    private void lateBytesChangeNothing() throws IOException {
+    private void assertDelayedWritesHaveNoEffect() throws IOException {
         assertThat(direct.call("CLIENT LIST"))
                 .as("old transactions at the node")
                 .doesNotContain(" cmd=watch ");
@@ -101,42 +101,42 @@ class LateBytesTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void delayedTransactionsDoNotOverwriteANewerWrite(int version) throws Exception {
-        try (TestFleet fleet = fleet()) {
-            executeInVain(stranded(fleet, 40));
+        try (TestFleet fleet = startFleet()) {
+            execAndAssertOutcomeUnknown(openStalledTransactions(fleet, 40));
             TestClient client = client(fleet);
             client.call("HELLO " + version);
             await().until(() -> client.call("SET k new").equals(OK));
-            lateBytesChangeNothing();
+            assertDelayedWritesHaveNoEffect();
         }
     }
 
     @Test
     void delayedWriteIsFencedAfterAnAddressChange() throws Exception {
-        try (TestFleet fleet = fleet()) {
-            List<TestClient> old = stranded(fleet, 1);
+        try (TestFleet fleet = startFleet()) {
+            List<TestClient> stalled = openStalledTransactions(fleet, 1);
             network.setFault(NetworkFault.STALLED);
-            executeInVain(old);
+            execAndAssertOutcomeUnknown(stalled);
             fleet.change(fleet.topology().with(TestFleet.node('a', node.port())));
             TestClient client = client(fleet);
             await().until(() -> client.call("SET k new").equals(OK));
-            lateBytesChangeNothing();
+            assertDelayedWritesHaveNoEffect();
         }
     }
 
     @Test
-    void anOpenTransactionOfAnotherEventLoopWaitsToo() throws Exception {
-        try (TestFleet fleet = fleet()) {
-            List<TestClient> old = stranded(fleet, 1);
-            TestClient client = transaction(fleet, "new");
-            executeInVain(old);
+    void transactionOnAnotherEventLoopWaitsUntilTheStalledConnectionIsKilled() throws Exception {
+        try (TestFleet fleet = startFleet()) {
+            List<TestClient> stalled = openStalledTransactions(fleet, 1);
+            TestClient client = openTransaction(fleet, "new");
+            execAndAssertOutcomeUnknown(stalled);
             assertThat(client.call("EXEC")).isEqualTo("*1\r\n" + OK);
-            lateBytesChangeNothing();
+            assertDelayedWritesHaveNoEffect();
         }
     }
 
     @Test
     void aWriteTimesOutOnAConnectionThatStillBringsReplies() throws Exception {
-        try (TestFleet fleet = fleet()) {
+        try (TestFleet fleet = startFleet()) {
             TestClient slow = client(fleet);
             assertThat(slow.call("SETRANGE big 3000000 x")).startsWith(":");
             String id = direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
@@ -144,7 +144,7 @@ class LateBytesTest {
             network.setFaultOnExisting(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
             slow.send("GETSET", "big", "old");
             assertThat(read(slow)).startsWith("-OUTCOMEUNKNOWN");
-            assertThat(transaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
+            assertThat(openTransaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
             assertThat(direct.call("CLIENT LIST")).doesNotContain(id);
         }
     }
@@ -158,21 +158,21 @@ class LateBytesTest {
     @Test
     void aNodeThatRefusesTheKillServesOnlyWhenTheConnectionIsGone() throws Exception {
         forbidKill();
-        try (TestFleet fleet = fleet()) {
-            executeInVain(stranded(fleet, 1));
+        try (TestFleet fleet = startFleet()) {
+            execAndAssertOutcomeUnknown(openStalledTransactions(fleet, 1));
             TestClient client = client(fleet);
             client.call("HELLO 3");
             assertThat(client.call("SET k new")).startsWith("-NODEDOWN").contains("+client|kill");
             network.setFault(NetworkFault.NONE);
             await().until(() -> client.call("SET k new").equals(OK));
-            lateBytesChangeNothing();
+            assertDelayedWritesHaveNoEffect();
         }
     }
 
     @Test
     void aClientThatLeavesWhileBlockedStallsNobody() throws Exception {
         forbidKill();
-        try (TestFleet fleet = fleet()) {
+        try (TestFleet fleet = startFleet()) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
             socket.setSoLinger(true, 0);
             try (TestClient blocked = new TestClient(socket)) {
@@ -181,27 +181,27 @@ class LateBytesTest {
                 network.setFaultOnExisting(NetworkFault.STALLED);
             }
             await().until(() -> fleet.router().clients().all().isEmpty());
-            assertThat(transaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
+            assertThat(openTransaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
         }
     }
 
     @Test
     void aNodeThatTakesNoMoreConnectionsStillServes() throws Exception {
-        try (TestFleet fleet = fleet()) {
-            List<TestClient> old = stranded(fleet, 1);
+        try (TestFleet fleet = startFleet()) {
+            List<TestClient> stalled = openStalledTransactions(fleet, 1);
             TestClient client = client(fleet);
             client.call("HELLO 3");
             assertThat(client.call("SET k first")).isEqualTo(OK);
             assertThat(direct.call("CONFIG SET maxclients 1")).isEqualTo(OK);
-            executeInVain(old);
+            execAndAssertOutcomeUnknown(stalled);
             assertThat(client.call("SET k new")).isEqualTo(OK);
-            lateBytesChangeNothing();
+            assertDelayedWritesHaveNoEffect();
         }
     }
 
     @Test
     void theCommandOfAClientThatLeftDuringAnOutageTakesNoLaterJob() throws Exception {
-        try (TestFleet fleet = fleet()) {
+        try (TestFleet fleet = startFleet()) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
             socket.setSoLinger(true, 0);
             try (TestClient blocked = new TestClient(socket)) {

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the router comes to nodes, leaves them, and knows how they are. */
+/** Tests how the router connects to nodes, disconnects from them, and tracks their health. */
 class NodesTest {
 
     private static final String NULL = "$-1\r\n";
-    private static final Checks OFTEN = new Checks(Duration.ofMillis(100), 2, 2);
+    private static final Checks FAST_CHECKS = new Checks(Duration.ofMillis(100), 2, 2);
 
     @TempDir
     private Path folder = Path.of("");
 
-    /** A node that answers as Redis does, but for one command. */
+    /** Replies like a minimal Redis, except that {@code SET lost} gets no reply. */
     private static @Nullable String answer(int connection, List<String> command) {
         return switch (command.get(0).toUpperCase(Locale.ROOT)) {
             case "PING" -> "+PONG\r\n";
@@ -44,7 +44,7 @@ class NodesTest {
         };
     }
 
-    /** Bytes on their way on a connection that broke would be carried out late: after what came over the next one. */
+    /** Otherwise, a delayed command from the broken connection could run after commands from the new one. */
     @Test
     void brokenConnectionIsKilledBeforeTheNextOneServes() throws Exception {
         try (ScriptedNode node = new ScriptedNode(NodesTest::answer);
@@ -58,15 +58,15 @@ class NodesTest {
                     .orElseThrow();
             assertThat(client.call("SET lost 1")).startsWith("-OUTCOMEUNKNOWN node \"a\" at");
             await().untilAsserted(() -> assertThat(client.call("SET k 2")).isEqualTo("+OK\r\n"));
-            List<String> asked = node.asked();
-            int last = asked.size() - 1;
-            while (!asked.get(last).endsWith(" SET k 2")) {
+            List<String> received = node.asked();
+            int last = received.size() - 1;
+            while (!received.get(last).endsWith(" SET k 2")) {
                 last--;
             }
-            String next = asked.get(last).split(" ", 2)[0];
+            String next = received.get(last).split(" ", 2)[0];
             assertThat(next).isNotEqualTo(serving);
-            String end = " CLIENT KILL ID " + (70 + Integer.parseInt(serving)) + " ADDR 10.1.2.3:" + serving;
-            assertThat(asked.subList(0, last)).anyMatch(line -> line.endsWith(end));
+            String killCommand = " CLIENT KILL ID " + (70 + Integer.parseInt(serving)) + " ADDR 10.1.2.3:" + serving;
+            assertThat(received.subList(0, last)).anyMatch(line -> line.endsWith(killCommand));
         }
     }
 
@@ -122,11 +122,11 @@ class NodesTest {
             String list = direct.call("CLIENT LIST");
             assertThat(list.lines().filter(line -> line.contains(" name=test/")))
                     .as(list)
-                    .hasSizeGreaterThanOrEqualTo(2); // one more is there while it is asked for its commands
+                    .hasSizeGreaterThanOrEqualTo(2); // command discovery briefly adds a connection
         }
     }
 
-    /** The second topology is left behind on its way, for the third comes while a silent node is waited for. */
+    /** The third topology arrives while the second is still waiting for an unresponsive node, and supersedes it. */
     @Test
     void nodeOfASupersededTopologyIsConnectedOnlyOnce() throws Exception {
         try (RedisServer one = RedisServer.start();
@@ -134,21 +134,21 @@ class NodesTest {
                 ScriptedNode silent = new ScriptedNode((connection, command) -> null);
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
                 TestClient direct = two.connect()) {
-            Topology more = fleet.topology().plus(TestFleet.node('b', two.port()));
-            Topology behind = more.plus(TestFleet.node('c', silent.port()));
-            fleet.begin(behind);
+            Topology withNodeB = fleet.topology().plus(TestFleet.node('b', two.port()));
+            Topology superseded = withNodeB.plus(TestFleet.node('c', silent.port()));
+            fleet.begin(superseded);
             await().until(() -> silent.asked().size() > 1);
-            fleet.change(behind.minus("c"));
+            fleet.change(superseded.minus("c"));
             await().untilAsserted(() -> assertThat(direct.call("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(" name=test/"))
                     .hasSize(2));
         }
     }
 
-    /** A node need not be a Redis: its replies are made one with those of others. */
+    /** The router parses replies to merge them, so it must tolerate a server that does not reply like Redis. */
     @Test
     void malformedNodeReplyBecomesAClientError() throws Exception {
-        try (ScriptedNode odd = new ScriptedNode((connection, command) -> switch (command.get(0)) {
+        try (ScriptedNode faulty = new ScriptedNode((connection, command) -> switch (command.get(0)) {
                     case "SCAN" -> "*2\r\n$3\r\nfoo\r\n*0\r\n";
                     case "INFO" -> "$12\r\ndb0:keys=1,b\r\n";
                     default -> NodesTest.answer(connection, command);
@@ -157,7 +157,7 @@ class NodesTest {
                         new ScriptedNode((connection, command) -> command.get(0).equals("INFO")
                                 ? "$12\r\ndb0:keys=1,b\r\n"
                                 : NodesTest.answer(connection, command));
-                TestFleet fleet = TestFleet.of(folder, List.of(odd.port(), other.port()));
+                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), other.port()));
                 TestClient client = fleet.talk()) {
             assertThat(client.call("SCAN 0")).startsWith("-ERR unexpected reply from a node");
             assertThat(client.call("INFO")).startsWith("$").contains("db0:keys=2\r\n");
@@ -187,8 +187,8 @@ class NodesTest {
             Node named = Node.of("a").withAddress("redis://localhost:" + one.port());
             fleet.change(fleet.topology().with(named));
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
-            Node nobody = Node.of("a").withAddress("redis://no-such-name.invalid:" + one.port());
-            fleet.change(fleet.topology().with(nobody));
+            Node unresolvable = Node.of("a").withAddress("redis://no-such-name.invalid:" + one.port());
+            fleet.change(fleet.topology().with(unresolvable));
             assertThat(client.call("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
         }
     }
@@ -197,14 +197,14 @@ class NodesTest {
     void healthChecksMarkANodeDownAndUpAgain() throws Exception {
         RedisServer first = RedisServer.start();
         int port = first.port();
-        try (TestFleet fleet = TestFleet.of(folder, List.of(port), options -> options.withChecks(OFTEN))) {
+        try (TestFleet fleet = TestFleet.of(folder, List.of(port), options -> options.withChecks(FAST_CHECKS))) {
             first.close();
             fleet.await("a", NodeState.DOWN);
             await().untilAsserted(() ->
                     assertThat(fleet.router().fleet().statuses().get(0).why()).contains("Connection refused"));
-            try (RedisServer again = RedisServer.start(port)) {
+            try (RedisServer restarted = RedisServer.start(port)) {
                 fleet.await("a", NodeState.UP);
-                assertThat(again.port()).isEqualTo(port);
+                assertThat(restarted.port()).isEqualTo(port);
             }
         }
     }
@@ -215,7 +215,7 @@ class NodesTest {
                         new ScriptedNode((connection, command) -> command.get(0).equals("PING")
                                 ? "-LOADING Redis is loading the dataset in memory\r\n"
                                 : answer(connection, command));
-                TestFleet fleet = TestFleet.of(folder, List.of(loading.port()), options -> options.withChecks(OFTEN))) {
+                TestFleet fleet = TestFleet.of(folder, List.of(loading.port()), options -> options.withChecks(FAST_CHECKS))) {
             fleet.await("a", NodeState.DOWN);
             assertThat(fleet.router().fleet().statuses().get(0).why()).contains("LOADING");
         }

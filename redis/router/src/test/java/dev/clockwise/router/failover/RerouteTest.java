@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients see of a router that reroutes, while nodes stop and go on, and what remains at the nodes. */
+/** Tests the reroute policy by suspending and resuming nodes, and checking both replies and stored keys. */
 @Tag("long")
 @Tag("every-redis")
 class RerouteTest {
@@ -72,7 +72,7 @@ class RerouteTest {
         fleet.await("a", NodeState.UP);
     }
 
-    private String key() {
+    private String keyOnNodeA() {
         for (int i = 0; ; i++) {
             if (fleet.router().fleet().table().placement().owner("k" + i).id().equals("a")) {
                 return "k" + i;
@@ -80,20 +80,20 @@ class RerouteTest {
         }
     }
 
-    private int holders(String key) throws IOException {
-        int holders = 0;
+    private int countCopies(String key) throws IOException {
+        int copies = 0;
         for (RedisServer server : servers) {
             try (TestClient direct = new TestClient(server.port())) {
-                holders += direct.call("EXISTS " + key).equals(":1\r\n") ? 1 : 0;
+                copies += direct.call("EXISTS " + key).equals(":1\r\n") ? 1 : 0;
             }
         }
-        return holders;
+        return copies;
     }
 
-    /** Eject, return, eject. */
+    /** The owner fails, recovers and fails again. Neither it nor the fallback may serve an outdated value. */
     @Test
     void overwrittenValueIsNeverServed() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         stopOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
@@ -101,7 +101,7 @@ class RerouteTest {
         assertThat(client.call("GET " + key)).isEqualTo("$1\r\n2\r\n");
         resumeOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
-        assertThat(holders(key)).isZero();
+        assertThat(countCopies(key)).isZero();
         assertThat(client.call("SET " + key + " 3")).isEqualTo(OK);
         stopOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
@@ -111,7 +111,7 @@ class RerouteTest {
 
     @Test
     void keyDeletedOnTheFallbackStaysDeletedAfterRecovery() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         stopOwner();
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
@@ -121,7 +121,7 @@ class RerouteTest {
 
     @Test
     void nodeIsFlushedIfTooManyKeysWereRerouted() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         assertThat(client.call("MSET " + key + " 1 {" + key + "}untouched 1")).isEqualTo(OK);
         stopOwner();
         String name = "{" + key + "}" + "k".repeat(1 << 20);
@@ -136,11 +136,11 @@ class RerouteTest {
 
     @Test
     void keysOnFallbackNodesExpire() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         stopOwner();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
-        long life = number(client.call("PTTL " + key));
-        assertThat(life).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        long ttlMillis = number(client.call("PTTL " + key));
+        assertThat(ttlMillis).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
         assertThat(client.call("SET " + key + " 1 PX 100")).isEqualTo(OK);
         assertThat(number(client.call("PTTL " + key))).isBetween(-2L, 100L);
         assertThat(client.call("SET " + key + " 1 EX 1000")).isEqualTo(OK);
@@ -155,7 +155,7 @@ class RerouteTest {
 
     @Test
     void transactionsAndBlockingCommandsAreNotRerouted() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         stopOwner();
         assertThat(client.call("BLPOP " + key + " 1"))
                 .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
@@ -165,46 +165,46 @@ class RerouteTest {
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
     }
 
-    /** What a stand-in holds that is out itself is forgotten when it is back, and keeps nobody else out. */
+    /** A fallback that is down must not delay the owner's recovery. Its rerouted keys are deleted when it returns. */
     @Test
     @Tag("exhaustive")
     void nodeRecoversWhileItsFallbackIsDown() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         stopOwner();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
-        String standIn = standIn(key);
-        RedisServer second = servers.get(standIn.charAt(0) - 'a');
-        second.signal("STOP");
-        fleet.await(standIn, NodeState.DOWN);
+        String fallbackId = fallbackOf(key);
+        RedisServer fallback = servers.get(fallbackId.charAt(0) - 'a');
+        fallback.signal("STOP");
+        fleet.await(fallbackId, NodeState.DOWN);
         resumeOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
-        second.signal("CONT");
-        fleet.await(standIn, NodeState.UP);
+        fallback.signal("CONT");
+        fleet.await(fallbackId, NodeState.UP);
         stopOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         resumeOwner();
         assertThat(client.call("GET " + key)).isEqualTo("$1\r\n2\r\n");
     }
 
-    /** While the owner is out, its stand-in goes, another stands in, and the first is back: each has missed the other's. */
+    /** Two fallbacks alternate while the owner is down, so each misses the writes sent to the other. */
     @Test
     @Tag("exhaustive")
     void alternatingFallbacksDeleteStaleKeys() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         stopOwner();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
-        String standIn = standIn(key);
-        RedisServer second = servers.get(standIn.charAt(0) - 'a');
+        String fallbackId = fallbackOf(key);
+        RedisServer fallback = servers.get(fallbackId.charAt(0) - 'a');
         for (int turn = 0; turn < 2; turn++) {
-            second.signal("STOP");
-            fleet.await(standIn, NodeState.DOWN);
+            fallback.signal("STOP");
+            fleet.await(fallbackId, NodeState.DOWN);
             assertThat(client.call("GET " + key))
                     .as("another stands in, turn %s", turn)
                     .isEqualTo(NULL);
             assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
-            second.signal("CONT");
-            fleet.await(standIn, NodeState.UP);
+            fallback.signal("CONT");
+            fleet.await(fallbackId, NodeState.UP);
             assertThat(client.call("GET " + key))
                     .as("the first stands in again, turn %s", turn)
                     .isEqualTo(NULL);
@@ -212,13 +212,13 @@ class RerouteTest {
         }
         resumeOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
-        assertThat(holders(key)).isZero();
+        assertThat(countCopies(key)).isZero();
     }
 
-    /** Where nobody is left to stand in, an owner that answers again is asked for nothing before it has forgotten. */
+    /** Even with all fallbacks down, a recovering owner serves nothing until its stale keys have been deleted. */
     @Test
     void ownerWithoutAFallbackServesNoStaleValue() throws Exception {
-        String key = key();
+        String key = keyOnNodeA();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         stopOwner();
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
@@ -235,7 +235,7 @@ class RerouteTest {
         assertThat(reply).isEqualTo(NULL);
     }
 
-    private String standIn(String key) {
+    private String fallbackOf(String key) {
         return fleet.router()
                 .selectReadNode(fleet.router().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
                 .id();

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of the near cache, one by one. A proxy can freeze the tracking connection, so that only the rule protects the client. */
+/**
+ * Tests the near cache's consistency rules. Some tests freeze the tracking connection, so that an invalidation message
+ * cannot hide a broken rule.
+ */
 @Tag("every-redis")
 class NearCacheTest {
 
@@ -53,7 +56,7 @@ class NearCacheTest {
         direct = server.connect();
         direct.call("SET k old");
         direct.call("HSET h f v");
-        keep("k", "h");
+        setHotKeys("k", "h");
     }
 
     @AfterEach
@@ -65,7 +68,7 @@ class NearCacheTest {
         server.close();
     }
 
-    private void keep(String... keys) {
+    private void setHotKeys(String... keys) {
         cache.setKeys(Stream.of(keys).map(key -> key.getBytes(UTF_8)).toList());
     }
 
@@ -80,19 +83,19 @@ class NearCacheTest {
         return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
-    /** Asks until the answer comes from a kept entry, and returns it. */
-    private String cached(TestClient talk, String line) {
+    /** Repeats a read until it is a cache hit, and returns the reply. */
+    private String awaitCacheHit(TestClient reader, String line) {
         AtomicReference<String> reply = new AtomicReference<>("");
         until(() -> {
             long hits = cache.meter().hits();
             long fills = cache.meter().fills();
-            reply.set(talk.call(line));
+            reply.set(reader.call(line));
             return cache.meter().hits() == hits + 1 && cache.meter().fills() == fills;
         });
         return requireNonNull(reply.get());
     }
 
-    /** The clients here speak RESP 2, so only the tracking connection begins with HELLO. */
+    /** Stalls the tracking connection. The clients use RESP2, so it is the only connection that starts with HELLO. */
     private void freezeTracking() throws IOException {
         proxy.isolateClient("HELLO");
     }
@@ -106,18 +109,18 @@ class NearCacheTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void cachedRepliesEqualThoseOfTheNode(int protocol) throws IOException {
-        keep("k", "h", "absent");
+        setHotKeys("k", "h", "absent");
         client.call("HELLO " + protocol);
         direct.call("HELLO " + protocol);
         for (String line : List.of("GET k", "GET absent", "HGET h f", "HGET h none", "HGETALL h", "HGETALL absent")) {
-            assertThat(cached(client, line)).as(line).isEqualTo(direct.call(line));
+            assertThat(awaitCacheHit(client, line)).as(line).isEqualTo(direct.call(line));
         }
         assertThat(client.call("GET h")).startsWith("-WRONGTYPE");
     }
 
     @Test
     void theNodeSeesTouchesInPlaceOfReadsUntilTheKeyIsReleased() throws IOException {
-        cached(client, "GET k");
+        awaitCacheHit(client, "GET k");
         long gets = calls("get");
         long touches = calls("touch");
         for (int i = 0; i < 1000; i++) {
@@ -131,7 +134,7 @@ class NearCacheTest {
         assertThat(calls("get") - gets).isBetween(1000L, 1500L);
         until(() -> calls("touch") > touches);
 
-        keep();
+        setHotKeys();
         until(() -> direct.call("INFO clients").contains("tracking_clients:0"));
         assertThat(cache.meter().bytes()).isZero();
         long released = calls("get");
@@ -141,15 +144,15 @@ class NearCacheTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"DEL k", "FLUSHALL"})
-    void aChangeAtTheNodeEmptiesTheEntry(String change) throws IOException {
-        cached(client, "GET k");
+    void directWriteInvalidatesTheEntry(String change) throws IOException {
+        awaitCacheHit(client, "GET k");
         direct.call(change);
         until(() -> client.call("GET k").equals("$-1\r\n"));
     }
 
     @Test
     void clientSeesItsOwnWriteOfAnUndeclaredKey() throws IOException {
-        cached(client, "GET k");
+        awaitCacheHit(client, "GET k");
         freezeTracking();
         client.call("EVAL return(redis.call('SET','k','new')) 1 other");
         assertThat(client.call("GET k")).isEqualTo(bulk("new"));
@@ -157,7 +160,7 @@ class NearCacheTest {
 
     @Test
     void aReadBehindAWriteInOnePipelineSeesIt() throws IOException {
-        cached(client, "GET k");
+        awaitCacheHit(client, "GET k");
         freezeTracking();
         client.send("SET k new\r\nGET k\r\n".getBytes(UTF_8));
         client.read();
@@ -166,8 +169,8 @@ class NearCacheTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SET k new", "MSET k new {k}2 x", "MULTI;SET k new;EXEC"})
-    void aClientSeesTheAnsweredWriteOfAnother(String lines) throws IOException {
-        cached(client, "GET k");
+    void clientSeesAnotherClientsAcknowledgedWrite(String lines) throws IOException {
+        awaitCacheHit(client, "GET k");
         freezeTracking();
         try (TestClient writer = fleet.talk()) {
             for (String line : lines.split(";", -1)) {
@@ -180,7 +183,7 @@ class NearCacheTest {
     @ParameterizedTest
     @ValueSource(strings = {"MGET k", "GETRANGE k 0 -1"})
     void readsStayMonotonicAfterAnUncachedRead(String read) throws IOException {
-        cached(client, "GET k");
+        awaitCacheHit(client, "GET k");
         freezeTracking();
         direct.call("SET k new");
         client.send((read + "\r\nGET k\r\n").getBytes(UTF_8));
@@ -190,13 +193,13 @@ class NearCacheTest {
 
     @Test
     void readsStayMonotonicWhenAKeyBecomesHot() throws IOException {
-        keep("h");
+        setHotKeys("h");
         until(() -> !cache.isCaching("k".getBytes(UTF_8)));
-        cached(client, "HGET h f");
+        awaitCacheHit(client, "HGET h f");
         client.call("GET k");
-        keep("h", "k");
+        setHotKeys("h", "k");
         try (TestClient other = fleet.talk()) {
-            cached(other, "GET k");
+            awaitCacheHit(other, "GET k");
         }
         freezeTracking();
         direct.call("SET k new");
@@ -206,8 +209,8 @@ class NearCacheTest {
     }
 
     @Test
-    void noAnswerOutlivesTheLease() {
-        cached(client, "GET k");
+    void cachedReplyExpiresWithTheLease() {
+        awaitCacheHit(client, "GET k");
 
         HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
         CacheableRead get = new CacheableRead("get", null);
@@ -221,18 +224,18 @@ class NearCacheTest {
 
     @Test
     void aFrozenOrKilledTrackingConnectionIsReplaced() throws IOException {
-        cached(client, "GET k");
+        awaitCacheHit(client, "GET k");
         long resets = cache.meter().resets();
         freezeTracking();
         direct.call("SET k new");
         until(() -> cache.meter().resets() > resets);
         assertThat(client.call("GET k")).isEqualTo(bulk("new"));
         proxy.setFault(NetworkFault.NONE);
-        assertThat(cached(client, "GET k")).isEqualTo(bulk("new"));
+        assertThat(awaitCacheHit(client, "GET k")).isEqualTo(bulk("new"));
 
         proxy.resetAll();
         direct.call("SET k newer");
-        until(() -> cached(client, "GET k").equals(bulk("newer")));
+        until(() -> awaitCacheHit(client, "GET k").equals(bulk("newer")));
     }
 
     @Test
@@ -248,7 +251,7 @@ class NearCacheTest {
 
     @Test
     void entryExpiresWithItsKeyWithoutAnInvalidation() throws Exception {
-        cached(client, "GET k");
+        awaitCacheHit(client, "GET k");
         HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
         Duration ttl = LEASE.dividedBy(2);
         until(() -> {
@@ -262,21 +265,21 @@ class NearCacheTest {
     }
 
     @Test
-    void aNewOwnerEmptiesTheEntry() throws Exception {
-        cached(client, "GET k");
+    void ownerChangeInvalidatesTheEntry() throws Exception {
+        awaitCacheHit(client, "GET k");
         try (RedisServer other = RedisServer.start();
-                TestClient there = other.connect()) {
-            there.call("SET k moved");
+                TestClient newOwner = other.connect()) {
+            newOwner.call("SET k moved");
             fleet.change(
                     fleet.topology().with(TestFleet.node('a', other.port())).withEpoch(2));
             assertThat(client.call("GET k")).isEqualTo(bulk("moved"));
-            assertThat(cached(client, "GET k")).isEqualTo(bulk("moved"));
+            assertThat(awaitCacheHit(client, "GET k")).isEqualTo(bulk("moved"));
         }
     }
 
     @Test
     void aReplyThatDoesNotFitIsNotKept() throws IOException {
-        cached(client, "HGET h f");
+        awaitCacheHit(client, "HGET h f");
         String large = "x".repeat(150_000);
         direct.call("SET k " + large);
         until(() -> client.call("GET k").equals(bulk(large)) && !cache.isCaching("k".getBytes(UTF_8)));
@@ -286,7 +289,7 @@ class NearCacheTest {
 
     @Test
     void writeBeforeTheLastHeartbeatNeedsNoCacheFill() throws IOException {
-        cached(client, "GET k");
+        awaitCacheHit(client, "GET k");
         until(() -> {
             client.call("SET other v");
             long touches = calls("touch");
@@ -302,10 +305,10 @@ class NearCacheTest {
     @ParameterizedTest
     @ValueSource(strings = {"k", "absent"})
     void anEntryExpiresAfterASwapdbThatTheNodeDoesNotReport(String key) throws IOException {
-        keep(key);
+        setHotKeys(key);
         direct.call("SELECT 1");
         direct.call("SET " + key + " swapped");
-        cached(client, "GET " + key);
+        awaitCacheHit(client, "GET " + key);
         direct.call("SWAPDB 0 1");
         until(() -> client.call("GET " + key).equals(bulk("swapped")));
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which servers a replicated fleet of three nodes and two copies resyncs. */
+/** Tests which servers are resynced and which are rejected as foreign, with three nodes and two copies per key. */
 @Tag("long")
 class ReplicatedIdentityTest {
 

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the marks of an unreplicated fleet. Each node's address is a proxy, which can be pointed at another server. */
+/**
+ * Tests server identity checks without replication. Routers store a mark on each server that records its fleet and
+ * node. Each node's address is a proxy, which can be pointed at another server.
+ */
 @Tag("every-redis")
 class StandaloneIdentityTest {
 

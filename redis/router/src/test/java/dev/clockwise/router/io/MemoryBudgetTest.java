@@ -9,34 +9,34 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Who pays when the bound of 96 MiB is reached. */
+/** Tests which clients are evicted when usage reaches the limit, which is 96 MiB for a 256 MiB heap. */
 class MemoryBudgetTest {
     private static final long MIB = 1 << 20;
 
     private final MemoryBudget memory = new MemoryBudget(256 * MIB);
-    private final EmbeddedChannel thread = new EmbeddedChannel();
+    private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Map<String, MemoryBudget.Account> clients = new HashMap<>();
     private final List<String> evicted = new ArrayList<>();
 
     private MemoryBudget.Account client(String name) {
         return clients.computeIfAbsent(
                 name,
-                unused -> memory.openAccount(thread.eventLoop(), () -> {
+                unused -> memory.openAccount(channel.eventLoop(), () -> {
                     evicted.add(name);
                     client(name).setUsage(0);
                 }));
     }
 
-    private MemoryBudget.Account node() {
-        return memory.openAccount(thread.eventLoop(), null);
+    private MemoryBudget.Account nodeAccount() {
+        return memory.openAccount(channel.eventLoop(), null);
     }
 
     private List<String> evicted() {
-        thread.runPendingTasks();
+        channel.runPendingTasks();
         return evicted;
     }
 
-    private void fill(int count, long bytes) {
+    private void addClients(int count, long bytes) {
         for (int i = 0; i < count; i++) {
             client("early" + i).setUsage(bytes);
         }
@@ -44,29 +44,29 @@ class MemoryBudgetTest {
 
     @Test
     void aClientWithinItsFairShareIsNotEvicted() {
-        node().setUsage(72 * MIB);
-        fill(20, MIB);
+        nodeAccount().setUsage(72 * MIB);
+        addClients(20, MIB);
         client("greedy").setUsage(5 * MIB);
         assertThat(evicted()).containsExactly("greedy");
     }
 
     @Test
-    void aLargeHolderEvictsNoSmallerOne() {
-        fill(8, 10 * MIB);
+    void largeAccountDoesNotEvictSmallerOnes() {
+        addClients(8, 10 * MIB);
         client("greedy").setUsage(30 * MIB);
         assertThat(evicted()).containsExactly("greedy");
     }
 
     @Test
-    void clientsThatFillTheBoundMakeRoomForAUsualRequest() {
-        fill(96, MIB);
+    void clientsAreEvictedToMakeRoomForATypicalRequest() {
+        addClients(96, MIB);
         client("usual").setUsage(4 * MIB);
         assertThat(evicted()).hasSize(4).doesNotContain("usual");
     }
 
     @Test
     void stalledSmallAccountsAreEvictedBeforeAnActiveLargerOne() {
-        fill(1535, 64 << 10);
+        addClients(1535, 64 << 10);
         client("early0").setUsage(60 << 10); // this one makes progress
         client("first").setUsage(128 << 10);
         client("second").setUsage(128 << 10);
@@ -75,44 +75,44 @@ class MemoryBudgetTest {
 
     @Test
     void largeAccountIsEvictedBeforeOlderSmallOnes() {
-        fill(20, 3 * MIB);
+        addClients(20, 3 * MIB);
         client("greedy").setUsage(35 * MIB);
         client("usual").setUsage(2 * MIB);
         assertThat(evicted()).containsExactly("greedy");
     }
 
     @Test
-    void anOldHolderFarBelowTheAverageStays() {
+    void oldAccountFarBelowTheAverageIsNotEvicted() {
         for (int i = 0; i < 200; i++) {
             client("subscriber" + i).setUsage(148 << 10);
         }
-        fill(70, MIB);
+        addClients(70, MIB);
         assertThat(evicted()).containsExactlyInAnyOrder("early0", "early1", "early2");
     }
 
     @Test
     void aClientThatIsBackWithinItsFairShareIsSpared() {
-        node().setUsage(72 * MIB);
+        nodeAccount().setUsage(72 * MIB);
         client("reader").setUsage(10 * MIB);
-        fill(2, 15 * MIB / 2);
+        addClients(2, 15 * MIB / 2);
         client("reader").setUsage(6 * MIB);
         assertThat(evicted()).isEmpty();
     }
 
     @Test
     void fairShareIsGrantedWhileEvictionsArePending() {
-        fill(3, 53 * MIB);
+        addClients(3, 53 * MIB);
         assertThat(client("modest").trySetUsage(3 * MIB)).isTrue();
         assertThat(evicted()).doesNotContain("modest");
     }
 
     @Test
     void smallRequestsForANodeThatHangsLeaveRoomForOtherNodes() {
-        MemoryBudget.Account hanging = node();
+        MemoryBudget.Account hanging = nodeAccount();
         long held = 0;
         while (hanging.trySetUsage(held)) {
             held += MemoryBudget.GRANULARITY_BYTES;
         }
-        assertThat(node().trySetUsage(2 * MIB)).isTrue();
+        assertThat(nodeAccount().trySetUsage(2 * MIB)).isTrue();
     }
 }

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 
 class NodeMeterTest {
 
-    /** A time is in the first bucket whose bound it does not exceed. */
     @Test
     void bucketUpperBoundsAreInclusive() {
         assertThat(NodeMeter.bucketUpperBoundMicros(0)).isEqualTo(16);
@@ -36,9 +35,9 @@ class NodeMeterTest {
         meter.recordFailure(CommandKind.MODIFY, Outcome.OVERLOADED);
         for (CommandKind kind : CommandKind.values()) {
             for (Outcome outcome : Outcome.values()) {
-                boolean read = outcome == Outcome.ANSWERED || outcome == Outcome.ERROR;
-                boolean one = (kind == CommandKind.READ && read) || (kind == CommandKind.MODIFY && !read);
-                assertThat(meter.calls(kind, outcome)).isEqualTo(one ? 1 : 0);
+                boolean replied = outcome == Outcome.ANSWERED || outcome == Outcome.ERROR;
+                boolean recorded = (kind == CommandKind.READ && replied) || (kind == CommandKind.MODIFY && !replied);
+                assertThat(meter.calls(kind, outcome)).isEqualTo(recorded ? 1 : 0);
             }
         }
         assertThat(meter.totalLatencyNanos()).isEqualTo(40_000);

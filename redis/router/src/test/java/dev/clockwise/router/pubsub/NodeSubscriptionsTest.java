@@ -24,42 +24,42 @@ class NodeSubscriptionsTest {
     @RegisterExtension
     private final Resources resources = new Resources();
 
-    /** Each node reports its own keys, wherever the channel's name would belong. */
+    /** Each node publishes notifications for its own keys, regardless of which node the channel name hashes to. */
     @Test
     void keyspaceNotificationsArriveFromEveryNode(@TempDir Path folder) throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             RedisServer node = resources.add(RedisServer.start());
             ports.add(node.port());
-            try (TestClient talk = new TestClient(node.port())) {
-                assertThat(talk.call("CONFIG SET notify-keyspace-events KEA")).isEqualTo("+OK\r\n");
+            try (TestClient direct = new TestClient(node.port())) {
+                assertThat(direct.call("CONFIG SET notify-keyspace-events KEA")).isEqualTo("+OK\r\n");
             }
         }
         try (TestFleet fleet = TestFleet.of(folder, ports);
-                TestClient listener = fleet.talk();
+                TestClient subscriber = fleet.talk();
                 TestClient writer = fleet.talk()) {
-            listener.call("SUBSCRIBE __keyevent@0__:set");
+            subscriber.call("SUBSCRIBE __keyevent@0__:set");
             for (int i = 0; i < 20; i++) {
                 writer.call("SET key" + i + " v");
-                assertThat(text(listener.read())).contains("__keyevent@0__:set").endsWith("\r\nkey" + i + "\r\n");
+                assertThat(text(subscriber.read())).contains("__keyevent@0__:set").endsWith("\r\nkey" + i + "\r\n");
             }
-            listener.call("RESET");
-            listener.call("SUBSCRIBE __keyspace@0__:key7");
+            subscriber.call("RESET");
+            subscriber.call("SUBSCRIBE __keyspace@0__:key7");
             writer.call("DEL key7 key8");
-            assertThat(text(listener.read())).contains("__keyspace@0__:key7").endsWith("\r\ndel\r\n");
+            assertThat(text(subscriber.read())).contains("__keyspace@0__:key7").endsWith("\r\ndel\r\n");
         }
     }
 
     /** A stopped node looks like an idle one, so the router detects it with a periodic PING. */
     @Test
-    void subscribersOfANodeThatStopsAreClosed(@TempDir Path own) throws Exception {
+    void subscribersOfANodeThatStopsAreClosed(@TempDir Path tempDir) throws Exception {
         try (RedisServer node = RedisServer.start();
-                TestFleet alone = TestFleet.of(own, List.of(node.port()), Duration.ofMillis(500));
-                TestClient listener = alone.talk()) {
-            listener.call("SUBSCRIBE a");
+                TestFleet singleNode = TestFleet.of(tempDir, List.of(node.port()), Duration.ofMillis(500));
+                TestClient subscriber = singleNode.talk()) {
+            subscriber.call("SUBSCRIBE a");
             node.signal("STOP");
             try {
-                assertThat(listener.isClosed()).isTrue();
+                assertThat(subscriber.isClosed()).isTrue();
             } finally {
                 node.signal("CONT");
             }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What subscribers see who listen to three nodes through the router. */
+/** Tests pub/sub through a router with three nodes. */
 @Tag("every-redis")
 class RoutedPubSubTest {
 
@@ -57,7 +57,7 @@ class RoutedPubSubTest {
         nodes.forEach(RedisServer::close);
     }
 
-    /** A channel that belongs to a node. */
+    /** Returns a channel that the node owns. */
     private String channelOf(String node) {
         for (int i = 0; ; i++) {
             if (fleet.router().fleet().table().placement().owner("c" + i).id().equals(node)) {
@@ -66,8 +66,8 @@ class RoutedPubSubTest {
         }
     }
 
-    private static String next(TestClient talk) throws IOException {
-        return new String(talk.read(), StandardCharsets.ISO_8859_1);
+    private static String readFrame(TestClient subscriber) throws IOException {
+        return new String(subscriber.read(), StandardCharsets.ISO_8859_1);
     }
 
     private static String array(String... words) {
@@ -85,12 +85,12 @@ class RoutedPubSubTest {
         String b = channelOf("b");
         String c = channelOf("c");
         assertThat(client.call("SUBSCRIBE " + c + " " + a + " " + b + " " + a)).isEqualTo(array("subscribe", c, ":1"));
-        assertThat(next(client)).isEqualTo(array("subscribe", a, ":2"));
-        assertThat(next(client)).isEqualTo(array("subscribe", b, ":3"));
-        assertThat(next(client)).isEqualTo(array("subscribe", a, ":3"));
+        assertThat(readFrame(client)).isEqualTo(array("subscribe", a, ":2"));
+        assertThat(readFrame(client)).isEqualTo(array("subscribe", b, ":3"));
+        assertThat(readFrame(client)).isEqualTo(array("subscribe", a, ":3"));
         for (String channel : List.of(a, b, c)) {
             assertThat(publisher.call("PUBLISH " + channel + " hello")).isEqualTo(":1\r\n");
-            assertThat(next(client)).isEqualTo(array("message", channel, "hello"));
+            assertThat(readFrame(client)).isEqualTo(array("message", channel, "hello"));
         }
         for (int i = 0; i < 3; i++) {
             try (TestClient node = nodes.get(i).connect()) {
@@ -103,7 +103,7 @@ class RoutedPubSubTest {
                         + " allowed in this context\r\n");
         assertThat(client.call("PING")).isEqualTo(array("pong", ""));
         assertThat(client.call("UNSUBSCRIBE " + b + " none")).isEqualTo(array("unsubscribe", b, ":2"));
-        assertThat(next(client)).isEqualTo(array("unsubscribe", "none", ":2"));
+        assertThat(readFrame(client)).isEqualTo(array("unsubscribe", "none", ":2"));
         assertThat(publisher.call("PUBLISH " + b + " hello")).isEqualTo(":0\r\n");
         assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
         assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
@@ -117,7 +117,7 @@ class RoutedPubSubTest {
         for (String node : List.of("a", "b", "c", "a")) {
             String channel = channelOf(node);
             assertThat(publisher.call("PUBLISH " + channel + " " + node)).isEqualTo(":1\r\n");
-            assertThat(next(client))
+            assertThat(readFrame(client))
                     .isEqualTo(">" + array("pmessage", "c*", channel, node).substring(1));
         }
         assertThat(client.call("GET k")).isEqualTo("_\r\n");
@@ -128,13 +128,13 @@ class RoutedPubSubTest {
     }
 
     @Test
-    void repliesAndMessagesStayWhole() throws Exception {
+    void interleavedRepliesAndMessagesAreNotCorrupted() throws Exception {
         client.call("HELLO 3");
         client.call("SUBSCRIBE c1");
         String value = "v".repeat(5000);
         client.call("SET k " + value);
         int count = 300;
-        Thread busy = new Thread(() -> {
+        Thread publisherThread = new Thread(() -> {
             try {
                 for (int i = 0; i < count; i++) {
                     publisher.call("PUBLISH c1 " + "m".repeat(i * 20));
@@ -143,14 +143,14 @@ class RoutedPubSubTest {
                 throw new UncheckedIOException(e);
             }
         });
-        busy.start();
+        publisherThread.start();
         int replies = 0;
         int messages = 0;
         for (int i = 0; i < count; i++) {
             client.send(TestClient.request(TestClient.splitArguments("GET k")));
         }
         while (replies < count || messages < count) {
-            String frame = next(client);
+            String frame = readFrame(client);
             if (frame.startsWith(">")) {
                 assertThat(frame).endsWith("\r\n" + "m".repeat(20 * messages++) + "\r\n");
             } else {
@@ -158,7 +158,7 @@ class RoutedPubSubTest {
                 replies++;
             }
         }
-        busy.join();
+        publisherThread.join();
     }
 
     @Test
@@ -168,7 +168,7 @@ class RoutedPubSubTest {
         assertThat(publisher.call("MULTI")).isEqualTo("+OK\r\n");
         assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo("+QUEUED\r\n");
         assertThat(publisher.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
-        assertThat(next(client)).isEqualTo(array("message", a, "hello"));
+        assertThat(readFrame(client)).isEqualTo(array("message", a, "hello"));
         publisher.call("MULTI");
         assertThat(publisher.call("SUBSCRIBE " + a))
                 .isEqualTo("-ERR command 'subscribe' is not allowed in a transaction, which runs on a single node"
@@ -181,33 +181,33 @@ class RoutedPubSubTest {
         String a = channelOf("a");
         String b = channelOf("b");
         int port = nodes.get(1).port();
-        try (TestClient ofB = fleet.talk();
-                TestClient ofAll = fleet.talk();
+        try (TestClient subscriberOfB = fleet.talk();
+                TestClient patternSubscriber = fleet.talk();
                 TestClient late = fleet.talk()) {
             client.call("SUBSCRIBE " + a);
-            ofB.call("SUBSCRIBE " + b);
-            ofAll.call("PSUBSCRIBE *");
+            subscriberOfB.call("SUBSCRIBE " + b);
+            patternSubscriber.call("PSUBSCRIBE *");
             nodes.get(1).close();
-            assertThat(ofB.isClosed()).isTrue();
-            assertThat(ofAll.isClosed()).isTrue();
+            assertThat(subscriberOfB.isClosed()).isTrue();
+            assertThat(patternSubscriber.isClosed()).isTrue();
             assertThat(late.call("SUBSCRIBE " + a + " " + b)).startsWith("-NODEDOWN node \"b\"");
             assertThat(late.isClosed()).isTrue();
             assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo(":1\r\n");
-            assertThat(next(client)).isEqualTo(array("message", a, "hello"));
+            assertThat(readFrame(client)).isEqualTo(array("message", a, "hello"));
         }
         nodes.set(1, RedisServer.start(port));
         try (TestClient again = fleet.talk()) {
             assertThat(again.call("SUBSCRIBE " + b)).isEqualTo(array("subscribe", b, ":1"));
-            untilReply(":1\r\n", "PUBLISH " + b + " hello");
-            assertThat(next(again)).isEqualTo(array("message", b, "hello"));
+            awaitReply(":1\r\n", "PUBLISH " + b + " hello");
+            assertThat(readFrame(again)).isEqualTo(array("message", b, "hello"));
         }
     }
 
-    /** Asks until the router has the connection that gives this reply; not longer than it may take to come back. */
-    private void untilReply(String reply, String line) throws IOException {
-        long end = System.nanoTime() + 20_000_000_000L;
+    /** Repeats a command on the publisher until it returns the expected reply, for up to 20 seconds. */
+    private void awaitReply(String reply, String line) throws IOException {
+        long deadline = System.nanoTime() + 20_000_000_000L;
         String last = "";
-        while (System.nanoTime() < end && !last.equals(reply)) {
+        while (System.nanoTime() < deadline && !last.equals(reply)) {
             last = publisher.call(line);
         }
         assertThat(last).as(line).isEqualTo(reply);
@@ -226,11 +226,11 @@ class RoutedPubSubTest {
         }
         client.call(all.toString());
         for (int i = 1; i < channels; i++) {
-            next(client);
+            readFrame(client);
         }
         AtomicBoolean changed = new AtomicBoolean();
         List<String> sent = new ArrayList<>();
-        Thread busy = new Thread(() -> {
+        Thread publisherThread = new Thread(() -> {
             try {
                 for (int i = 0; !changed.get() || i % channels != 0; i++) {
                     String channel = "c" + i % channels;
@@ -244,15 +244,15 @@ class RoutedPubSubTest {
                 throw new UncheckedIOException(e);
             }
         });
-        busy.start();
+        publisherThread.start();
         fleet.change(after);
         changed.set(true);
-        busy.join();
-        List<String> came = new ArrayList<>();
-        while (came.size() < sent.size()) {
-            came.add(next(client));
+        publisherThread.join();
+        List<String> received = new ArrayList<>();
+        while (received.size() < sent.size()) {
+            received.add(readFrame(client));
         }
-        assertThat(came).containsExactlyInAnyOrderElementsOf(sent);
+        assertThat(received).containsExactlyInAnyOrderElementsOf(sent);
         List<String> moved = new ArrayList<>();
         for (int i = 0; i < channels; i++) {
             if (fleet.router().fleet().table().placement().owner("c" + i).id().equals("d")) {
@@ -263,7 +263,7 @@ class RoutedPubSubTest {
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < channels; i++) {
                 assertThat(publisher.call("PUBLISH c" + i + " " + round)).isEqualTo(":1\r\n");
-                assertThat(next(client)).isEqualTo(array("message", "c" + i, "" + round));
+                assertThat(readFrame(client)).isEqualTo(array("message", "c" + i, "" + round));
             }
         }
         try (TestClient node = fresh.connect()) {
@@ -271,7 +271,7 @@ class RoutedPubSubTest {
         }
     }
 
-    /** The ids are those of the three servers, in their order. A fourth is at the first server too. */
+    /** Each character is the new node ID of the server at that index. A fourth node shares the first server. */
     @ParameterizedTest
     @ValueSource(strings = {"axc", "bac", "abcd"})
     void messagesComeOnceWhenServersChangeTheirIds(String ids) throws Exception {
@@ -290,8 +290,8 @@ class RoutedPubSubTest {
             for (int round = 0; round < 5; round++) {
                 for (String channel : channels) {
                     publisher.call("PUBLISH " + channel + " " + round);
-                    assertThat(next(client)).isEqualTo(array("message", channel, "" + round));
-                    assertThat(next(byPattern)).isEqualTo(array("pmessage", "c*", channel, "" + round));
+                    assertThat(readFrame(client)).isEqualTo(array("message", channel, "" + round));
+                    assertThat(readFrame(byPattern)).isEqualTo(array("pmessage", "c*", channel, "" + round));
                 }
             }
         }
@@ -303,47 +303,47 @@ class RoutedPubSubTest {
         client.call("SUBSCRIBE " + a);
         Topology topology = fleet.topology();
         fleet.change(topology.minus("a"));
-        untilReply(":1\r\n", "PUBLISH " + a + " hello");
-        assertThat(next(client)).isEqualTo(array("message", a, "hello"));
+        awaitReply(":1\r\n", "PUBLISH " + a + " hello");
+        assertThat(readFrame(client)).isEqualTo(array("message", a, "hello"));
         nodes.get(0).close();
         assertThat(client.call("PING")).isEqualTo(array("pong", ""));
         assertThat(publisher.call("PUBLISH " + a + " more")).isEqualTo(":1\r\n");
-        assertThat(next(client)).isEqualTo(array("message", a, "more"));
+        assertThat(readFrame(client)).isEqualTo(array("message", a, "more"));
     }
 
     @Test
     void aThousandSubscribersShareTheConnectionsToANode() throws IOException {
         String a = channelOf("a");
-        List<TestClient> talks = new ArrayList<>();
+        List<TestClient> subscribers = new ArrayList<>();
         try {
             for (int i = 0; i < 1000; i++) {
-                TestClient talk = fleet.talk();
-                talks.add(talk);
+                TestClient subscriber = fleet.talk();
+                subscribers.add(subscriber);
                 if (i % 2 == 0) {
-                    talk.call("HELLO 3");
+                    subscriber.call("HELLO 3");
                 }
-                talk.call("SUBSCRIBE " + a + " own" + i);
-                next(talk);
+                subscriber.call("SUBSCRIBE " + a + " own" + i);
+                readFrame(subscriber);
             }
             assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo(":2\r\n");
-            for (TestClient talk : talks) {
-                assertThat(next(talk)).endsWith(array("message", a, "hello").substring(1));
+            for (TestClient subscriber : subscribers) {
+                assertThat(readFrame(subscriber)).endsWith(array("message", a, "hello").substring(1));
             }
             for (int i = 0; i < 1000; i += 100) {
                 assertThat(publisher.call("PUBLISH own" + i + " you")).isEqualTo(":1\r\n");
-                assertThat(next(talks.get(i)))
+                assertThat(readFrame(subscribers.get(i)))
                         .endsWith(array("message", "own" + i, "you").substring(1));
             }
         } finally {
-            for (TestClient talk : talks) {
-                talk.close();
+            for (TestClient subscriber : subscribers) {
+                subscriber.close();
             }
         }
-        untilReply(":0\r\n", "PUBLISH " + a + " nobody");
+        awaitReply(":0\r\n", "PUBLISH " + a + " nobody");
     }
 
     @Test
-    void aSubscriberThatDoesNotReadIsClosedBeforeItCostsMuch() throws IOException {
+    void subscriberThatStopsReadingIsDisconnected() throws IOException {
         String a = channelOf("a");
         client.call("SUBSCRIBE " + a);
         String message = "m".repeat(1 << 20);
@@ -355,7 +355,7 @@ class RoutedPubSubTest {
         int read = 0;
         try {
             while (true) {
-                assertThat(next(client)).isEqualTo(array("message", a, message));
+                assertThat(readFrame(client)).isEqualTo(array("message", a, message));
                 read++;
             }
         } catch (EOFException | java.net.SocketException closed) {
@@ -365,17 +365,17 @@ class RoutedPubSubTest {
     }
 
     @Test
-    void aClientThatQuitsOrGoesIsNotCounted() throws IOException {
+    void quitOrDisconnectEndsSubscriptions() throws IOException {
         String a = channelOf("a");
         client.call("SUBSCRIBE " + a);
         assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
         assertThat(client.isClosed()).isTrue();
-        untilReply(":0\r\n", "PUBLISH " + a + " nobody");
+        awaitReply(":0\r\n", "PUBLISH " + a + " nobody");
         try (TestClient other = fleet.talk()) {
             other.call("SUBSCRIBE " + a);
             assertThat(publisher.call("PUBLISH " + a + " one")).isEqualTo(":1\r\n");
         }
-        untilReply(":0\r\n", "PUBLISH " + a + " nobody");
+        awaitReply(":0\r\n", "PUBLISH " + a + " nobody");
     }
 
     @Test

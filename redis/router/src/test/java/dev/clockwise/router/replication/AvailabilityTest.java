@@ -31,7 +31,7 @@ class AvailabilityTest {
     Path folder;
 
     @Test
-    void aLostZoneCostsNoCommandAndRejoinsEmpty() throws Exception {
+    void keysStayAvailableWhileAZoneIsDownAndItsNodesAreResynced() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
                 TestClient client = fleet.router.talk()) {
             fleet.fill(KEYS, "old");
@@ -149,7 +149,7 @@ class AvailabilityTest {
         }
     }
 
-    /** A router that objects to the failover could be connected to only that node. */
+    /** A router that objects to the failover might be connected only to the node whose clients cannot be listed. */
     @Test
     @Tag("long")
     void failoverThatMakesKeysUnavailableWaitsForTheRouterListOfEveryReachableNode() throws Exception {
@@ -170,7 +170,7 @@ class AvailabilityTest {
         }
     }
 
-    /** A router of release 1.0 polls like any other, and reports nothing. */
+    /** Simulates a 1.0 router, which sends health checks but does not report their results. */
     @Test
     @Tag("long")
     void aFailoverThatMakesKeysUnavailableWaitsForTheLastOldRouter() throws Exception {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of a replicated fleet fail and return, and one router deals with that. */
+/** Tests failover and resync in a replicated fleet with one router. */
 class FailoverTest {
 
     private static final int KEYS = 300;
@@ -35,7 +35,7 @@ class FailoverTest {
     }
 
     @Test
-    void aKilledNodeIsFailedOverAndRefilledWhenItComesBackEmpty() throws Exception {
+    void killedNodeIsFailedOverAndResyncedAfterAnEmptyRestart() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
                 TestClient client = fleet.router.talk()) {
             fleet.fill(KEYS, "old");
@@ -69,7 +69,7 @@ class FailoverTest {
     @Test
     @Tag("long")
     void aPausedNodeGetsOnlyTheHintedKeysAndNoDeletedKeyReturns() throws Exception {
-        // A third failed check would use up most of the time for which a write waits.
+        // Fail over after two failed health checks. A third would use up most of the write's timeout.
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT, 2);
                 TestClient client = fleet.router.talk()) {
             fleet.startReplication(topology -> topology.withReplicas(2));
@@ -121,7 +121,7 @@ class FailoverTest {
 
     @Test
     @Tag("long")
-    void lostHintsLeadToAFullRefillAndAFlushedNodeIsFailedOver() throws Exception {
+    void lostHintsOrAFlushCauseAFullResync() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
             fleet.fill(KEYS, "old");
             fleet.server("b").signal("STOP");
@@ -167,7 +167,7 @@ class FailoverTest {
     }
 
     @Test
-    void writesNeedTheirQuorumAndQuorumReadsToo() throws Exception {
+    void writesAndQuorumReadsFailWithoutAQuorum() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 3, 2, new ReplicationOptions(Acknowledge.ALL, 2, Reads.QUORUM, 1 << 20));
                 TestClient client = fleet.router.talk()) {

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How {@code node.lua} copies the expiry of hash fields. A delayed put stands for a replica whose clock is ahead. */
+/**
+ * Tests how {@code node.lua} copies hash field TTLs. Its "take" step reads a key on the primary, and its "put" step
+ * writes it on a replica. Delaying the put simulates a replica whose clock is ahead.
+ */
 @Tag("long")
 class FieldExpiryTest {
 
@@ -28,11 +31,11 @@ class FieldExpiryTest {
                 TestClient node = server.connect()) {
             prepare(node, length);
             Value taken = take(node);
-            long left = fieldTime(node, "HPTTL h");
-            await().until(() -> fieldTime(node, "HPTTL h") < left - 1100);
+            long ttlMillis = fieldTime(node, "HPTTL h");
+            await().until(() -> fieldTime(node, "HPTTL h") < ttlMillis - 1100);
 
-            String payload = new String(((Value.Text) at(taken, 2)).bytes(), ISO_8859_1);
-            assertThat(step(node, "put", "a", "1", "0", "copy", at(taken, 1).toString(), "-1", payload))
+            String payload = new String(((Value.Text) element(taken, 2)).bytes(), ISO_8859_1);
+            assertThat(runScriptStep(node, "put", "a", "1", "0", "copy", element(taken, 1).toString(), "-1", payload))
                     .hasToString("0");
 
             assertThat(fieldTime(node, "HPEXPIRETIME copy")).isGreaterThan(fieldTime(node, "HPEXPIRETIME h") + 1000);
@@ -46,33 +49,33 @@ class FieldExpiryTest {
         try (RedisServer server = RedisServer.start(OtherServers.redis8());
                 TestClient node = server.connect()) {
             prepare(node, 1);
-            String payload = new String(((Value.Text) at(take(node), 2)).bytes(), ISO_8859_1);
+            String payload = new String(((Value.Text) element(take(node), 2)).bytes(), ISO_8859_1);
             long expiry = fieldTime(node, "HPEXPIRETIME h");
             String kind = "dump " + (expiry - 100_000); // by the source's clock, 100 s are left
 
-            assertThat(step(node, "put", "a", "1", "0", "copy", kind, "-1", payload))
+            assertThat(runScriptStep(node, "put", "a", "1", "0", "copy", kind, "-1", payload))
                     .hasToString("0");
             assertThat(fieldTime(node, "HPTTL copy")).isBetween(1L, 100_000L);
 
             node.call("ACL SETUSER default -hkeys");
-            assertThat(step(node, "put", "a", "2", "0", "copy", kind, "-1", payload))
+            assertThat(runScriptStep(node, "put", "a", "2", "0", "copy", kind, "-1", payload))
                     .hasToString("0");
             assertThat(fieldTime(node, "HPEXPIRETIME copy")).isEqualTo(expiry);
         }
     }
 
     private static void prepare(TestClient node, int length) throws IOException {
-        step(node, "claim");
+        runScriptStep(node, "claim");
         node.call("HSET h lasting v expiring " + "x".repeat(length));
         node.call("HEXPIRE h 600 FIELDS 1 expiring");
     }
 
     /** Returns the hash's TTL, its kind of payload, and the payload. */
     private static Value take(TestClient node) throws IOException {
-        return at(step(node, "take", "0", "h"), 1);
+        return element(runScriptStep(node, "take", "0", "h"), 1);
     }
 
-    private static Value step(TestClient node, String name, String... arguments) throws IOException {
+    private static Value runScriptStep(TestClient node, String name, String... arguments) throws IOException {
         return parse(node.call(Stream.concat(
                         Stream.of(
                                 "EVAL",
@@ -88,7 +91,7 @@ class FieldExpiryTest {
     }
 
     private static long fieldTime(TestClient node, String command) throws IOException {
-        return ((Value.Number) at(parse(node.call(TestClient.splitArguments(command + " FIELDS 1 expiring"))), 0))
+        return ((Value.Number) element(parse(node.call(TestClient.splitArguments(command + " FIELDS 1 expiring"))), 0))
                 .number();
     }
 
@@ -96,7 +99,7 @@ class FieldExpiryTest {
         return ValueParser.parse(Unpooled.wrappedBuffer(reply));
     }
 
-    private static Value at(Value array, int index) {
+    private static Value element(Value array, int index) {
         return ((Value.Values) array).values().get(index);
     }
 }

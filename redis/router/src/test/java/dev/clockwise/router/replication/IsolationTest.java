@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A router that loses the topology store and half of its nodes. The simulation and the chaos test check the staleness. */
+/**
+ * Tests a router that loses the topology store and half of its nodes. The simulation and chaos tests check for stale
+ * reads.
+ */
 class IsolationTest {
     private static final String ISOLATED = "-TRYAGAIN neither the topology store nor a majority";
 
@@ -33,22 +36,22 @@ class IsolationTest {
     void routerRefusesOnlyTheKeysThatCouldBeStaleUntilTheStoreReturns() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
                 TestClient client = fleet.router.talk()) {
-            String exposed = fleet.keyAt("k", "a", "c");
-            String confirmed = fleet.keyAt("k", "a", "b");
-            assertThat(client.call("MSET " + exposed + " 1 " + confirmed + " 2"))
+            String possiblyStaleKey = fleet.keyAt("k", "a", "c");
+            String safeKey = fleet.keyAt("k", "a", "b");
+            assertThat(client.call("MSET " + possiblyStaleKey + " 1 " + safeKey + " 2"))
                     .isEqualTo("+OK\r\n");
             Path store = fleet.router.file();
             Path hidden = Files.move(store, folder.resolve("hidden"));
             fleet.killTogether("c", "d");
 
-            await(() -> client.call("GET " + exposed).startsWith(ISOLATED));
-            assertThat(client.call("MGET " + confirmed + " " + exposed)).startsWith(ISOLATED);
+            await(() -> client.call("GET " + possiblyStaleKey).startsWith(ISOLATED));
+            assertThat(client.call("MGET " + safeKey + " " + possiblyStaleKey)).startsWith(ISOLATED);
             assertThat(client.call("KEYS *")).startsWith(ISOLATED);
-            assertThat(client.call("EVAL return(redis.call('GET',ARGV[1])) 0 " + exposed))
+            assertThat(client.call("EVAL return(redis.call('GET',ARGV[1])) 0 " + possiblyStaleKey))
                     .startsWith(ISOLATED);
             assertThat(client.call("SCAN 0")).startsWith(ISOLATED);
-            assertThat(client.call("INCR " + confirmed)).isEqualTo(":3\r\n");
-            assertThat(client.call("GET " + confirmed)).isEqualTo(bulk("3"));
+            assertThat(client.call("INCR " + safeKey)).isEqualTo(":3\r\n");
+            assertThat(client.call("GET " + safeKey)).isEqualTo(bulk("3"));
             Health health = HealthMonitor.startFor(fleet.router.router(), fleet.router.source())
                     .health();
             assertThat(health.share(HealthCause.ISOLATED, problem -> problem.unreadable()))
@@ -56,7 +59,7 @@ class IsolationTest {
             assertThat(health.readableShare()).isBetween(0.05, 0.3);
 
             Files.move(hidden, store);
-            await(() -> client.call("GET " + exposed).equals(bulk("1")));
+            await(() -> client.call("GET " + possiblyStaleKey).equals(bulk("1")));
             // A failover that is still being published would write to the directory while JUnit deletes it.
             fleet.awaitState("c", Member.State.OUT_OF_SYNC);
             fleet.awaitState("d", Member.State.OUT_OF_SYNC);

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A SET is copied without being read back only if that gives the replica the primary's value. */
+/**
+ * Tests the optimization that replicates the value of a SET without reading it back from the primary. It may be used
+ * only if the primary still has that value.
+ */
 class KnownValueTest {
     @TempDir
     private Path folder = Path.of("");
@@ -56,7 +59,7 @@ class KnownValueTest {
     }
 
     @Test
-    void aValueIsReadBackIfAnotherTakeRanAfterItsSet() throws Exception {
+    void valueIsReadBackIfAnotherRouterReplicatedAfterTheSet() throws Exception {
         Assumptions.assumeTrue(RedisServer.version().isAtLeast(7, 0));
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
                 TestClient client = fleet.router.talk()) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers at their {@code maxmemory}: those that evict stay in service, and those that do not stop growing. */
 class MemoryPressureTest {
-    private static final String STATE = "clockwise:replication";
+    private static final String STATE_KEY = "clockwise:replication";
     private static final String OK = "+OK\r\n";
     private static final String PADDING = "x".repeat(1000);
     private static final int PIPELINE = 50;
@@ -90,14 +90,14 @@ class MemoryPressureTest {
             evictOnce(fleet, "a");
             for (String suffix : List.of("", ":floors", ":guards", "")) {
                 fleet.fill(20, "old");
-                assertThat(fleet.at("a", "DEL " + STATE + suffix)).isEqualTo(":1\r\n");
+                assertThat(fleet.at("a", "DEL " + STATE_KEY + suffix)).isEqualTo(":1\r\n");
                 fleet.fill(20, "new");
             }
             assertThat(fleet.router.revision().version())
                     .as("a backup needs no new version")
                     .isEqualTo(version);
 
-            fleet.at("a", "DEL " + STATE + " " + STATE + ":floors");
+            fleet.at("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
             fleet.fill(20, "newer");
             fleet.assertPlaced(20, "newer");
             assertThat(fleet.router.revision().version()).isGreaterThan(version);
@@ -109,7 +109,7 @@ class MemoryPressureTest {
             fleet.assertPlaced(20, "newer");
 
             Member afterFlush = fleet.member("a");
-            fleet.at("a", "DEL " + STATE + " " + STATE + ":floors");
+            fleet.at("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
             fleet.fill(20, "newest");
             assertThat(fleet.member("a")).as("an earlier flush does not count").isEqualTo(afterFlush);
         }
@@ -144,7 +144,7 @@ class MemoryPressureTest {
 
     @Test
     @Tag("long")
-    void aRefillStopsAtANodeThatIsTooSmallAndGoesOnWhenItHasRoom() throws Exception {
+    void resyncStopsAtAFullNodeAndResumesWhenItHasMemory() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
                 TopologySource source = TopologySource.open(fleet.router.file())) {
             fleet.fill(1500, PADDING.repeat(10));

@@ -44,8 +44,10 @@ class ReplicatedCommandsTest {
         fleet.close();
     }
 
-    /** Asks each holder of a key, and returns the reply on which they agree. No other node has the key. */
-    private static String atHolders(String key, String line) throws IOException {
+    /**
+     * Asserts that the key's primary and replica give the same reply and that no other node has it. Returns the reply.
+     */
+    private static String readAllCopies(String key, String line) throws IOException {
         Set<String> replies = new HashSet<>();
         for (String id : List.of("a", "b", "c")) {
             if (fleet.holders(key).contains(id)) {
@@ -71,17 +73,17 @@ class ReplicatedCommandsTest {
                 "stream | XADD stream 7-7 f v | XRANGE stream - + | 7-7",
                 "script | EVAL return(redis.call('SET',KEYS[1],'v')) 1 script | GET script | v"
             })
-    void aWriteOfEachTypeIsAtAllHoldersWhenItIsAnswered(String key, String write, String read, String part)
+    void writeOfEachTypeIsReplicatedBeforeItsReply(String key, String write, String read, String part)
             throws IOException {
         try (TestClient client = fleet.router.talk()) {
             assertThat(client.call(write)).doesNotStartWith("-");
-            assertThat(atHolders(key, read)).contains(bulk(part));
+            assertThat(readAllCopies(key, read)).contains(bulk(part));
             assertThat(client.call("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
             assertThat(fleet.at(fleet.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
             assertThat(client.call("PERSIST " + key)).isEqualTo(":1\r\n");
-            assertThat(atHolders(key, "PTTL " + key)).isEqualTo(":-1\r\n");
+            assertThat(readAllCopies(key, "PTTL " + key)).isEqualTo(":-1\r\n");
             assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
-            assertThat(atHolders(key, "EXISTS " + key)).isEqualTo(":0\r\n");
+            assertThat(readAllCopies(key, "EXISTS " + key)).isEqualTo(":0\r\n");
         }
     }
 
@@ -99,7 +101,7 @@ class ReplicatedCommandsTest {
     }
 
     @Test
-    void largeValuesAreTakenInSeveralSteps() throws IOException {
+    void largeValuesAreReplicatedInSeveralBatches() throws IOException {
         String value = "x".repeat(90_000);
         try (TestClient client = fleet.router.talk()) {
             String pairs = IntStream.range(0, 30)
@@ -107,7 +109,7 @@ class ReplicatedCommandsTest {
                     .collect(Collectors.joining(" "));
             assertThat(client.call("MSET " + pairs)).isEqualTo("+OK\r\n");
             for (int i = 0; i < 30; i++) {
-                assertThat(atHolders("{large}" + i, "STRLEN {large}" + i)).isEqualTo(":90000\r\n");
+                assertThat(readAllCopies("{large}" + i, "STRLEN {large}" + i)).isEqualTo(":90000\r\n");
             }
         }
     }
@@ -123,10 +125,10 @@ class ReplicatedCommandsTest {
                 assertThat(client.call(line)).startsWith("+");
             }
             assertThat(client.call("EXEC")).isEqualTo("*2\r\n:1\r\n:2\r\n");
-            assertThat(atHolders("{q}count", "GET {q}count")).isEqualTo(bulk("1"));
+            assertThat(readAllCopies("{q}count", "GET {q}count")).isEqualTo(bulk("1"));
             assertThat(new String(worker.read(), ISO_8859_1)).isEqualTo(bulk("one"));
-            assertThat(atHolders("{q}jobs", "LRANGE {q}jobs 0 -1")).isEqualTo("*1\r\n" + bulk("two"));
-            assertThat(atHolders("{q}taken", "LRANGE {q}taken 0 -1")).isEqualTo("*1\r\n" + bulk("one"));
+            assertThat(readAllCopies("{q}jobs", "LRANGE {q}jobs 0 -1")).isEqualTo("*1\r\n" + bulk("two"));
+            assertThat(readAllCopies("{q}taken", "LRANGE {q}taken 0 -1")).isEqualTo("*1\r\n" + bulk("one"));
         }
     }
 
@@ -136,12 +138,12 @@ class ReplicatedCommandsTest {
             assertThat(client.call("SET flushed 1")).isEqualTo("+OK\r\n");
             assertThat(client.call("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
             assertThat(client.call("INCR flushed")).isEqualTo(":2\r\n");
-            assertThat(atHolders("flushed", "GET flushed")).isEqualTo(bulk("2"));
+            assertThat(readAllCopies("flushed", "GET flushed")).isEqualTo(bulk("2"));
         }
     }
 
     @Test
-    void listsShowEachKeyOnceAndAFlushKeepsTheNodesInSync() throws IOException {
+    void keysAreListedOnceAndFlushKeepsNodesInSync() throws IOException {
         long version = fleet.router.revision().version();
         try (TestClient client = fleet.router.talk()) {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
@@ -154,7 +156,7 @@ class ReplicatedCommandsTest {
             assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
             assertThat(client.call("SET after flush")).isEqualTo("+OK\r\n");
         }
-        assertThat(atHolders("k1", "EXISTS k1")).isEqualTo(":0\r\n");
+        assertThat(readAllCopies("k1", "EXISTS k1")).isEqualTo(":0\r\n");
         assertThat(fleet.router.revision().version()).isEqualTo(version);
     }
 
@@ -167,7 +169,7 @@ class ReplicatedCommandsTest {
                             + " replicated key is 100000");
             client.call("APPEND growing " + part);
             assertThat(client.call("APPEND growing " + part)).isEqualTo(":120000\r\n");
-            assertThat(atHolders("growing", "STRLEN growing")).isEqualTo(":120000\r\n");
+            assertThat(readAllCopies("growing", "STRLEN growing")).isEqualTo(":120000\r\n");
             assertThat(client.call("APPEND growing x")).startsWith("-KEYTOOLARGE key growing has 120000 bytes");
             assertThat(client.call("SET growing small")).isEqualTo("+OK\r\n");
             assertThat(client.call("APPEND growing x")).isEqualTo(":6\r\n");

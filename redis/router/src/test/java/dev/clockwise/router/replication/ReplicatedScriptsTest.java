@@ -34,18 +34,18 @@ class ReplicatedScriptsTest {
             return id""";
 
     private static ReplicatedFleet fleet;
-    private static RedisServer alone;
+    private static RedisServer reference;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         fleet = ReplicatedFleet.of(folder, 3, 2);
-        alone = RedisServer.start();
+        reference = RedisServer.start();
     }
 
     @AfterAll
     static void stop() {
         fleet.close();
-        alone.close();
+        reference.close();
     }
 
     private static String atReplica(String key, String line) throws IOException {
@@ -88,29 +88,29 @@ class ReplicatedScriptsTest {
                 "\nreturn (",
                 "if true then"
             })
-    void repliesAndErrorsAreThoseOfAServer(String body) throws IOException {
+    void repliesAndErrorsMatchASingleRedis(String body) throws IOException {
         assumeTrue(
                 RedisServer.version().isAtLeast(7, 0) || !(body.contains("...") || body.contains("error({")),
                 "6.2 has no varargs in scripts, and cannot report a thrown table");
         for (String protocol : List.of("2", "3")) {
             for (String script : List.of(body, "redis.call('SET', '{s}undeclared', 'v') " + body)) {
                 try (TestClient routed = fleet.router.talk();
-                        TestClient direct = alone.connect()) {
+                        TestClient direct = reference.connect()) {
                     List<List<String>> replies = new ArrayList<>();
                     for (TestClient client : List.of(routed, direct)) {
                         client.call("HELLO " + protocol);
                         client.call("HSET {s}hash f v");
                         String loaded = ask(client, "SCRIPT", "LOAD", script);
-                        List<String> own =
+                        List<String> clientReplies =
                                 new ArrayList<>(List.of(loaded, ask(client, "EVAL", script, "1", "{s}", "x")));
                         if (!loaded.startsWith("-")) {
-                            own.add(ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x"));
+                            clientReplies.add(ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x"));
                             client.call("MULTI");
                             ask(client, "EVAL", script, "1", "{s}", "x");
                             ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x");
-                            own.add(client.call("EXEC"));
+                            clientReplies.add(client.call("EXEC"));
                         }
-                        replies.add(own);
+                        replies.add(clientReplies);
                     }
                     assertThat(replies.get(0))
                             .as("RESP%s: %s", protocol, script)
@@ -187,7 +187,7 @@ class ReplicatedScriptsTest {
 
     @Test
     @Tag("long")
-    void aScriptThatOnlyTheServersKnowIsAskedForAndThenRunsUnwrapped() throws Exception {
+    void scriptLoadedDirectlyOnAServerGetsNoscriptAndThenRunsUnwrapped() throws Exception {
         String script = "return #ARGV";
         String sha;
         try (TestClient direct = fleet.server(fleet.holders("k").get(0)).connect()) {
@@ -217,7 +217,7 @@ class ReplicatedScriptsTest {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
         String script = "#!lua flags=no-writes\n\nreturn redis.call('SET', KEYS[1], 'v')";
         try (TestClient routed = fleet.router.talk();
-                TestClient direct = alone.connect()) {
+                TestClient direct = reference.connect()) {
             assertThat(ask(routed, "EVAL", script, "1", "k"))
                     .startsWith("-")
                     .isEqualTo(ask(direct, "EVAL", script, "1", "k"));

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A new topology opens and closes the connections to nodes. */
+/** Tests how node connections are opened and closed when the topology changes. */
 class ChangedConnectionsTest extends OnTwoServers {
 
     private static final Checks NO_CHECKS = new Checks(null, 3, 3);
@@ -41,7 +41,7 @@ class ChangedConnectionsTest extends OnTwoServers {
             assertThat(client.call("SET k 1")).isEqualTo(OK);
         }
         first.call("CLIENT SETNAME " + ClientName.MOVER_PREFIX
-                + 1); // else a health check may correct the fence before the kill
+                + 1); // pose as a mover, or a health check may reset the fence
         setFence(first, 7);
         assertThat(first.call("CLIENT KILL TYPE normal")).startsWith(":");
         for (TestClient client : clients) {
@@ -54,21 +54,21 @@ class ChangedConnectionsTest extends OnTwoServers {
     }
 
     private static FleetOptions withAnHourBetweenConnects(FleetOptions options) {
-        NodeOptions usual = options.nodes();
+        NodeOptions defaults = options.nodes();
         Duration hour = Duration.ofHours(1);
         NodeOptions nodes = new NodeOptions(
-                usual.name(),
-                usual.replyTimeout(),
-                usual.replyTimeout(),
+                defaults.name(),
+                defaults.replyTimeout(),
+                defaults.replyTimeout(),
                 hour,
                 hour,
-                usual.waiting(),
-                usual.limits(),
+                defaults.waiting(),
+                defaults.limits(),
                 null);
         return new FleetOptions(nodes, options.policy(), NO_CHECKS, options.events());
     }
 
-    /** The reply trickles in, so the node is never silent. */
+    /** The reply arrives slowly but continuously, so the connection never looks idle. */
     @Test
     void noConnectionStaysAtARemovedNodeWhoseLastReplyIsLate() throws Exception {
         FaultProxy network = closedLater(FaultProxy.start(firstPort));
@@ -83,7 +83,7 @@ class ChangedConnectionsTest extends OnTwoServers {
         eventually(() -> assertThat(count(first, "connected_clients")).isOne());
     }
 
-    /** The system gives a new socket the number of one that was just closed. It must not get that one's events. */
+    /** The OS reuses the file descriptor of a closed socket. The new socket must not receive the old one's events. */
     @Test
     void aConnectionOpensWhileAnotherClosesWithAnUnreadReply() throws Exception {
         route(firstPort);
@@ -109,7 +109,7 @@ class ChangedConnectionsTest extends OnTwoServers {
                         },
                         loop.eventLoop());
         awaitBlocked(first, 2);
-        // The loop stands still meanwhile, so it finds both replies at once.
+        // Push from the event loop thread, so that the loop sees both replies in the same poll.
         assertThat(loop.eventLoop()
                         .submit(() -> first.call("RPUSH list 1 2") + first.call("PING"))
                         .get())

@@ -24,28 +24,28 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a router does during a move, in which b joins a. The tests play the mover. */
+/** Tests a router during a move that adds node b to node a. The tests publish the mover's revisions themselves. */
 @Tag("long")
 class HoldTest extends OnTwoServers {
     private static final String ONE = ":1\r\n";
 
     private TestClient client;
-    private String moves;
-    private String stays;
+    private String movingKey;
+    private String stayingKey;
 
     @BeforeEach
     void start() throws Exception {
         route(firstPort);
         client = client();
-        moves = keyOf("b");
-        stays = keyOf("a");
+        movingKey = keyOf("b");
+        stayingKey = keyOf("a");
     }
 
-    private void copy() throws Exception {
+    private void startCopy() throws Exception {
         fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
     }
 
-    /** The mover sends the operator to this line. */
+    /** The mover's error message refers the operator to this log line. */
     @Test
     void theLogTellsWhyAJoiningNodeCannotBeReached() throws Exception {
         Warnings.take();
@@ -53,12 +53,12 @@ class HoldTest extends OnTwoServers {
         Warnings.await("joining node \"b\"", "refused");
     }
 
-    private void hold() throws Exception {
+    private void startHold() throws Exception {
         fleet.serve(fleet.revision().thenHolding(Instant.MAX));
-        awaitNames();
+        awaitVersionInClientNames();
     }
 
-    private void awaitNames() {
+    private void awaitVersionInClientNames() {
         for (TestClient server : List.of(first, second)) {
             eventually(() -> assertThat(server.call("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(",version:"))
@@ -68,105 +68,105 @@ class HoldTest extends OnTwoServers {
         }
     }
 
-    private void switchOver() throws Exception {
+    private void cutOver() throws Exception {
         fleet.serve(fleet.revision().then(fleet.revision().next().orElseThrow()));
     }
 
-    /** Sends commands in one piece behind a PING. With the PONG, the router has read them. */
-    private static void submit(TestClient talk, String... lines) throws IOException {
-        talk.send(("PING\r\n" + String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.UTF_8));
-        assertThat(reply(talk)).isEqualTo("+PONG\r\n");
+    /** Sends a PING and the commands in one write. The PONG shows that the router has read them. */
+    private static void submit(TestClient connection, String... lines) throws IOException {
+        connection.send(("PING\r\n" + String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.UTF_8));
+        assertThat(reply(connection)).isEqualTo("+PONG\r\n");
     }
 
     @Test
     void commandsWaitInOrderAndOtherClientsGoOn() throws Exception {
-        copy();
-        assertThat(client.call("INCR " + moves)).isEqualTo(ONE);
-        hold();
-        submit(client, "INCR " + moves, "INCR " + stays, "INCR " + moves);
-        assertThat(client().call("INCR " + stays)).isEqualTo(ONE);
-        second.call("SET " + moves + " 10");
-        switchOver();
+        startCopy();
+        assertThat(client.call("INCR " + movingKey)).isEqualTo(ONE);
+        startHold();
+        submit(client, "INCR " + movingKey, "INCR " + stayingKey, "INCR " + movingKey);
+        assertThat(client().call("INCR " + stayingKey)).isEqualTo(ONE);
+        second.call("SET " + movingKey + " 10");
+        cutOver();
 
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(":11\r\n:2\r\n:12\r\n");
-        assertThat(value(first, "GET " + moves)).hasToString("1");
+        assertThat(value(first, "GET " + movingKey)).hasToString("1");
         assertThat(fleet.router().fleet().waits().longest()).isPositive();
     }
 
     @Test
     void pipelinedTransactionsWaitInOrderAndRunOnTheNewOwner() throws Exception {
-        TransactionPipeline moving = new TransactionPipeline(moves);
-        TransactionPipeline staying = new TransactionPipeline(stays);
-        copy();
-        hold();
+        TransactionPipeline moving = new TransactionPipeline(movingKey);
+        TransactionPipeline staying = new TransactionPipeline(stayingKey);
+        startCopy();
+        startHold();
 
         staying.send(client);
         client.send(
-                ("MULTI\r\nINCR " + moves + "\r\nEXISTS " + moves + "a\r\nEXEC\r\n").getBytes(StandardCharsets.UTF_8));
+                ("MULTI\r\nINCR " + movingKey + "\r\nEXISTS " + movingKey + "a\r\nEXEC\r\n").getBytes(StandardCharsets.UTF_8));
         moving.send(client);
         staying.send(client);
         assertThat(staying.readErrors(client)).isEmpty();
         assertThat(reply(client)).isEqualTo(OK);
-        new TransactionPipeline(stays + "other").run(client());
+        new TransactionPipeline(stayingKey + "other").run(client());
         assertThat(second.userKeys()).isEmpty();
-        second.call("SET " + moves + " 10");
-        switchOver();
+        second.call("SET " + movingKey + " 10");
+        cutOver();
 
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(QUEUED + QUEUED + "*2\r\n:11\r\n:0\r\n");
         assertThat(moving.readErrors(client)).isEmpty();
         assertThat(staying.readErrors(client)).isEmpty();
-        assertThat(first.userKeys()).noneMatch(key -> key.startsWith(moves));
+        assertThat(first.userKeys()).noneMatch(key -> key.startsWith(movingKey));
     }
 
-    /** After the hold, a is reached on another connection. The old one is slow. */
+    /** After the hold, node a has a new address, while an earlier command is still stalled on the old connection. */
     @Test
     void aHeldCommandStaysBehindThoseBeforeIt() throws Exception {
         try (FaultProxy old = FaultProxy.start(firstPort)) {
             fleet.change(fleet.topology().with(TestFleet.node('a', old.port())));
-            copy();
-            hold();
+            startCopy();
+            startHold();
             old.setFault(NetworkFault.STALLED);
-            submit(client, "SET " + stays + " 1", "MSET " + stays + " 2 " + moves + " 2");
+            submit(client, "SET " + stayingKey + " 1", "MSET " + stayingKey + " 2 " + movingKey + " 2");
             fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
             fleet.awaitDone("a");
-            assertThat(first.call("GET " + stays))
+            assertThat(first.call("GET " + stayingKey))
                     .as("the held command stays behind")
                     .isEqualTo(NULL);
 
             old.setFault(NetworkFault.NONE);
             assertThat(reply(client) + reply(client)).isEqualTo("+OK\r\n+OK\r\n");
-            assertThat(value(first, "GET " + stays)).hasToString("2");
+            assertThat(value(first, "GET " + stayingKey)).hasToString("2");
         }
     }
 
     @Test
     void everyCommandThatMayTouchAMovingKeyIsHeld() throws Exception {
-        copy();
-        hold();
+        startCopy();
+        startHold();
         List<TestClient> waiting = new ArrayList<>();
         for (String line : List.of(
-                "GET " + moves,
-                "MSET " + stays + " 1 " + moves + " 1",
-                "EVAL return(1) 1 " + moves,
+                "GET " + movingKey,
+                "MSET " + stayingKey + " 1 " + movingKey + " 1",
+                "EVAL return(1) 1 " + movingKey,
                 "EVAL return(1) 0",
-                "WATCH " + moves,
-                "BLPOP " + moves + "list 0.01",
+                "WATCH " + movingKey,
+                "BLPOP " + movingKey + "list 0.01",
                 "SCRIPT LOAD return(1)",
                 "FLUSHALL",
                 "DBSIZE",
                 "KEYS *",
                 "SCAN 0",
                 "RANDOMKEY")) {
-            TestClient talk = client();
-            submit(talk, line);
-            waiting.add(talk);
+            TestClient connection = client();
+            submit(connection, line);
+            waiting.add(connection);
         }
         assertThat(client.call("INFO")).contains("clockwise_nodes:1");
-        assertThat(client.call("GET " + stays)).isEqualTo(NULL);
-        switchOver();
+        assertThat(client.call("GET " + stayingKey)).isEqualTo(NULL);
+        cutOver();
 
-        for (TestClient talk : waiting) {
-            assertThat(reply(talk)).doesNotStartWith("-");
+        for (TestClient connection : waiting) {
+            assertThat(reply(connection)).doesNotStartWith("-");
         }
         assertThat(fleet.router().fleet().waits().commands()).isEqualTo(waiting.size());
         assertThat(count(second, "cmdstat_flushall")).isOne();
@@ -174,47 +174,47 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void onlyWritesToABigKeyArePausedUntilAfterTheCutover() throws Exception {
-        copy();
-        fleet.serve(fleet.revision().thenPausing(List.of(moves.getBytes(StandardCharsets.UTF_8)), Instant.MAX));
-        submit(client, "INCR " + moves);
+        startCopy();
+        fleet.serve(fleet.revision().thenPausing(List.of(movingKey.getBytes(StandardCharsets.UTF_8)), Instant.MAX));
+        submit(client, "INCR " + movingKey);
         TestClient other = client();
-        assertThat(other.call("GET " + moves)).isEqualTo(NULL);
-        assertThat(other.call("INCR " + moves + "small")).isEqualTo(ONE);
-        hold();
-        switchOver();
+        assertThat(other.call("GET " + movingKey)).isEqualTo(NULL);
+        assertThat(other.call("INCR " + movingKey + "small")).isEqualTo(ONE);
+        startHold();
+        cutOver();
 
         assertThat(reply(client)).isEqualTo(ONE);
-        assertThat(first.call("GET " + moves)).isEqualTo(NULL);
+        assertThat(first.call("GET " + movingKey)).isEqualTo(NULL);
     }
 
     @Test
     void blockedConnectionsAreRenamedAndTheirCommandsResume() throws Exception {
         TestClient staying = client();
-        send(client, "BLPOP " + moves + " 0");
-        send(staying, "BLPOP " + stays + " 0");
+        send(client, "BLPOP " + movingKey + " 0");
+        send(staying, "BLPOP " + stayingKey + " 0");
         awaitBlocked(first, 2);
-        copy();
-        hold();
-        first.call("RPUSH " + moves + " old");
-        first.call("RPUSH " + stays + " here");
+        startCopy();
+        startHold();
+        first.call("RPUSH " + movingKey + " old");
+        first.call("RPUSH " + stayingKey + " here");
         assertThat(reply(staying)).contains("here");
-        second.call("RPUSH " + moves + " new");
-        switchOver();
+        second.call("RPUSH " + movingKey + " new");
+        cutOver();
 
         assertThat(reply(client)).contains("new");
     }
 
     @Test
     void xreadMissesNoEntry() throws Exception {
-        first.call("XADD " + moves + " 1-1 f before");
-        send(client, "XREAD BLOCK 0 STREAMS " + moves + " " + moves + "empty $ $");
+        first.call("XADD " + movingKey + " 1-1 f before");
+        send(client, "XREAD BLOCK 0 STREAMS " + movingKey + " " + movingKey + "empty $ $");
         awaitBlocked(first, 1);
-        copy();
-        hold();
-        second.call("XADD " + moves + " 1-1 f before");
-        second.call("XADD " + moves + " 2-1 f after");
-        second.call("XADD " + moves + "empty 1-1 f first");
-        switchOver();
+        startCopy();
+        startHold();
+        second.call("XADD " + movingKey + " 1-1 f before");
+        second.call("XADD " + movingKey + " 2-1 f after");
+        second.call("XADD " + movingKey + "empty 1-1 f first");
+        cutOver();
 
         assertThat(reply(client)).contains("after", "first").doesNotContain("before");
     }
@@ -223,34 +223,34 @@ class HoldTest extends OnTwoServers {
     void openTransactionsDoNotDelayTheHoldOrFail() throws Exception {
         TestClient touched = client();
         TestClient untouched = client();
-        touched.call("WATCH " + moves);
-        untouched.call("WATCH " + stays);
-        for (TestClient talk : List.of(client, touched, untouched)) {
-            talk.call("MULTI");
-            talk.call("INCR " + (talk == untouched ? stays : moves));
+        touched.call("WATCH " + movingKey);
+        untouched.call("WATCH " + stayingKey);
+        for (TestClient connection : List.of(client, touched, untouched)) {
+            connection.call("MULTI");
+            connection.call("INCR " + (connection == untouched ? stayingKey : movingKey));
         }
-        copy();
-        hold();
+        startCopy();
+        startHold();
         send(client, "EXEC");
         assertThat(touched.call("EXEC")).isEqualTo("*-1\r\n");
         assertThat(untouched.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
-        switchOver();
+        cutOver();
 
         assertThat(reply(client)).isEqualTo("*1\r\n:1\r\n");
-        assertThat(value(second, "GET " + moves)).hasToString("1");
+        assertThat(value(second, "GET " + movingKey)).hasToString("1");
     }
 
     @Test
     void aRouterThatSkippedCopyingHoldsAndEndsTheMoveAtItsDeadline() throws Exception {
-        Revision holding = overdue();
+        Revision holding = expiredHold();
         fleet.serve(holding);
 
-        assertThat(client.call("INCR " + moves)).isEqualTo(ONE);
+        assertThat(client.call("INCR " + movingKey)).isEqualTo(ONE);
         assertThat(fleet.revision()).isEqualTo(holding.then(holding.topology()));
-        assertThat(value(first, "GET " + moves)).hasToString("1");
+        assertThat(value(first, "GET " + movingKey)).hasToString("1");
     }
 
-    private Revision overdue() {
+    private Revision expiredHold() {
         return fleet.revision()
                 .thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort)))
                 .thenHolding(Instant.EPOCH);
@@ -258,35 +258,35 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void theJoiningNodeHasScriptsAndListenersBeforeTheSwitch() throws Exception {
-        TestClient listener = client();
+        TestClient subscriber = client();
         Value early = value(client, "SCRIPT LOAD return(1)");
-        listener.call("SUBSCRIBE " + moves);
-        copy();
+        subscriber.call("SUBSCRIBE " + movingKey);
+        startCopy();
         Value late = value(client, "SCRIPT LOAD return(2)");
-        listener.call("SUBSCRIBE " + moves + "late");
+        subscriber.call("SUBSCRIBE " + movingKey + "late");
 
         eventually(() -> {
             assertThat(value(second, "SCRIPT EXISTS " + early + " " + late)).hasToString("[1, 1]");
             assertThat(second.call("PUBSUB CHANNELS")).startsWith("*2");
         });
-        hold();
-        switchOver();
-        client.call("PUBLISH " + moves + " hello");
-        assertThat(reply(listener)).contains("hello");
+        startHold();
+        cutOver();
+        client.call("PUBLISH " + movingKey + " hello");
+        assertThat(reply(subscriber)).contains("hello");
     }
 
     @Test
     void aScanMissesNoKeyThatMovesToANodeWhichItHasPassed() throws Exception {
         apply(Change.NODE_JOINS);
-        client.call("MSET " + stays + " 1 " + moves + " 1");
+        client.call("MSET " + stayingKey + " 1 " + movingKey + " 1");
         Value cursor = ((Value.Values) value(client, "SCAN 0")).values().get(0);
         fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
-        first.call("SET " + moves + " 1");
-        assertThat(value(client, "SCAN " + cursor)).hasToString("[0, [" + moves + "]]");
+        first.call("SET " + movingKey + " 1");
+        assertThat(value(client, "SCAN " + cursor)).hasToString("[0, [" + movingKey + "]]");
         assertThat(client.call("KEYS *")).startsWith("*2");
-        switchOver();
+        cutOver();
 
-        assertThat(client.call("SCAN " + cursor)).contains(moves);
+        assertThat(client.call("SCAN " + cursor)).contains(movingKey);
     }
 
     @Test
@@ -305,13 +305,13 @@ class HoldTest extends OnTwoServers {
         route(Duration.ofSeconds(5), options -> options.withPolicy(FailurePolicy.REROUTE), firstPort, lost.port());
         lost.close();
         fleet.await("b", NodeState.DOWN);
-        TestClient talk = client();
-        assertThat(talk.call("SET " + moves + " new")).isEqualTo(OK);
+        TestClient connection = client();
+        assertThat(connection.call("SET " + movingKey + " new")).isEqualTo(OK);
         fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
-        first.call("SET " + moves + " old");
+        first.call("SET " + movingKey + " old");
 
-        assertThat(talk.call("SET " + moves + " newer")).contains("a key that is being moved is not rerouted");
-        switchOver();
-        eventually(() -> assertThat(talk.call("GET " + moves)).isEqualTo(NULL));
+        assertThat(connection.call("SET " + movingKey + " newer")).contains("a key that is being moved is not rerouted");
+        cutOver();
+        eventually(() -> assertThat(connection.call("GET " + movingKey)).isEqualTo(NULL));
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts, functions and the order of messages outlast a change of nodes. */
+/** Checks that scripts, functions and pub/sub message order are preserved when a node joins. */
 @Tag("every-redis")
 class JoiningTest {
     private static final String OK = "+OK\r\n";

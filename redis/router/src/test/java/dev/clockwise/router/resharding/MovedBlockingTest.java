@@ -27,37 +27,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class MovedBlockingTest extends OnTwoServers {
 
-    /** A command that waits, and one that ends the wait. In both, # is the key. In the first, ? is the time. */
-    private record Wait(String command, long time, String push) {}
+    /**
+     * A blocking command and the write that unblocks it. {@code #} stands for the key, and {@code ?} for the timeout.
+     */
+    private record BlockingCase(String command, long time, String push) {}
 
-    private static final List<Wait> WAITS = List.of(
-            new Wait("BLPOP #other # ?", 1000, "RPUSH # element"),
-            new Wait("BRPOP # ?", 1000, "RPUSH # element"),
-            new Wait("BRPOPLPUSH # #to ?", 1000, "RPUSH # element"),
-            new Wait("BLMOVE # #to LEFT RIGHT ?", 1000, "RPUSH # element"),
-            new Wait("BLMPOP ? 1 # LEFT COUNT 2", 1000, "RPUSH # element"),
-            new Wait("BZPOPMIN # ?", 1000, "ZADD # 1 element"),
-            new Wait("BZPOPMAX # ?", 1000, "ZADD # 1 element"),
-            new Wait("BZMPOP ? 1 # MIN", 1000, "ZADD # 1 element"),
-            new Wait("XREAD COUNT 1 block ? STREAMS # $", 1_000_000, "XADD # * field element"),
-            new Wait("XREADGROUP GROUP block block NOACK BLOCK ? STREAMS # >", 1_000_000, "XADD # * field element"));
+    private static final List<BlockingCase> CASES = List.of(
+            new BlockingCase("BLPOP #other # ?", 1000, "RPUSH # element"),
+            new BlockingCase("BRPOP # ?", 1000, "RPUSH # element"),
+            new BlockingCase("BRPOPLPUSH # #to ?", 1000, "RPUSH # element"),
+            new BlockingCase("BLMOVE # #to LEFT RIGHT ?", 1000, "RPUSH # element"),
+            new BlockingCase("BLMPOP ? 1 # LEFT COUNT 2", 1000, "RPUSH # element"),
+            new BlockingCase("BZPOPMIN # ?", 1000, "ZADD # 1 element"),
+            new BlockingCase("BZPOPMAX # ?", 1000, "ZADD # 1 element"),
+            new BlockingCase("BZMPOP ? 1 # MIN", 1000, "ZADD # 1 element"),
+            new BlockingCase("XREAD COUNT 1 block ? STREAMS # $", 1_000_000, "XADD # * field element"),
+            new BlockingCase("XREADGROUP GROUP block block NOACK BLOCK ? STREAMS # >", 1_000_000, "XADD # * field element"));
 
     @ParameterizedTest
     @EnumSource
     void everyCommandFollowsItsKeyWithTheTimeThatIsLeft(Change change) throws Exception {
         route(firstPort);
-        Map<Wait, TestClient> clients = new HashMap<>();
-        for (Wait wait : WAITS) {
-            if (wait.command().startsWith("XREADGROUP")) {
+        Map<BlockingCase, TestClient> clients = new HashMap<>();
+        for (BlockingCase blocking : CASES) {
+            if (blocking.command().startsWith("XREADGROUP")) {
                 for (TestClient server : List.of(first, second)) {
-                    assertThat(server.call("XGROUP CREATE " + key(wait) + " block $ MKSTREAM"))
+                    assertThat(server.call("XGROUP CREATE " + key(blocking) + " block $ MKSTREAM"))
                             .isEqualTo(OK);
                 }
             }
-            if (serversKnow(wait.command())) {
+            if (serversKnow(blocking.command())) {
                 TestClient client = client();
-                clients.put(wait, client);
-                send(client, wait.command().replace("#", key(wait)).replace("?", "" + wait.time()));
+                clients.put(blocking, client);
+                send(client, blocking.command().replace("#", key(blocking)).replace("?", "" + blocking.time()));
             }
         }
         awaitBlocked(first, clients.size());
@@ -67,20 +69,20 @@ class MovedBlockingTest extends OnTwoServers {
 
         awaitBlocked(second, clients.size());
         awaitBlocked(first, 0);
-        String seen = seenBy(monitor);
+        String monitorOutput = readMonitorOutput(monitor);
         TestClient producer = client();
-        for (Map.Entry<Wait, TestClient> client : clients.entrySet()) {
-            Wait wait = client.getKey();
-            assertThat(timeIn(seen, wait.command().replace("#", key(wait))))
-                    .as(wait.command())
-                    .isStrictlyBetween(wait.time() / 2.0, (double) wait.time());
-            assertThat(producer.call(wait.push().replace("#", key(wait)))).doesNotStartWith("-");
-            assertThat(reply(client.getValue())).as(wait.command()).contains("element");
+        for (Map.Entry<BlockingCase, TestClient> client : clients.entrySet()) {
+            BlockingCase blocking = client.getKey();
+            assertThat(timeoutIn(monitorOutput, blocking.command().replace("#", key(blocking))))
+                    .as(blocking.command())
+                    .isStrictlyBetween(blocking.time() / 2.0, (double) blocking.time());
+            assertThat(producer.call(blocking.push().replace("#", key(blocking)))).doesNotStartWith("-");
+            assertThat(reply(client.getValue())).as(blocking.command()).contains("element");
         }
     }
 
-    private String key(Wait wait) {
-        return keyOf("b") + WAITS.indexOf(wait);
+    private String key(BlockingCase blocking) {
+        return keyOf("b") + CASES.indexOf(blocking);
     }
 
     private TestClient monitor() throws IOException {
@@ -89,20 +91,20 @@ class MovedBlockingTest extends OnTwoServers {
         return monitor;
     }
 
-    private String seenBy(TestClient monitor) throws IOException {
+    private String readMonitorOutput(TestClient monitor) throws IOException {
         assertThat(second.call("ECHO the-end")).contains("the-end");
-        StringBuilder seen = new StringBuilder();
+        StringBuilder monitorOutput = new StringBuilder();
         for (String line = reply(monitor); !line.contains("the-end"); line = reply(monitor)) {
-            seen.append(line.replace("\"", ""));
+            monitorOutput.append(line.replace("\"", ""));
         }
-        return seen.toString();
+        return monitorOutput.toString();
     }
 
-    private static double timeIn(String seen, String command) {
+    private static double timeoutIn(String monitorOutput, String command) {
         Matcher time = Pattern.compile(
                         Pattern.quote(command.replace("$", "0-0")).replace("?", "\\E([0-9.]+)\\Q"))
-                .matcher(seen);
-        assertThat(time.find()).as("%s in %s", command, seen).isTrue();
+                .matcher(monitorOutput);
+        assertThat(time.find()).as("%s in %s", command, monitorOutput).isTrue();
         return Double.parseDouble(time.group(1));
     }
 
@@ -120,7 +122,7 @@ class MovedBlockingTest extends OnTwoServers {
         TestClient monitor = monitor();
         apply(Change.NODE_JOINS);
         awaitBlocked(second, 1);
-        assertThat(timeIn(seenBy(monitor), "BLPOP " + key + " ?")).isZero();
+        assertThat(timeoutIn(readMonitorOutput(monitor), "BLPOP " + key + " ?")).isZero();
         returnTo(before);
         awaitBlocked(first, 1);
         awaitBlocked(second, 0);
@@ -145,7 +147,7 @@ class MovedBlockingTest extends OnTwoServers {
     }
 
     @Test
-    void aWaitForKeysThatTheChangeSeparatesEndsWithAnError() throws Exception {
+    void blockedCommandFailsIfItsKeysMoveToDifferentNodes() throws Exception {
         route(firstPort);
         TestClient client = client();
         send(client, "BLPOP {t}1 {t}2 {t}3 {t}4 {t}5 {t}6 {t}7 {t}8 0");
@@ -191,7 +193,7 @@ class MovedBlockingTest extends OnTwoServers {
 
     /** The old owner may have taken an element, so the command is not sent again. */
     @Test
-    void aWaitAtASilentNodeEndsWhenTheNodeIsReplaced() throws Exception {
+    void blockedCommandFailsWhenItsUnresponsiveNodeIsReplaced() throws Exception {
         FaultProxy network = closedLater(FaultProxy.start(firstPort));
         route(Duration.ofSeconds(1), UnaryOperator.identity(), network.port());
         TestClient client = client();
@@ -203,7 +205,7 @@ class MovedBlockingTest extends OnTwoServers {
     }
 
     @Test
-    void aWaitAtABusyNodeFollowsWhenTheScriptEnds() throws Exception {
+    void blockedCommandLeavesABusyNodeWhenTheScriptEnds() throws Exception {
         FaultProxy network = closedLater(FaultProxy.start(firstPort));
         route(network.port());
         send(client(), "BLPOP k 0");

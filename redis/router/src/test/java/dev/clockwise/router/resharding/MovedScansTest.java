@@ -47,12 +47,12 @@ class MovedScansTest extends OnTwoServers {
         first.call(line);
         second.call(line);
         while (seen.size() < ELEMENTS.size() / 2) {
-            take(value(client, next()));
+            recordPage(value(client, nextScanCommand()));
         }
         assertThat(cursor).isNotEqualTo("0");
     }
 
-    private String next() {
+    private String nextScanCommand() {
         return command + " " + key + " " + cursor + " COUNT 50";
     }
 
@@ -60,7 +60,7 @@ class MovedScansTest extends OnTwoServers {
         return ((Value.Values) array).values();
     }
 
-    private void take(Value page) {
+    private void recordPage(Value page) {
         cursor = values(page).get(0).toString();
         assertThat(Long.parseLong(cursor)).isBetween(0L, 1L << 53);
         values(values(page).get(1)).stream()
@@ -71,7 +71,7 @@ class MovedScansTest extends OnTwoServers {
 
     private void scanRest() throws IOException {
         while (!cursor.equals("0")) {
-            take(value(client, next()));
+            recordPage(value(client, nextScanCommand()));
         }
         assertThat(ELEMENTS.stream().filter(each -> !seen.contains(each)).count())
                 .as("missed elements")
@@ -93,10 +93,10 @@ class MovedScansTest extends OnTwoServers {
         fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
         fleet.serve(fleet.revision().thenHolding(Instant.MAX));
         send(client, "PING");
-        send(client, next());
+        send(client, nextScanCommand());
         reply(client);
         fleet.serve(fleet.revision().then(fleet.revision().next().orElseThrow()));
-        take(ValueParser.parse(Unpooled.wrappedBuffer(client.read())));
+        recordPage(ValueParser.parse(Unpooled.wrappedBuffer(client.read())));
         scanRest();
     }
 
@@ -106,14 +106,14 @@ class MovedScansTest extends OnTwoServers {
         for (boolean changes : List.of(true, false)) {
             client.call("MULTI");
             client.call("HMGET " + key + " e1 e2");
-            assertThat(client.call(next())).isEqualTo(QUEUED);
+            assertThat(client.call(nextScanCommand())).isEqualTo(QUEUED);
             if (changes) {
                 apply(Change.NODE_JOINS);
-                seen.clear(); // It begins again, and only once.
+                seen.clear(); // The scan restarts exactly once, on the new server.
             }
             List<Value> replies = values(value(client, "EXEC"));
             assertThat(replies.get(0)).hasToString("[1, 1]");
-            take(replies.get(1));
+            recordPage(replies.get(1));
         }
         scanRest();
         assertThat(seen).hasSameSizeAs(ELEMENTS);

@@ -13,21 +13,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transaction follows its keys. It is not executed if they are parted, or if they move under a WATCH. */
+/** Checks that a transaction runs on its keys' new owner, and aborts if they are split up or a watched key moves. */
 class MovedTransactionsTest extends OnTwoServers {
 
-    private static final String NO_ARRAY = "*-1\r\n";
+    private static final String NULL_ARRAY = "*-1\r\n";
 
     private TestClient client;
-    private String moves;
-    private String stays;
+    private String movingKey;
+    private String stayingKey;
 
     @BeforeEach
     void start() throws Exception {
         route(firstPort);
         client = client();
-        moves = keyOf("b");
-        stays = keyOf("a");
+        movingKey = keyOf("b");
+        stayingKey = keyOf("a");
     }
 
     private void begin(String... keys) throws IOException {
@@ -41,12 +41,12 @@ class MovedTransactionsTest extends OnTwoServers {
         }
     }
 
-    /** EXEC answers so and writes nothing. A second try succeeds. */
+    /** Asserts that EXEC returns the given reply and writes nothing, and that new transactions then succeed. */
     private void assertRefused(String reply) throws IOException {
         assertThat(client.call("EXEC")).startsWith(reply);
         assertThat(first.userKeys()).isEmpty();
         assertThat(second.userKeys()).isEmpty();
-        for (String key : List.of(moves, stays)) {
+        for (String key : List.of(movingKey, stayingKey)) {
             begin(key);
             assertExecuted(key);
         }
@@ -58,88 +58,88 @@ class MovedTransactionsTest extends OnTwoServers {
     }
 
     @Test
-    void execIsAbortedIfTheKeysAreParted() throws Exception {
-        begin(stays, moves, stays);
+    void execAbortsIfItsKeysMoveToDifferentNodes() throws Exception {
+        begin(stayingKey, movingKey, stayingKey);
         apply(Change.NODE_JOINS);
-        queue(moves);
+        queue(movingKey);
         assertRefused("-EXECABORT");
     }
 
     @ParameterizedTest
     @EnumSource
     void transactionIsExecutedOnTheNewOwner(Change change) throws Exception {
-        begin(moves);
+        begin(movingKey);
         apply(change);
-        queue(moves);
+        queue(movingKey);
         assertThat(client.call("PING")).isEqualTo(QUEUED);
         assertThat(client.call("EXEC")).isEqualTo("*3\r\n:1\r\n:2\r\n+PONG\r\n");
-        assertThat(first.call("GET " + moves)).isEqualTo(NULL);
+        assertThat(first.call("GET " + movingKey)).isEqualTo(NULL);
     }
 
     @ParameterizedTest
     @EnumSource
     void execReturnsNilIfAWatchedKeyMoved(Change change) throws Exception {
-        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
+        assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
         apply(change);
-        assertThat(client.call("WATCH " + moves + "more")).isEqualTo(OK);
-        begin(moves);
-        assertRefused(NO_ARRAY);
+        assertThat(client.call("WATCH " + movingKey + "more")).isEqualTo(OK);
+        begin(movingKey);
+        assertRefused(NULL_ARRAY);
     }
 
     @Test
     void movingAKeyThatIsOnlyWatchedAbortsExec() throws Exception {
         assertThat(client.call("HELLO 3")).startsWith("%");
-        assertThat(client.call("WATCH " + stays + " " + moves)).isEqualTo(OK);
-        begin(stays);
+        assertThat(client.call("WATCH " + stayingKey + " " + movingKey)).isEqualTo(OK);
+        begin(stayingKey);
         apply(Change.NODE_JOINS);
         assertRefused("_\r\n");
     }
 
     @Test
-    void skippedVersionsMayHideAMoveThereAndBack() throws Exception {
-        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
-        begin(moves);
+    void watchedTransactionAbortsIfTheRouterSkippedVersions() throws Exception {
+        assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
+        begin(movingKey);
         fleet.serve(fleet.revision().withVersion(fleet.revision().version() + 6));
-        assertRefused(NO_ARRAY);
+        assertRefused(NULL_ARRAY);
     }
 
     @Test
     void movingAWatchedKeyAwayAndBackAbortsExec() throws Exception {
-        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
-        begin(moves);
+        assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
+        begin(movingKey);
         Topology before = fleet.topology();
         apply(Change.NODE_JOINS);
         returnTo(before);
-        assertRefused(NO_ARRAY);
+        assertRefused(NULL_ARRAY);
     }
 
     @Test
     void execReportsTheNodesQueueingError() throws Exception {
         first.call("ACL SETUSER default -incr");
-        begin(stays);
+        begin(stayingKey);
         assertThat(client.call("EXEC")).startsWith("-EXECABORT").contains("NOPERM");
         first.call("ACL SETUSER default +incr -multi");
-        begin(stays);
+        begin(stayingKey);
         assertThat(client.call("EXEC")).startsWith("-OUTCOMEUNKNOWN").contains("rejected MULTI");
     }
 
     @Test
     void aTransactionWhoseKeysStayIsExecuted() throws Exception {
-        assertThat(client.call("WATCH " + stays)).isEqualTo(OK);
-        begin(stays);
+        assertThat(client.call("WATCH " + stayingKey)).isEqualTo(OK);
+        begin(stayingKey);
         apply(Change.NODE_JOINS);
-        assertExecuted(stays);
+        assertExecuted(stayingKey);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"UNWATCH", "MULTI,DISCARD", "RESET"})
     void endingTheWatchClearsTheMovedState(String commands) throws Exception {
-        assertThat(client.call("WATCH " + moves)).isEqualTo(OK);
+        assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
         apply(Change.NODE_JOINS);
         for (String command : commands.split(",", -1)) {
             assertThat(client.call(command)).startsWith("+");
         }
-        begin(moves);
-        assertExecuted(moves);
+        begin(movingKey);
+        assertExecuted(movingKey);
     }
 }

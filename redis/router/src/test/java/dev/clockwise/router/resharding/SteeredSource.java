@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A remote store whose watch is silent. The test decides what a read finds, and when. */
+/**
+ * A fake remote topology source that detects changes only when read. The test controls each read's result and timing.
+ */
 final class SteeredSource implements TopologySource {
     final AtomicInteger reads = new AtomicInteger();
 
@@ -24,14 +26,14 @@ final class SteeredSource implements TopologySource {
         answer = CompletableFuture.completedFuture(first);
     }
 
-    /** Reads from now on wait for the result. */
+    /** Makes subsequent reads wait for the returned future. */
     CompletableFuture<Revision> nextAnswer() {
         CompletableFuture<Revision> next = new CompletableFuture<>();
         answer = next;
         return next;
     }
 
-    /** Routers take it for a file. */
+    /** Makes routers treat this source as a local file. */
     SteeredSource local() {
         remote = false;
         return this;

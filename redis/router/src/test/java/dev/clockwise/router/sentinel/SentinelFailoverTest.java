@@ -24,18 +24,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is a primary with Redis' own replicas, behind three real Sentinels. */
+/** Tests failovers of a node that consists of a primary, two Redis replicas and three real Sentinels. */
 @Tag("long")
 class SentinelFailoverTest {
 
-    private static final int PATIENT_MILLIS = 60_000;
+    private static final int DOWN_AFTER_MILLIS = 60_000;
 
     @TempDir
     private Path folder = Path.of("");
 
-    /** Appends rising numbers to a list through the router, ten at a time, and notes what became of each. */
+    /** Appends increasing numbers to a list through the router in batches of ten, and records the outcomes. */
     private static final class Writer {
-        /** The last digits of the numbers that are appended in one transaction with the next number. */
+        /** A number that ends in one of these digits is appended in a transaction together with the next number. */
         private static final Set<Integer> TRANSACTION_STARTS = Set.of(1, 3, 7);
 
         final List<Integer> acknowledged = new CopyOnWriteArrayList<>();
@@ -49,7 +49,7 @@ class SentinelFailoverTest {
         }
 
         private void write(TestFleet fleet) {
-            try (TestClient talk = fleet.talk()) {
+            try (TestClient connection = fleet.talk()) {
                 while (!done.get()) {
                     int first = sent.getAndAdd(10);
                     List<List<Integer>> steps = IntStream.range(first, first + 10)
@@ -57,12 +57,12 @@ class SentinelFailoverTest {
                             .mapToObj(i -> startsTransaction(i) ? List.of(i, i + 1) : List.of(i))
                             .toList();
                     for (List<Integer> step : steps) {
-                        talk.send(request(step).getBytes(StandardCharsets.UTF_8));
+                        connection.send(request(step).getBytes(StandardCharsets.UTF_8));
                     }
                     for (List<Integer> step : steps) {
                         String reply = "";
                         for (long left = request(step).lines().count(); left > 0; left--) {
-                            reply = new String(talk.read(), StandardCharsets.UTF_8);
+                            reply = new String(connection.read(), StandardCharsets.UTF_8);
                         }
                         boolean unused = reply.matches("(?s)[:*].*") ? acknowledged.addAll(step) : errors.add(reply);
                     }
@@ -94,7 +94,7 @@ class SentinelFailoverTest {
     }
 
     /** Returns the appended numbers, and asserts that they contain no partial transaction. */
-    private static List<Integer> list(RedisServer server) throws IOException {
+    private static List<Integer> storedNumbers(RedisServer server) throws IOException {
         List<Integer> numbers = ask(server, "LRANGE list 0 -1")
                 .lines()
                 .filter(line -> line.matches("\\d+"))
@@ -112,7 +112,7 @@ class SentinelFailoverTest {
 
     @Test
     void aPlannedFailoverLosesNoWriteAndFailsNone() throws Exception {
-        try (WatchedPrimary group = new WatchedPrimary(folder, PATIENT_MILLIS);
+        try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")));
                 TestClient blocked = fleet.talk();
                 TestClient client = fleet.talk()) {
@@ -131,7 +131,7 @@ class SentinelFailoverTest {
             writer.stop();
 
             assertThat(writer.errors).isEmpty();
-            assertThat(list(successor))
+            assertThat(storedNumbers(successor))
                     .isEqualTo(IntStream.range(0, writer.sent.get()).boxed().toList());
             assertThat(List.of(client.read(), client.read(), client.read()).get(2))
                     .asString()
@@ -143,7 +143,7 @@ class SentinelFailoverTest {
     }
 
     @Test
-    void aCrashLosesOnlyWhatNoReplicaHadAndItsServerGetsNothingMore() throws Exception {
+    void crashLosesOnlyUnreplicatedWritesAndTheOldPrimaryGetsNoMore() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, 1000);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")))) {
             RedisServer old = group.primary();
@@ -151,19 +151,19 @@ class SentinelFailoverTest {
             writer.awaitMore();
 
             old.close();
-            List<Integer> first = list(group.servers.get(1));
-            List<Integer> second = list(group.servers.get(2));
+            List<Integer> first = storedNumbers(group.servers.get(1));
+            List<Integer> second = storedNumbers(group.servers.get(2));
             int beforeCrash = writer.sent.get();
             RedisServer successor = group.awaitSuccessor(old);
             writer.awaitMore();
-            // It comes back as a primary, and stays one for ten seconds.
+            // The old server restarts as a primary, and the Sentinels take about ten seconds to demote it.
             try (RedisServer returned = RedisServer.start(old.port())) {
                 writer.awaitMore();
                 writer.stop();
                 assertThat(ask(returned, "INFO commandstats")).doesNotContain("cmdstat_rpush");
             }
 
-            assertThat(list(successor))
+            assertThat(storedNumbers(successor))
                     .isSorted()
                     .doesNotHaveDuplicates()
                     .containsAll(first)
@@ -194,8 +194,8 @@ class SentinelFailoverTest {
             writer.awaitMore();
             writer.stop();
 
-            assertThat(list(old)).allMatch(number -> number < atSwitch);
-            assertThat(list(successor))
+            assertThat(storedNumbers(old)).allMatch(number -> number < atSwitch);
+            assertThat(storedNumbers(successor))
                     .containsAll(writer.acknowledged.stream()
                             .filter(number -> number >= atSwitch)
                             .toList());
@@ -204,7 +204,7 @@ class SentinelFailoverTest {
 
     @Test
     void wrongCredentialsOrPrimaryNameAreReported() throws Exception {
-        try (WatchedPrimary group = new WatchedPrimary(folder, PATIENT_MILLIS)) {
+        try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS)) {
             String good = String.valueOf(group.node("a").address());
             assertThat(error(group.address("shop"))).startsWith("-NODEDOWN").contains("add ?sentinel-password=");
             assertThat(error(good.replace("/shop", "/shed")))

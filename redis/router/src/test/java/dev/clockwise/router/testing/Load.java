@@ -11,7 +11,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Several clients at once, who check their replies. */
+/** Runs several {@link LoadClient}s concurrently. */
 public final class Load implements AutoCloseable {
 
     /** The longest wait for one reply during a fault, and for service to resume after it. */
@@ -44,15 +44,15 @@ public final class Load implements AutoCloseable {
      */
     public void answered(int batches) {
         for (int i = 0; i < batches; i++) {
-            List<Integer> marks = counts(LoadClient::begun);
-            while (!allExceed(LoadClient::finished, marks)) {
+            List<Integer> baselines = counts(LoadClient::begun);
+            while (!allExceed(LoadClient::finished, baselines)) {
                 awaitAbove("received another reply", LoadClient::replies, counts(LoadClient::replies));
             }
         }
-        assertRight();
+        assertNoViolations();
     }
 
-    /** Waits until each client had a batch without an error, begun from now on; how long that took. */
+    /** Waits until each client has completed a new batch without errors, and returns the time that this took. */
     public Duration served() {
         long begin = System.nanoTime();
         awaitAbove("was served", LoadClient::lastClean, counts(LoadClient::begun));
@@ -63,9 +63,9 @@ public final class Load implements AutoCloseable {
         return clients.stream().map(counter::applyAsInt).toList();
     }
 
-    private void awaitAbove(String what, ToIntFunction<LoadClient> counter, List<Integer> marks) {
+    private void awaitAbove(String what, ToIntFunction<LoadClient> counter, List<Integer> baselines) {
         try {
-            await(what).atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> allExceed(counter, marks));
+            await(what).atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> allExceed(counter, baselines));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(
                     "not every client " + what + " within " + BOUND.toSeconds() + " s\n"
@@ -73,36 +73,38 @@ public final class Load implements AutoCloseable {
                             + RouterDump.of(fleet.router()),
                     e);
         }
-        assertRight();
+        assertNoViolations();
     }
 
-    /** Returns whether each client's counter is above its mark. Ignores clients that stopped at a wrong reply. */
-    private boolean allExceed(ToIntFunction<LoadClient> counter, List<Integer> marks) {
-        for (int i = 0; i < marks.size(); i++) {
-            if (clients.get(i).wrong().isEmpty() && counter.applyAsInt(clients.get(i)) <= marks.get(i)) {
+    /** Returns whether each client's counter exceeds its baseline. Ignores clients that stopped at a wrong reply. */
+    private boolean allExceed(ToIntFunction<LoadClient> counter, List<Integer> baselines) {
+        for (int i = 0; i < baselines.size(); i++) {
+            if (clients.get(i).wrong().isEmpty() && counter.applyAsInt(clients.get(i)) <= baselines.get(i)) {
                 return false;
             }
         }
         return true;
     }
 
-    private void assertRight() {
+    private void assertNoViolations() {
         assertThat(clients).extracting(LoadClient::wrong).containsOnly("");
     }
 
-    /** Ends all, compares what is there with their replies, and returns the counts. */
+    /**
+     * Stops the clients, checks the stored data against the replies they received, and returns their combined counts.
+     */
     public LoadClient.Tally audit() throws IOException {
-        end();
-        LoadClient.Tally all = new LoadClient.Tally();
+        stopClients();
+        LoadClient.Tally total = new LoadClient.Tally();
         for (LoadClient client : clients) {
             client.audit();
-            all.add(client.tally());
+            total.add(client.tally());
         }
-        assertRight();
-        return all;
+        assertNoViolations();
+        return total;
     }
 
-    private void end() {
+    private void stopClients() {
         clients.forEach(LoadClient::end);
         await("ended")
                 .atMost(Duration.ofMinutes(1))
@@ -111,7 +113,7 @@ public final class Load implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        end();
+        stopClients();
         for (LoadClient client : clients) {
             client.close();
         }

@@ -18,23 +18,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client that pipelines commands, each of which only one reply fits: values name the client and the key. It remembers
- * its replies, and stops at the first reply that cannot be true.
+ * A load generator that pipelines random commands and verifies the replies. Each value includes the client ID and the
+ * key, so a misdelivered reply is detected. The client records each write's outcome and stops at the first violation.
  */
 public final class LoadClient implements Runnable {
 
-    private static final int BATCH = 32;
+    private static final int BATCH_SIZE = 32;
     private static final int COUNTERS = 9;
-    private static final long PACE = TimeUnit.MILLISECONDS.toNanos(4);
+    private static final long BATCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
-    /** What a client knows of a change that it asked for. */
+    /** The outcome of a write, according to its reply. */
     public enum Known {
         DONE,
         NOT_DONE,
         UNKNOWN
     }
 
-    /** What is expected of the reply to a command. */
+    /** Verifies the reply to one command. */
     private interface Check {
         void check(String reply);
     }
@@ -43,32 +43,32 @@ public final class LoadClient implements Runnable {
     private record Step(String line, Check check) {}
 
     private final String id;
-    private final TestClient talk;
+    private final TestClient connection;
     private final LoadRules rules;
     private final SplittableRandom random;
-    private final Map<String, Known> sets = new HashMap<>();
-    private final List<String> settled = new ArrayList<>();
-    private final Map<String, Map<String, Known>> pushes = new HashMap<>();
+    private final Map<String, Known> setOutcomes = new HashMap<>();
+    private final List<String> answeredKeys = new ArrayList<>();
+    private final Map<String, Map<String, Known>> pushOutcomes = new HashMap<>();
     private final Map<String, Integer> attempts = new HashMap<>();
     private final Map<String, Integer> acknowledged = new HashMap<>();
     private final Map<String, Long> highest = new HashMap<>();
     private final Tally tally = new Tally();
-    private int number;
-    private boolean clean;
-    /** Whether the batch has a transaction: what is behind one waits for it, so that times would add up. */
-    private boolean transacted;
+    private int sequence;
+    private boolean batchErrorFree;
+    /** Limits a batch to one transaction. Later commands wait for a transaction, so timeouts would add up. */
+    private boolean batchHasTransaction;
 
     private final AtomicInteger replies = new AtomicInteger();
     private volatile String awaitedCommand = "nothing";
     private volatile int begun;
     private volatile int finished;
     private volatile int lastClean;
-    private volatile String wrong = "";
-    private volatile boolean over;
+    private volatile String violation = "";
+    private volatile boolean stopped;
 
-    public LoadClient(String id, TestClient talk, LoadRules rules) {
+    public LoadClient(String id, TestClient connection, LoadRules rules) {
         this.id = id;
-        this.talk = talk;
+        this.connection = connection;
         this.rules = rules;
         this.random = new SplittableRandom(id.hashCode());
     }
@@ -76,9 +76,9 @@ public final class LoadClient implements Runnable {
     @Override
     public void run() {
         try {
-            while (!over && wrong.isEmpty()) {
+            while (!stopped && violation.isEmpty()) {
                 batch();
-                LockSupport.parkNanos(PACE);
+                LockSupport.parkNanos(BATCH_INTERVAL_NANOS);
             }
         } catch (IOException e) {
             fail("the connection failed: " + e);
@@ -91,45 +91,45 @@ public final class LoadClient implements Runnable {
     private void batch() throws IOException {
         int current = begun + 1;
         begun = current;
-        clean = true;
-        transacted = false;
+        batchErrorFree = true;
+        batchHasTransaction = false;
         List<Step> steps = new ArrayList<>();
-        while (steps.size() < BATCH) {
+        while (steps.size() < BATCH_SIZE) {
             add(steps);
         }
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         steps.forEach(step -> all.writeBytes(TestClient.request(TestClient.splitArguments(step.line))));
         long start = System.nanoTime();
-        talk.send(all.toByteArray());
+        connection.send(all.toByteArray());
         for (Step step : steps) {
             awaitedCommand = step.line;
-            step.check.check(new String(talk.read(), StandardCharsets.ISO_8859_1));
+            step.check.check(new String(connection.read(), StandardCharsets.ISO_8859_1));
             replies.incrementAndGet();
         }
         awaitedCommand = "nothing";
         tally.batch(System.nanoTime() - start);
-        if (clean) {
+        if (batchErrorFree) {
             lastClean = current;
         }
         finished = current;
     }
 
     private void add(List<Step> steps) {
-        number++;
+        sequence++;
         switch (random.nextInt(12)) {
-            case 0, 1, 2, 3 -> set(steps);
-            case 4, 5, 6 -> get(steps);
-            case 7, 8 -> increment(steps);
-            case 9 -> push(steps);
+            case 0, 1, 2, 3 -> addSet(steps);
+            case 4, 5, 6 -> addGet(steps);
+            case 7, 8 -> addIncrement(steps);
+            case 9 -> addPush(steps);
             case 10 -> {
-                if (!transacted) {
-                    transacted = true;
-                    transaction(steps);
+                if (!batchHasTransaction) {
+                    batchHasTransaction = true;
+                    addTransaction(steps);
                 }
             }
             default -> {
-                String text = id + "/" + number;
-                steps.add(step("ECHO " + text, reply -> expect("ECHO " + text, blob(text), reply)));
+                String text = id + "/" + sequence;
+                steps.add(step("ECHO " + text, reply -> expect("ECHO " + text, bulk(text), reply)));
             }
         }
     }
@@ -138,7 +138,7 @@ public final class LoadClient implements Runnable {
         return new Step(line, check);
     }
 
-    private static String blob(String text) {
+    private static String bulk(String text) {
         return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
@@ -149,8 +149,8 @@ public final class LoadClient implements Runnable {
     }
 
     private void fail(String what) {
-        if (wrong.isEmpty()) {
-            wrong = "client " + id + ": " + what;
+        if (violation.isEmpty()) {
+            violation = "client " + id + ": " + what;
         }
     }
 
@@ -158,26 +158,26 @@ public final class LoadClient implements Runnable {
         return id + "=" + key;
     }
 
-    private void set(List<Step> steps) {
-        String key = "s:" + id + ":" + number;
-        sets.put(key, Known.UNKNOWN);
+    private void addSet(List<Step> steps) {
+        String key = "s:" + id + ":" + sequence;
+        setOutcomes.put(key, Known.UNKNOWN);
         steps.add(step("SET " + key + " " + value(key), reply -> {
-            sets.put(key, outcome(key, "SET " + key, reply, reply.equals("+OK\r\n")));
-            settled.add(key);
+            setOutcomes.put(key, outcome(key, "SET " + key, reply, reply.equals("+OK\r\n")));
+            answeredKeys.add(key);
         }));
     }
 
-    private void get(List<Step> steps) {
-        if (settled.isEmpty()) {
+    private void addGet(List<Step> steps) {
+        if (answeredKeys.isEmpty()) {
             return;
         }
-        String key = settled.get(random.nextInt(settled.size()));
+        String key = answeredKeys.get(random.nextInt(answeredKeys.size()));
         steps.add(step("GET " + key, reply -> {
-            boolean there = reply.equals(blob(value(key)));
+            boolean present = reply.equals(bulk(value(key)));
             boolean absent = reply.equals("$-1\r\n");
-            outcome(key, "GET " + key, reply, there || absent);
-            Known known = sets.getOrDefault(key, Known.UNKNOWN);
-            if (there && known == Known.NOT_DONE) {
+            outcome(key, "GET " + key, reply, present || absent);
+            Known known = setOutcomes.getOrDefault(key, Known.UNKNOWN);
+            if (present && known == Known.NOT_DONE) {
                 fail(key + " is there, of which was said that nothing was sent");
             } else if (absent && known == Known.DONE && !rules.mayForget(key)) {
                 fail(key + " is not there, which was acknowledged");
@@ -185,18 +185,18 @@ public final class LoadClient implements Runnable {
         }));
     }
 
-    private void increment(List<Step> steps) {
+    private void addIncrement(List<Step> steps) {
         String key = "i:" + id + ":" + random.nextInt(COUNTERS);
         attempts.merge(key, 1, Integer::sum);
         steps.add(step("INCR " + key, reply -> {
             if (outcome(key, "INCR " + key, reply, reply.startsWith(":")) == Known.DONE) {
-                counted(key, Long.parseLong(reply.substring(1).trim()));
+                recordIncrement(key, Long.parseLong(reply.substring(1).trim()));
             }
         }));
     }
 
-    /** The counter was said to be at this number. */
-    private void counted(String key, long now) {
+    /** Records an acknowledged INCR, and checks its result against the previous value and the number of attempts. */
+    private void recordIncrement(String key, long now) {
         acknowledged.merge(key, 1, Integer::sum);
         long before = highest.getOrDefault(key, 0L);
         if (now > attempts.getOrDefault(key, 0) || (now <= before && !rules.mayForget(key))) {
@@ -205,23 +205,23 @@ public final class LoadClient implements Runnable {
         highest.put(key, now);
     }
 
-    private void push(List<Step> steps) {
+    private void addPush(List<Step> steps) {
         String key = "l:" + id + ":" + random.nextInt(COUNTERS);
-        String element = value(key) + "/" + number;
-        Map<String, Known> elements = pushes.computeIfAbsent(key, any -> new HashMap<>());
+        String element = value(key) + "/" + sequence;
+        Map<String, Known> elements = pushOutcomes.computeIfAbsent(key, any -> new HashMap<>());
         elements.put(element, Known.UNKNOWN);
         steps.add(step(
                 "RPUSH " + key + " " + element,
                 reply -> elements.put(element, outcome(key, "RPUSH " + key, reply, reply.startsWith(":")))));
     }
 
-    /** One that counts and pushes, at one node. */
-    private void transaction(List<Step> steps) {
+    /** Adds a transaction with an INCR and an RPUSH on the same node. */
+    private void addTransaction(List<Step> steps) {
         String tag = "{t" + id + random.nextInt(COUNTERS) + "}";
         String counter = "i:" + tag;
         String list = "l:" + tag;
-        String element = value(list) + "/" + number;
-        Map<String, Known> elements = pushes.computeIfAbsent(list, any -> new HashMap<>());
+        String element = value(list) + "/" + sequence;
+        Map<String, Known> elements = pushOutcomes.computeIfAbsent(list, any -> new HashMap<>());
         elements.put(element, Known.UNKNOWN);
         attempts.merge(counter, 1, Integer::sum);
         steps.add(step("MULTI", reply -> expect("MULTI", "+OK\r\n", reply)));
@@ -237,18 +237,18 @@ public final class LoadClient implements Runnable {
                     : outcome(counter, "EXEC of " + counter, reply, done);
             elements.put(element, known);
             if (done) {
-                counted(counter, Long.parseLong(reply.substring(5, reply.indexOf('\r', 5))));
+                recordIncrement(counter, Long.parseLong(reply.substring(5, reply.indexOf('\r', 5))));
             }
         }));
     }
 
-    /** What a reply reports, which is a good one or an error that the rules know. */
-    private Known outcome(String key, String line, String reply, boolean good) {
-        if (good) {
+    /** Classifies and counts a reply. An error that the rules do not allow is recorded as a violation. */
+    private Known outcome(String key, String line, String reply, boolean succeeded) {
+        if (succeeded) {
             tally.acknowledged++;
             return Known.DONE;
         }
-        clean = false;
+        batchErrorFree = false;
         String complaint = rules.complaint(key, reply);
         if (!complaint.isEmpty()) {
             fail(line + " was answered " + reply.trim() + ": " + complaint);
@@ -261,7 +261,7 @@ public final class LoadClient implements Runnable {
         return Known.NOT_DONE;
     }
 
-    /** What a client received, in numbers. */
+    /** Reply counts by outcome, and the longest batch duration. */
     public static final class Tally {
         private long acknowledged;
         private long notDone;
@@ -291,64 +291,64 @@ public final class LoadClient implements Runnable {
         return replies.get();
     }
 
-    /** The number of the batch that it began last. */
+    /** Returns the number of the last batch started. */
     public int begun() {
         return begun;
     }
 
-    /** The number of the last batch to which it had all replies. */
+    /** Returns the number of the last batch completed. */
     public int finished() {
         return finished;
     }
 
-    /** The number of the last batch without an error. */
+    /** Returns the number of the last batch without an error. */
     public int lastClean() {
         return lastClean;
     }
 
-    /** What cannot be true; empty if nothing. */
+    /** Returns the first violation, or an empty string if there is none. */
     public String wrong() {
-        return wrong;
+        return violation;
     }
 
-    /** Ends after the batch that it is at. */
+    /** Stops the client after its current batch. */
     public void end() {
-        over = true;
+        stopped = true;
     }
 
-    /** In numbers; once its thread has ended. */
+    /** Returns the reply counts. Call it only after the client's thread has ended. */
     public Tally tally() {
         return tally;
     }
 
-    /** Compares what is there with its replies; once its thread has ended. */
+    /** Checks the stored data against the recorded outcomes. Call it only after the client's thread has ended. */
     public void audit() throws IOException {
-        for (Map.Entry<String, Known> set : sets.entrySet()) {
+        for (Map.Entry<String, Known> set : setOutcomes.entrySet()) {
             String key = set.getKey();
-            boolean there = !served("GET " + key).equals("$-1\r\n");
-            confirm(key, key, set.getValue(), there);
+            boolean present = !awaitSuccess("GET " + key).equals("$-1\r\n");
+            checkOutcome(key, key, set.getValue(), present);
         }
         for (Map.Entry<String, Integer> counter : attempts.entrySet()) {
             String key = counter.getKey();
-            String reply = served("GET " + key);
+            String reply = awaitSuccess("GET " + key);
             long count = reply.equals("$-1\r\n") ? 0 : Long.parseLong(reply.split("\r\n", -1)[1]);
             int least = rules.mayForget(key) ? 0 : acknowledged.getOrDefault(key, 0);
             if (count < least || count > counter.getValue()) {
                 fail(key + " is " + count + ", of " + least + " acknowledged and " + counter.getValue() + " attempts");
             }
         }
-        for (Map.Entry<String, Map<String, Known>> list : pushes.entrySet()) {
-            Set<String> there = elements(list.getKey());
+        for (Map.Entry<String, Map<String, Known>> list : pushOutcomes.entrySet()) {
+            Set<String> present = elements(list.getKey());
             list.getValue()
-                    .forEach((element, known) -> confirm(list.getKey(), element, known, there.contains(element)));
+                    .forEach((element, known) -> checkOutcome(list.getKey(), element, known, present.contains(element)));
         }
     }
 
-    /** The reply to a command once it is no error: a node that others stood in for may be on its way back. */
-    private String served(String line) throws IOException {
-        String reply = talk.call(line);
+    /** Retries a command until it succeeds, because a node may still be recovering, and returns the reply. */
+    private String awaitSuccess(String line) throws IOException {
+        String reply = connection.call(line);
         return isError(reply)
-                ? await(line).atMost(Load.BOUND).until(() -> talk.call(line), later -> !isError(later))
+                ? await(line).atMost(Load.BOUND).until(() -> connection.call(line), later -> !isError(later))
                 : reply;
     }
 
@@ -357,26 +357,26 @@ public final class LoadClient implements Runnable {
     }
 
     private Set<String> elements(String key) throws IOException {
-        Set<String> there = new HashSet<>();
-        String[] lines = served("LRANGE " + key + " 0 -1").split("\r\n", -1);
+        Set<String> present = new HashSet<>();
+        String[] lines = awaitSuccess("LRANGE " + key + " 0 -1").split("\r\n", -1);
         for (int i = 2; i < lines.length; i += 2) {
-            if (!there.add(lines[i])) {
+            if (!present.add(lines[i])) {
                 fail(lines[i] + " was pushed twice");
             }
         }
-        return there;
+        return present;
     }
 
-    private void confirm(String key, String what, Known known, boolean there) {
-        if (there && known == Known.NOT_DONE) {
+    private void checkOutcome(String key, String what, Known known, boolean present) {
+        if (present && known == Known.NOT_DONE) {
             fail(what + " is there, of which was said that nothing was sent");
-        } else if (!there && known == Known.DONE && !rules.mayForget(key)) {
+        } else if (!present && known == Known.DONE && !rules.mayForget(key)) {
             fail(what + " is not there, which was acknowledged");
         }
     }
 
     public void close() throws IOException {
-        talk.close();
+        connection.close();
     }
 
     @Override

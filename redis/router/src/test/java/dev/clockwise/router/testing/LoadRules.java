@@ -4,15 +4,15 @@ import dev.clockwise.router.fleet.Fleet;
 import java.util.Set;
 
 /**
- * What may be said of keys while nodes are at fault.
+ * Defines which errors and data loss a {@link LoadClient} accepts during a fault.
  *
- * @param fleet places keys, and always at the same nodes
- * @param faulty the ids of the nodes
- * @param forgetful whether the nodes may lose what they have
+ * @param fleet the fleet, whose placement must not change
+ * @param faulty the IDs of the faulty nodes
+ * @param forgetful whether the faulty nodes may lose data
  */
 public record LoadRules(Fleet fleet, Set<String> faulty, boolean forgetful) {
 
-    private boolean isAtFault(String key) {
+    private boolean isOnFaultyNode(String key) {
         return faulty.contains(owner(key));
     }
 
@@ -20,14 +20,14 @@ public record LoadRules(Fleet fleet, Set<String> faulty, boolean forgetful) {
         return fleet.table().placement().owner(key).id();
     }
 
-    /** Whether an acknowledged change of a key may be gone. */
+    /** Returns whether an acknowledged write to the key may be lost. */
     public boolean mayForget(String key) {
-        return forgetful && isAtFault(key);
+        return forgetful && isOnFaultyNode(key);
     }
 
-    /** What is wrong with an error about a key; empty if nothing. */
+    /** Returns why the error is unacceptable for the key, or an empty string if it is acceptable. */
     public String complaint(String key, String error) {
-        if (!isAtFault(key)) {
+        if (!isOnFaultyNode(key)) {
             return "its node is well";
         }
         if (!error.contains("node \"" + owner(key) + "\" ")) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A base for tests that talk to a router, and also directly to the two servers behind it. */
+/** Base class for tests that use a router and direct connections to its two servers. */
 @Tag("every-redis")
 public abstract class OnTwoServers {
 
@@ -36,7 +36,7 @@ public abstract class OnTwoServers {
     protected static final String QUEUED = "+QUEUED\r\n";
     protected static final String NULL = "$-1\r\n";
 
-    /** The changes that take a key from the first server to the second. */
+    /** Topology changes that move a key from the first server to the second. */
     public enum Change {
         NODE_JOINS,
         NODE_LEAVES,
@@ -90,7 +90,7 @@ public abstract class OnTwoServers {
         return closedLater(fleet.talk());
     }
 
-    /** A hash tag that this node owns when a and b are both there. It is a key too. */
+    /** Returns a hash tag, usable as a key or a key prefix, that the node owns in a topology of a and b. */
     protected final String keyOf(String node) {
         Placement both = Placement.of(Topology.of(fleet.topology().rule(), Node.of("a"), Node.of("b")));
         for (int i = 0; ; i++) {
@@ -100,7 +100,7 @@ public abstract class OnTwoServers {
         }
     }
 
-    /** Moves the keys of b to the second server. Before, a must be the only node. */
+    /** Assigns the keys of b to the second server without copying them. Node a must be the only node so far. */
     protected final void apply(Change change) throws Exception {
         Topology now = fleet.topology();
         fleet.change(
@@ -123,19 +123,19 @@ public abstract class OnTwoServers {
                 .equals("[nil]");
     }
 
-    protected static void send(TestClient talk, String line) throws IOException {
-        talk.send(TestClient.request(TestClient.splitArguments(line)));
+    protected static void send(TestClient connection, String line) throws IOException {
+        connection.send(TestClient.request(TestClient.splitArguments(line)));
     }
 
-    protected static Value value(TestClient talk, String line) throws IOException {
-        return ValueParser.parse(Unpooled.wrappedBuffer(talk.call(TestClient.splitArguments(line))));
+    protected static Value value(TestClient connection, String line) throws IOException {
+        return ValueParser.parse(Unpooled.wrappedBuffer(connection.call(TestClient.splitArguments(line))));
     }
 
-    protected static String reply(TestClient talk) throws IOException {
-        return new String(talk.read(), StandardCharsets.ISO_8859_1);
+    protected static String reply(TestClient connection) throws IOException {
+        return new String(connection.read(), StandardCharsets.ISO_8859_1);
     }
 
-    /** A number from the INFO of a server; 0 if it is not there. */
+    /** Returns a numeric INFO field or a command's call count, or 0 if it is absent. */
     public static long count(TestClient server, String field) throws IOException {
         Matcher number = Pattern.compile("\n" + field + ":(?:calls=)?(\\d+)").matcher(server.call("INFO all"));
         return number.find() ? Long.parseLong(number.group(1)) : 0;
@@ -154,7 +154,7 @@ public abstract class OnTwoServers {
                 .untilAsserted(assertion);
     }
 
-    /** Writes a true fence of this version. */
+    /** Writes a valid fence with the given version. */
     public static void setFence(TestClient server, long version) throws IOException {
         server.send(
                 "SET",

@@ -47,12 +47,12 @@ public final class ReplicatedFleet implements AutoCloseable {
         this(folder, nodes, options, 3);
     }
 
-    /** A node is down after {@code bad} failed checks. */
-    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int bad) throws Exception {
-        this(folder, nodes, options, bad, ReadPolicy.PRIMARY);
+    /** Starts a fleet that marks a node down after the given number of failed health checks. */
+    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int failureThreshold) throws Exception {
+        this(folder, nodes, options, failureThreshold, ReadPolicy.PRIMARY);
     }
 
-    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int bad, ReadPolicy readPolicy)
+    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int failureThreshold, ReadPolicy readPolicy)
             throws Exception {
         for (int i = 0; i < nodes; i++) {
             start(String.valueOf((char) ('a' + i)));
@@ -61,12 +61,12 @@ public final class ReplicatedFleet implements AutoCloseable {
                 folder,
                 List.copyOf(ports.values()),
                 Duration.ofSeconds(2),
-                all -> all.withReplication(options)
+                defaults -> defaults.withReplication(options)
                         .withReadPolicy(readPolicy)
-                        .withChecks(new Checks(Checks.SHORTEST, bad, 2)));
+                        .withChecks(new Checks(Checks.SHORTEST, failureThreshold, 2)));
     }
 
-    /** A fleet whose replication has begun. */
+    /** Starts a fleet with replication enabled. */
     public static ReplicatedFleet of(Path folder, int nodes, int replicas, ReplicationOptions options)
             throws Exception {
         ReplicatedFleet fleet = new ReplicatedFleet(folder, nodes, options);
@@ -78,7 +78,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         return of(folder, nodes, replicas, ReplicationOptions.DEFAULT);
     }
 
-    /** A fleet whose nodes lie in three zones in turn: a and d in the first, b and e in the second, and so on. */
+    /** Starts a replicated fleet whose nodes are assigned to three zones round-robin. */
     public static ReplicatedFleet inZones(Path folder, int nodes, int replicas) throws Exception {
         return inZones(folder, nodes, replicas, ReadPolicy.PRIMARY);
     }
@@ -108,7 +108,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         return Node.of(id).withAddress("redis://127.0.0.1:" + server.port());
     }
 
-    /** Starts a server for a node whose old one stays dead. */
+    /** Starts a replacement server for a node on a new port. */
     public Node startElsewhere(String id) throws Exception {
         ports.remove(id);
         return start(id);
@@ -135,7 +135,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         return requireNonNull(servers.get(id));
     }
 
-    /** Asks a server itself. */
+    /** Sends a command directly to a node's server and returns the reply. */
     public String at(String id, String line) throws IOException {
         try (TestClient direct = server(id).connect()) {
             return direct.call(line);
@@ -145,8 +145,8 @@ public final class ReplicatedFleet implements AutoCloseable {
     /** Saves a server, and copies its snapshot into a folder. */
     public void snapshot(String id, Path into) throws IOException {
         assertThat(at(id, "SAVE")).isEqualTo("+OK\r\n");
-        Path own = Path.of(at(id, "CONFIG GET dir").lines().toList().get(4));
-        Files.copy(own.resolve("dump.rdb"), into.resolve("dump.rdb"));
+        Path dataDir = Path.of(at(id, "CONFIG GET dir").lines().toList().get(4));
+        Files.copy(dataDir.resolve("dump.rdb"), into.resolve("dump.rdb"));
     }
 
     /** Publishes the versions with which a mover starts replication. It copies nothing, so the servers must be empty. */
@@ -188,7 +188,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         await(() -> requireNonNull(router.router().fleet().table().membership()).isHealthy());
     }
 
-    /** Sends a command to each running server itself. */
+    /** Sends a command directly to each running server and asserts that it succeeds. */
     public void atAll(String line) throws IOException {
         for (String id : servers.keySet()) {
             assertThat(at(id, line)).doesNotStartWith("-");
@@ -199,7 +199,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition);
     }
 
-    /** The ids of a key's holders, its owner's first. */
+    /** Returns the IDs of the nodes that store the key, starting with its owner. */
     public List<String> holders(String key) {
         return holders(key.getBytes(UTF_8));
     }
@@ -225,7 +225,7 @@ public final class ReplicatedFleet implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The keys {@code k0} and so on get their number behind a prefix as their value. */
+    /** Sets each key {@code "k" + i} to {@code prefix + i} through the router. */
     public void fill(int keys, String prefix) throws IOException {
         try (TestClient client = router.talk()) {
             for (int i = 0; i < keys; i++) {
@@ -237,7 +237,9 @@ public final class ReplicatedFleet implements AutoCloseable {
         }
     }
 
-    /** Each of these keys has that value at its holders, and is at no other running server. */
+    /**
+     * Asserts that each key written by {@link #fill} has its value on its holders, and is on no other running server.
+     */
     public void assertPlaced(int keys, String prefix) throws IOException {
         for (Map.Entry<String, RedisServer> server : servers.entrySet()) {
             try (TestClient direct = server.getValue().connect()) {
@@ -250,7 +252,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         }
     }
 
-    /** Sends words that may contain spaces, and returns the reply. */
+    /** Sends a command whose arguments may contain spaces, and returns the reply. */
     public static String ask(TestClient client, String... words) throws IOException {
         client.send(words);
         return new String(client.read(), ISO_8859_1);

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** A node of a test that answers each command as a script says, and remembers what it was asked on which connection. */
+/** A fake Redis server that gets its replies from a callback and records the commands of each connection. */
 public final class ScriptedNode implements AutoCloseable {
 
-    /** What to answer; null for nothing. */
+    /** Returns the raw reply to a command, or null to send none. */
     public interface Script {
         @Nullable
         String answer(int connection, List<String> command);
     }
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final Script script;
 
@@ -38,9 +38,9 @@ public final class ScriptedNode implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** What it was asked: the number of the connection, from 1 on, and the words. */
+    /** Returns the commands received so far, each prefixed with its 1-based connection number. */
     public List<String> asked() {
-        return List.copyOf(asked);
+        return List.copyOf(received);
     }
 
     private void accept() {
@@ -62,31 +62,31 @@ public final class ScriptedNode implements AutoCloseable {
         try (socket) {
             InputStream in = new BufferedInputStream(socket.getInputStream());
             while (true) {
-                List<String> command = command(in);
-                asked.add(connection + " " + String.join(" ", command));
+                List<String> command = readCommand(in);
+                received.add(connection + " " + String.join(" ", command));
                 String answer = script.answer(connection, command);
                 if (answer != null) {
                     socket.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
                 }
             }
-        } catch (IOException gone) {
-            // The router left.
+        } catch (IOException disconnected) {
+            // The router disconnected.
         }
     }
 
-    private static List<String> command(InputStream in) throws IOException {
-        int count = number(in);
+    private static List<String> readCommand(InputStream in) throws IOException {
+        int count = readLength(in);
         List<String> words = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            byte[] word = in.readNBytes(number(in));
+            byte[] word = in.readNBytes(readLength(in));
             words.add(new String(word, StandardCharsets.UTF_8));
             in.skipNBytes(2);
         }
         return words;
     }
 
-    /** The number of a line such as {@code *3} or {@code $5}. */
-    private static int number(InputStream in) throws IOException {
+    /** Reads a RESP length line such as {@code *3} or {@code $5}. */
+    private static int readLength(InputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {

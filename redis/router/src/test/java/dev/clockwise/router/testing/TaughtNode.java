@@ -13,21 +13,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A node of a test that speaks as much RESP as it needs to report commands of its own, and to note which of them came. */
+/** A fake Redis server with a configurable COMMAND reply. It records the custom {@code foo.*} commands it receives. */
 public final class TaughtNode implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private final List<String> came = new CopyOnWriteArrayList<>();
-    private final List<String> questions = new CopyOnWriteArrayList<>();
+    private final List<String> customCommands = new CopyOnWriteArrayList<>();
+    private final List<String> commandRequests = new CopyOnWriteArrayList<>();
     private volatile String commandReply;
     private volatile String version = "7.0.0";
 
-    /**
-     * A node that listens.
-     *
-     * @param commandReply what it answers to COMMAND
-     */
+    /** Starts the server with the given raw reply to COMMAND. */
     public TaughtNode(String commandReply) throws IOException {
         this.commandReply = commandReply;
         Thread acceptor = new Thread(this::accept, "taught-node");
@@ -35,7 +31,7 @@ public final class TaughtNode implements AutoCloseable {
         acceptor.start();
     }
 
-    /** Ends all connections, and comes back with another run id. */
+    /** Simulates an upgrade: closes all connections and changes the version, the run ID and the COMMAND reply. */
     public void restart(String newVersion, String newCommandReply) throws IOException {
         List<Socket> old = List.copyOf(sockets);
         version = newVersion;
@@ -49,17 +45,17 @@ public final class TaughtNode implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** The commands of its own that came, with their first key. */
+    /** Returns the custom commands received so far, each with its first argument. */
     public List<String> came() {
-        return came;
+        return customCommands;
     }
 
-    /** How often it was asked for its commands. */
+    /** Returns the number of COMMAND requests received so far. */
     public int questions() {
-        return questions.size();
+        return commandRequests.size();
     }
 
-    /** What Redis 7 says of a command in RESP 2 whose keys are from the first place to the last. */
+    /** Encodes one entry of a COMMAND reply in RESP2. */
     public static String command(String name, int arity, String flag, int firstKey, int lastKey) {
         return "*6\r\n$" + name.length() + "\r\n" + name + "\r\n:" + arity + "\r\n*1\r\n+" + flag + "\r\n:" + firstKey
                 + "\r\n:" + lastKey + "\r\n:1\r\n";
@@ -82,10 +78,10 @@ public final class TaughtNode implements AutoCloseable {
     private void serve(Socket socket) {
         RequestReader reader = new RequestReader(Limits.DEFAULT);
         ByteBuf received = Unpooled.buffer();
-        byte[] some = new byte[8192];
+        byte[] buffer = new byte[8192];
         try (socket) {
-            for (int count = 0; count >= 0; count = socket.getInputStream().read(some)) {
-                received.writeBytes(some, 0, count);
+            for (int count = 0; count >= 0; count = socket.getInputStream().read(buffer)) {
+                received.writeBytes(buffer, 0, count);
                 for (Request request = reader.read(received); request != null; request = reader.read(received)) {
                     String reply = reply(request);
                     request.release();
@@ -100,7 +96,7 @@ public final class TaughtNode implements AutoCloseable {
     private String reply(Request request) {
         String name = request.argument(0).toString(StandardCharsets.US_ASCII).toLowerCase(java.util.Locale.ROOT);
         if (name.equals("command")) {
-            questions.add(name);
+            commandRequests.add(name);
             return commandReply;
         }
         if (name.equals("info")) {
@@ -108,7 +104,7 @@ public final class TaughtNode implements AutoCloseable {
             return "$" + info.length() + "\r\n" + info + "\r\n";
         }
         if (name.startsWith("foo.")) {
-            came.add(name + " " + request.argument(1).toString(StandardCharsets.US_ASCII));
+            customCommands.add(name + " " + request.argument(1).toString(StandardCharsets.US_ASCII));
             return "+FOO\r\n";
         }
         return name.startsWith("get")

@@ -37,10 +37,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The router of a test, with its topology file. It closes the Redis servers that it started itself. */
+/** A router under test and its topology file. Closing it also stops any Redis servers that it started. */
 public class TestFleet implements AutoCloseable, FleetEvents {
 
-    /** Short, so that tests can wait for its end. */
+    /** The TTL of keys on a fallback node, short enough for tests to wait for their expiry. */
     public static final Duration STAND_IN_LIFE = Duration.ofSeconds(3);
 
     protected static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -48,11 +48,11 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     private final Path file;
 
     private final Map<String, NodeState> states = new HashMap<>();
-    /** What to do at the end, in this order. */
-    private final Deque<Runnable> closing = new ArrayDeque<>();
+    /** Cleanup actions, in execution order. */
+    private final Deque<Runnable> cleanups = new ArrayDeque<>();
 
     private Topology topology;
-    /** Which topology holds in the router. */
+    /** The epoch of the topology that the router last adopted. */
     private long epoch;
 
     private @Nullable StoreSource source;
@@ -60,7 +60,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     private @Nullable RedisRouter router;
     private int port;
 
-    /** Writes the file. Nothing serves it before {@link #attach}. */
+    /** Writes the topology file. The subclass must then start a router and {@link #attach} it. */
     protected TestFleet(Path folder, Topology first) throws IOException {
         topology = first;
         file = write(folder.resolve("topology.yaml"), topology);
@@ -76,26 +76,26 @@ public class TestFleet implements AutoCloseable, FleetEvents {
             Topology first,
             Duration replyTimeout,
             UnaryOperator<FleetOptions> options,
-            @Nullable NearCacheOptions near)
+            @Nullable NearCacheOptions nearCache)
             throws IOException {
         this(folder, first);
         TestListener listener =
-                new TestListener(openSource(), options.apply(options(replyTimeout)), STAND_IN_LIFE, near);
+                new TestListener(openSource(), options.apply(options(replyTimeout)), STAND_IN_LIFE, nearCache);
         closeLater(listener::close);
         attach(listener.router(), listener.port());
     }
 
-    private TestFleet(Path folder, ClusterSource cluster, @Nullable NearCacheOptions near) throws IOException {
+    private TestFleet(Path folder, ClusterSource cluster, @Nullable NearCacheOptions nearCache) throws IOException {
         this(folder, cluster.current().topology());
         closeLater(cluster::close);
-        TestListener listener = new TestListener(cluster, options(Duration.ofSeconds(20)), STAND_IN_LIFE, near);
+        TestListener listener = new TestListener(cluster, options(Duration.ofSeconds(20)), STAND_IN_LIFE, nearCache);
         closeLater(listener::close);
         attach(listener.router(), listener.port());
     }
 
-    /** A listener in front of the Redis Cluster of this name. */
-    public static TestFleet ofCluster(Path folder, String name, @Nullable NearCacheOptions near) throws IOException {
-        return new TestFleet(folder, ClusterSource.open(name), near);
+    /** Starts a router for the Redis Cluster with the given URI. */
+    public static TestFleet ofCluster(Path folder, String name, @Nullable NearCacheOptions nearCache) throws IOException {
+        return new TestFleet(folder, ClusterSource.open(name), nearCache);
     }
 
     protected final StoreSource openSource() {
@@ -106,7 +106,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return opened;
     }
 
-    /** Options by which this fleet hears of changes. */
+    /** Returns options that register this fixture for the router's events. */
     protected final FleetOptions options(Duration replyTimeout) {
         return FleetOptions.of(NodeOptions.of("test").withReplyTimeout(replyTimeout))
                 .plus(this);
@@ -117,16 +117,16 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         port = listening;
     }
 
-    /** The last one is closed first. */
+    /** Registers a cleanup action. Actions run in reverse order of registration. */
     protected final void closeLater(Runnable close) {
-        closing.push(close);
+        cleanups.push(close);
     }
 
     public RedisRouter router() {
         return requireNonNull(router);
     }
 
-    /** A listener in front of servers at these ports, named a, b, c and so on. */
+    /** Starts a router for the servers on these ports, with the node IDs a, b, c and so on. */
     public static TestFleet of(Path folder, List<Integer> ports) throws IOException {
         return new TestFleet(folder, ring(nodes(ports)), Duration.ofSeconds(5), UnaryOperator.identity());
     }
@@ -146,19 +146,19 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return new TestFleet(folder, ring(nodes(ports)), Duration.ofSeconds(1), options);
     }
 
-    /** A listener with a near cache. */
+    /** Starts a router with a near cache. */
     public static TestFleet withNearCache(
-            Path folder, List<Integer> ports, NearCacheOptions near, UnaryOperator<FleetOptions> options)
+            Path folder, List<Integer> ports, NearCacheOptions nearCache, UnaryOperator<FleetOptions> options)
             throws IOException {
-        return new TestFleet(folder, ring(nodes(ports)), Duration.ofMinutes(5), options, near);
+        return new TestFleet(folder, ring(nodes(ports)), Duration.ofMinutes(5), options, nearCache);
     }
 
-    /** A listener in front of these nodes. */
+    /** Starts a router for the given nodes. */
     public static TestFleet ofNodes(Path folder, List<Node> nodes) throws IOException {
         return new TestFleet(folder, ring(nodes), Duration.ofSeconds(5), UnaryOperator.identity());
     }
 
-    /** A listener in front of new servers. */
+    /** Starts new servers and a router for them. */
     public static TestFleet ofServers(Path folder, int count) throws IOException, InterruptedException {
         return onNewServers(count, ports -> of(folder, ports));
     }
@@ -175,7 +175,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
                 servers.add(RedisServer.start());
             }
             T fleet = start.at(servers.stream().map(RedisServer::port).toList());
-            servers.forEach(each -> ((TestFleet) fleet).closing.addLast(each::close));
+            servers.forEach(each -> ((TestFleet) fleet).cleanups.addLast(each::close));
             return fleet;
         } catch (IOException | InterruptedException | RuntimeException e) {
             servers.forEach(RedisServer::close);
@@ -203,13 +203,13 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return Node.of(String.valueOf(id)).withAddress("redis://127.0.0.1:" + port);
     }
 
-    /** Replaces the file, and waits until the router has taken it. */
+    /** Replaces the topology file and waits until the router has adopted it. */
     public void change(Topology next) throws IOException, InterruptedException {
         begin(next);
         await(() -> epoch >= next.epoch(), "epoch " + next.epoch());
     }
 
-    /** Replaces the file, and the router notices. */
+    /** Replaces the topology file and triggers a reload, without waiting for the router. */
     public void begin(Topology next) throws IOException {
         Path fresh = write(file.resolveSibling("next.yaml"), next);
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -231,7 +231,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
                 .join();
     }
 
-    /** How many requests the router has read from its present clients. */
+    /** Returns the number of requests that the router has read from its connected clients. */
     public long requests() {
         return router().clients().all().stream()
                 .mapToLong(client -> CompletableFuture.supplyAsync(
@@ -241,7 +241,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
                 .sum();
     }
 
-    /** Waits until a node has done all that the router has sent to its present address. */
+    /** Waits until a node has answered all commands sent to its current address. */
     public void awaitDone(String id) {
         Node node = topology.node(id).orElseThrow();
         router().fleet()
@@ -262,15 +262,15 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return router().fleet().table().revision();
     }
 
-    /** Waits until the router holds a node to be in this state. */
+    /** Waits until the router reports the node in the given state. */
     public void await(String node, NodeState state) throws InterruptedException {
         await(() -> states.get(node) == state, node + " " + state);
     }
 
     private synchronized void await(BooleanSupplier condition, String what) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
-            long left = (end - System.nanoTime()) / 1_000_000;
+            long left = (deadline - System.nanoTime()) / 1_000_000;
             if (left <= 0) {
                 throw new IllegalStateException("nobody was told of " + what + ", but of " + states);
             }
@@ -290,7 +290,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         notifyAll();
     }
 
-    /** Writes any text in place of the topology. */
+    /** Overwrites the topology file with arbitrary text. */
     public void replace(String document) throws IOException {
         Files.writeString(file, document);
     }
@@ -311,7 +311,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return router().fleet().table().placement().owner(key).id();
     }
 
-    /** Two keys of different nodes. */
+    /** Returns two keys with different owners. */
     public List<String> apart() {
         for (int i = 1; ; i++) {
             if (!owner("k0").equals(owner("k" + i))) {
@@ -330,8 +330,8 @@ public class TestFleet implements AutoCloseable, FleetEvents {
 
     @Override
     public void close() {
-        while (!closing.isEmpty()) {
-            closing.pop().run();
+        while (!cleanups.isEmpty()) {
+            cleanups.pop().run();
         }
     }
 }

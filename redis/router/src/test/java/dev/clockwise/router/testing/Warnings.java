@@ -17,43 +17,43 @@ import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 import org.slf4j.helpers.SubstituteLogger;
 
-/** The log of these tests. It prints nothing, and keeps the router's last warnings. Thread-safe. */
+/** An SLF4J provider that prints nothing and records the router's most recent warnings. Thread-safe. */
 public final class Warnings extends NOP_FallbackServiceProvider {
-    private static final int MOST = 100;
-    private static final Deque<String> LAST = new ArrayDeque<>();
+    private static final int MAX_WARNINGS = 100;
+    private static final Deque<String> RECENT = new ArrayDeque<>();
 
-    /** The warnings since the last call. */
+    /** Returns and clears the recorded warnings. */
     public static synchronized List<String> take() {
-        List<String> taken = List.copyOf(LAST);
-        LAST.clear();
+        List<String> taken = List.copyOf(RECENT);
+        RECENT.clear();
         return taken;
     }
 
-    /** Waits for a warning with all these parts. It takes the warnings up to then. */
+    /** Waits for a warning that contains all the given strings, and clears the warnings recorded so far. */
     public static void await(String... parts) {
-        List<String> told = new ArrayList<>();
+        List<String> logged = new ArrayList<>();
         Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            told.addAll(take());
-            assertThat(told).anySatisfy(line -> assertThat(line).contains(parts));
+            logged.addAll(take());
+            assertThat(logged).anySatisfy(line -> assertThat(line).contains(parts));
         });
     }
 
     private static synchronized void add(String warning) {
-        if (LAST.size() == MOST) {
-            LAST.remove();
+        if (RECENT.size() == MAX_WARNINGS) {
+            RECENT.remove();
         }
-        LAST.add(warning);
+        RECENT.add(warning);
     }
 
     @Override
     public ILoggerFactory getLoggerFactory() {
-        return name -> name.startsWith("dev.clockwise.router.") ? new Keeping(name) : NOPLogger.NOP_LOGGER;
+        return name -> name.startsWith("dev.clockwise.router.") ? new WarningRecorder(name) : NOPLogger.NOP_LOGGER;
     }
 
-    private static final class Keeping extends EventRecordingLogger {
+    private static final class WarningRecorder extends EventRecordingLogger {
         private static final long serialVersionUID = 1L;
 
-        Keeping(String name) {
+        WarningRecorder(String name) {
             super(new SubstituteLogger(name, new ArrayDeque<>(), true), new ArrayDeque<>());
         }
 

@@ -14,15 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** A real primary with two replicas, and three real Sentinels. All but the Sentinels have no password. */
+/** A real primary with two replicas, monitored by three Sentinels. Only the Sentinels require a password. */
 public final class WatchedPrimary implements AutoCloseable {
 
     private static final String PASSWORD = "s3 cret";
 
     public final List<RedisServer> servers = new ArrayList<>();
-    private final List<Integer> free = FreePorts.take(4);
-    private final List<Integer> ports = free.subList(0, 3);
-    private final int dead = free.get(3);
+    private final List<Integer> freePorts = FreePorts.take(4);
+    private final List<Integer> ports = freePorts.subList(0, 3);
+    private final int deadSentinelPort = freePorts.get(3);
     private final List<Process> sentinels = new ArrayList<>();
 
     public WatchedPrimary(Path folder, int downAfterMillis) throws Exception {
@@ -35,7 +35,7 @@ public final class WatchedPrimary implements AutoCloseable {
             awaitStream(servers.get(0), replica);
         }
         for (int port : ports) {
-            // They are told of each other. Finding each other would take seconds.
+            // Configure the other Sentinels explicitly, because automatic discovery takes seconds.
             StringBuilder text =
                     new StringBuilder("port " + port + "\nbind 127.0.0.1\ndir " + folder + "\nrequirepass \"" + PASSWORD
                             + "\"\nsentinel myid " + id(port) + "\nsentinel monitor shop 127.0.0.1 " + primary
@@ -59,7 +59,7 @@ public final class WatchedPrimary implements AutoCloseable {
         }
     }
 
-    /** After a full sync a replica calls its link up, but may get no writes for another second. */
+    /** Waits until writes reach the replica, which can be a second after it reports its link as up. */
     public static void awaitStream(RedisServer primary, RedisServer replica) throws IOException {
         until(() -> ask(replica, "INFO replication").contains("master_link_status:up"));
         ask(primary, "SET probe 1");
@@ -80,32 +80,32 @@ public final class WatchedPrimary implements AutoCloseable {
     }
 
     public static String ask(RedisServer server, String line) throws IOException {
-        try (TestClient talk = server.connect()) {
-            return talk.call(line);
+        try (TestClient client = server.connect()) {
+            return client.call(line);
         }
     }
 
     public String askSentinel(int number, String line) throws IOException {
-        try (TestClient talk = new TestClient(ports.get(number))) {
-            talk.send("AUTH", PASSWORD);
-            talk.read();
-            return talk.call(line);
+        try (TestClient client = new TestClient(ports.get(number))) {
+            client.send("AUTH", PASSWORD);
+            client.read();
+            return client.call(line);
         }
     }
 
-    /** The address with this path, and no login. */
+    /** Returns the Sentinel URI for the given primary name, without credentials. */
     public String address(String name) {
-        return "redis-sentinel://127.0.0.1:" + dead + ","
+        return "redis-sentinel://127.0.0.1:" + deadSentinelPort + ","
                 + String.join(
                         ",", ports.stream().map(port -> "127.0.0.1:" + port).toList()) + "/" + name;
     }
 
-    /** A node at this primary. One more Sentinel in its address is dead. */
+    /** Returns a node for this primary. Its address also lists one unreachable Sentinel. */
     public Node node(String id) {
         return Node.of(id).withAddress(address("shop") + "?sentinel-password=" + PASSWORD.replace(" ", "%20"));
     }
 
-    /** The primary, by the last Sentinel. */
+    /** Returns the current primary according to the last Sentinel. */
     public RedisServer primary() throws IOException {
         String reply = askSentinel(2, "SENTINEL GET-MASTER-ADDR-BY-NAME shop");
         return servers.stream()
@@ -120,7 +120,7 @@ public final class WatchedPrimary implements AutoCloseable {
         return primary();
     }
 
-    /** A planned failover. It returns when that has begun. */
+    /** Starts a planned failover without waiting for it to finish. */
     public void failOver() {
         until(() -> askSentinel(0, "SENTINEL FAILOVER shop").startsWith("+OK"));
     }

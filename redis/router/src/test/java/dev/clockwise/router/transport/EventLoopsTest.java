@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class EventLoopsTest {
 
     @Test
-    void theOtherLoopsEndIfOneHasEndedAlready() {
+    void closeStopsAllLoopsEvenIfOneHasAlreadyTerminated() {
         EventLoops loops = EventLoops.start("test", 2);
         assertThat(loops.loops()
                         .get(0)

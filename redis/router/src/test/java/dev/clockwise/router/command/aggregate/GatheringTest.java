@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replies that wait for those of other nodes hold memory for their client. */
+/** Checks that partial replies to a multi-node command count toward the client's memory usage. */
 class GatheringTest {
 
     private static final int VALUE_BYTES = 1 << 20;
@@ -48,7 +48,7 @@ class GatheringTest {
     @TempDir
     private Path folder = Path.of("");
 
-    /** Takes a reply, and leaves what it is to read to the test. */
+    /** Discards replies and signals when the first one arrives. */
     private static final class Sink implements ReplySink {
         private final CountDownLatch replied = new CountDownLatch(1);
 
@@ -89,12 +89,12 @@ class GatheringTest {
         return RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, bytes).frame();
     }
 
-    private static <T> T in(FleetLoop loop, Callable<T> action) throws Exception {
+    private static <T> T callOnLoop(FleetLoop loop, Callable<T> action) throws Exception {
         return loop.eventLoop().submit(action).get(30, TimeUnit.SECONDS);
     }
 
-    private static long held(FleetLoop loop, ClientSession session) throws Exception {
-        return in(loop, session.memory()::heldBytes);
+    private static long heldBytes(FleetLoop loop, ClientSession session) throws Exception {
+        return callOnLoop(loop, session.memory()::heldBytes);
     }
 
     private static String key(Fleet fleet, String node) {
@@ -118,36 +118,36 @@ class GatheringTest {
                             Node.of("a").withAddress("redis://127.0.0.1:" + node.port()),
                             Node.of("b").withAddress("redis://127.0.0.1:" + silent.getLocalPort())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
-            NodeOptions patient = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
+            NodeOptions options = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
             try (StoreSource source = TopologySource.open(file);
                     RedisRouter router =
-                            new RedisRouter(source, loops, FleetOptions.of(patient), FailurePolicy.STAND_IN_LIFE);
+                            new RedisRouter(source, loops, FleetOptions.of(options), FailurePolicy.STAND_IN_LIFE);
                     Socket direct = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
                 Fleet fleet = router.fleet();
-                String good = key(fleet, "a");
-                ByteBuf set = request("SET " + good + " " + "v".repeat(VALUE_BYTES));
+                String healthyNodeKey = key(fleet, "a");
+                ByteBuf set = request("SET " + healthyNodeKey + " " + "v".repeat(VALUE_BYTES));
                 set.readBytes(direct.getOutputStream(), set.readableBytes()).release();
                 assertThat(direct.getInputStream().readNBytes(5))
                         .isEqualTo("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
                 FleetLoop loop = fleet.controlLoop();
 
                 Sink sink = new Sink();
-                ClientSession session = in(
+                ClientSession session = callOnLoop(
                         loop,
                         () -> router.newCommandHandler(loop, ClientPolicy.OPEN).open(Limits.DEFAULT, sink));
-                ByteBuf request = request("MGET " + good + " " + key(fleet, "b"));
-                in(loop, () -> {
+                ByteBuf request = request("MGET " + healthyNodeKey + " " + key(fleet, "b"));
+                callOnLoop(loop, () -> {
                     session.onData(request);
                     return session;
                 });
                 long held = 0;
                 while (held < VALUE_BYTES && sink.replied.getCount() > 0) {
-                    held = held(loop, session);
+                    held = heldBytes(loop, session);
                 }
                 assertThat(held).isGreaterThanOrEqualTo(VALUE_BYTES);
                 assertThat(sink.replied.await(30, TimeUnit.SECONDS)).isTrue();
-                assertThat(held(loop, session)).isZero();
-                in(loop, () -> {
+                assertThat(heldBytes(loop, session)).isZero();
+                callOnLoop(loop, () -> {
                     session.close();
                     return session;
                 });
