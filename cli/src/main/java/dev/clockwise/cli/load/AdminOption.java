@@ -1,5 +1,6 @@
 package dev.clockwise.cli.load;
 
+import dev.clockwise.topology.tls.PemPair;
 import java.net.SocketTimeoutException;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.terminal.CliException;
@@ -196,11 +197,10 @@ throw new CliException("could not query " + adminUrl + " (" + e.getMessage() + "
     }
 
     private static SSLSocketFactory socketFactoryTrusting(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        try { KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                    PemPair.parseCertificates(Files.readAllBytes(file))) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -208,7 +208,7 @@ throw new CliException("could not query " + adminUrl + " (" + e.getMessage() + "
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, trust.getTrustManagers(), null);
             return context.getSocketFactory();
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new CliException("could not load certificates from " + file + ": specify a readable PEM file", e);
         }
     }

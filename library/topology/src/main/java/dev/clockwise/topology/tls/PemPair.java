@@ -1,5 +1,6 @@
 package dev.clockwise.topology.tls;
 
+import java.util.ArrayList;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -58,20 +59,19 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
      * @throws IllegalArgumentException if a certificate is invalid, or there is none
      */
     public static List<X509Certificate> parseCertificates(byte[] file) {
-        String blocks = CERTIFICATE_PATTERN
+        List<byte[]> blocks = CERTIFICATE_PATTERN
                 .matcher(new String(file, StandardCharsets.ISO_8859_1).replaceAll("(?m)^#.*", ""))
                 .results()
-                .map(block -> block.group() + "\n")
-                .collect(Collectors.joining());
-        byte[] encoded = blocks.isEmpty() ? file : blocks.getBytes(StandardCharsets.ISO_8859_1);
-        List<X509Certificate> certificates;
+                .map(block -> (block.group() + "\n").getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
+        List<X509Certificate> certificates = new ArrayList<>();
         try {
-            certificates =
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(encoded))
-                            .stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
+            // Each block is parsed alone, because Java 25 silently ignores an invalid block that follows a valid one.
+            for (byte[] block : blocks.isEmpty() ? List.of(file) : blocks) {
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificates(new ByteArrayInputStream(block))
+                        .forEach(certificate -> certificates.add((X509Certificate) certificate));
+            }
         } catch (CertificateException e) {
             throw new IllegalArgumentException(
                     "the certificate is invalid: provide it in PEM format, followed by its chain", e);
@@ -81,7 +81,7 @@ public record PemPair(List<X509Certificate> chain, PrivateKey key) {
                     "the certificate file contains no certificate: provide one in PEM format, followed"
                             + " by its chain");
         }
-        return certificates;
+        return List.copyOf(certificates);
     }
 
     /** Returns when the leaf certificate expires. */
