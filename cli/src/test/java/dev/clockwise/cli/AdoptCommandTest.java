@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leaving a system's rule, from its document to one that keeps the map. */
+/** Tests {@code clockwise adopt}, which converts a dialect topology to a native one without moving keys. */
 class AdoptCommandTest {
 
     @TempDir

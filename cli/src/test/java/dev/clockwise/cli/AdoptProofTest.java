@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How far it was proved that adopting moves nothing. */
+/** Tests how {@code adopt} reports its verification that no keys move. */
 @Tag("cpu-bound")
 class AdoptProofTest {
 

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of the command line. */
+/** Enforces the dependency rules of the CLI module. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {
@@ -94,8 +94,8 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     /**
-     * Exceptions: check asks compare what a loss does, topology and move ask plan what moves, move asks up for servers, and
-     * recover publishes as plan does and shows progress as move does.
+     * The allowed exceptions are: check uses compare to simulate node failures, topology and move use plan to compute
+     * movement, move uses up to get servers, and recover reuses plan's publishing and move's progress display.
      */
     @Test
     void subcommandsDoNotDependOnEachOther() {

@@ -47,11 +47,14 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A router serves a and b. Then c joins, and 3,200 keys stay behind with the value "old". */
+/**
+ * Tests {@code clockwise audit}. Node c joins a and b without a migration, which leaves 3,200 stray keys with the value
+ * "old".
+ */
 class AuditCommandTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final List<String> MOVED = keys(true, 3200);
-    private static final List<String> KEPT = keys(false, 800);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final List<String> MOVED_KEYS = keys(true, 3200);
+    private static final List<String> UNMOVED_KEYS = keys(false, 800);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
@@ -80,8 +83,8 @@ class AuditCommandTest {
 
     @BeforeEach
     void join() throws IOException {
-        set(MOVED, "old");
-        set(KEPT, "kept");
+        set(MOVED_KEYS, "old");
+        set(UNMOVED_KEYS, "kept");
         assertThat(apply("--add c --address c=" + address(2)).err()).doesNotContain("warning");
     }
 
@@ -94,22 +97,22 @@ class AuditCommandTest {
 
     @Test
     void staleValuesReappearWithoutAuditAndAreReported() throws IOException {
-        set(MOVED, "new");
-        assertThat(oldValues(served())).isZero();
-        assertThat(oldValues(run("plan", "--remove c --json").json())).isEqualTo(3200);
+        set(MOVED_KEYS, "new");
+        assertThat(staleValueCount(servedTopology())).isZero();
+        assertThat(staleValueCount(run("plan", "--remove c --json").json())).isEqualTo(3200);
         assertThat(run("plan", "--remove c").err())
                 .contains("do not delete the values, because they are the only copies", "audit --remove");
         assertThat(run("plan", "--remove c --ask none").err()).isEmpty();
 
         assertThat(apply("--remove c").err()).contains("warning: node \"a\" already stores", "node \"b\"");
-        assertThat(count(MOVED, "old")).isEqualTo(3200);
-        await().atMost(PATIENCE).until(() -> oldValues(served()) > 0);
+        assertThat(count(MOVED_KEYS, "old")).isEqualTo(3200);
+        await().atMost(TIMEOUT).until(() -> staleValueCount(servedTopology()) > 0);
         assertThat(log.toString(StandardCharsets.UTF_8)).containsPattern("epoch 3: node .* already stores");
     }
 
     @Test
     void auditPreventsStaleValues() throws IOException {
-        set(MOVED, "new");
+        set(MOVED_KEYS, "new");
         CommandRun found = run("audit", "");
         assertThat(found.text()).contains("3,200 stray keys among 7,200 keys (counted)");
         assertThat(found.code()).isOne();
@@ -118,7 +121,7 @@ class AuditCommandTest {
         assertThat(removed.err()).isEmpty();
         assertThat(removed.json().get("removed").asInt()).isEqualTo(3200);
         assertThat(removed.code()).isZero();
-        assertThat(count(MOVED, "new")).isEqualTo(3200);
+        assertThat(count(MOVED_KEYS, "new")).isEqualTo(3200);
         assertThat(run("audit", "").code()).isZero();
         CommandRun part = run("audit", "--budget 1");
         assertThat(part.text()).contains("0 stray keys", "The scan is incomplete: raise --budget");
@@ -127,23 +130,23 @@ class AuditCommandTest {
         assertThat(apply("--weight c=0").err()).doesNotContain("warning");
         assertThat(run("audit", "--remove --yes").text()).as("c is drained").contains("Removed 3,200 keys.");
         assertThat(apply("--remove c").err()).isEmpty();
-        assertThat(count(MOVED, "old")).isZero();
-        assertThat(count(KEPT, "kept")).isEqualTo(800);
+        assertThat(count(MOVED_KEYS, "old")).isZero();
+        assertThat(count(UNMOVED_KEYS, "kept")).isEqualTo(800);
         assertThat(log.toString(StandardCharsets.UTF_8)).doesNotContain("already stores");
     }
 
     @Test
     void removePromptsAndDetectsConcurrentTopologyChange() throws IOException {
         assertThat(run("audit", "--remove").err()).contains("add --yes; nothing was removed");
-        CommandRun no = answering("no", () -> {});
+        CommandRun no = removeWithAnswer("no", () -> {});
         assertThat(no.err())
                 .containsSubsequence("3,200 stray keys are missing from the owning node", "Delete 3,200 stray keys?");
         assertThat(no.code()).isOne();
 
-        CommandRun late = answering("yes", () -> apply("--remove c"));
+        CommandRun late = removeWithAnswer("yes", () -> apply("--remove c"));
         assertThat(late.err()).contains("the topology has changed", "0 keys were removed");
         assertThat(late.code()).isEqualTo(2);
-        assertThat(count(MOVED, "old")).isEqualTo(3200);
+        assertThat(count(MOVED_KEYS, "old")).isEqualTo(3200);
     }
 
     @Test
@@ -151,7 +154,7 @@ class AuditCommandTest {
         try (TestClient node = servers.get(0).connect()) {
             node.call("CLIENT KILL TYPE normal");
         }
-        awaitNameplates();
+        awaitVersionInClientNames();
         Topology now = TopologyDocument.read(file);
         Topology swapped =
                 now.with(Node.of("a").withAddress(address(1))).with(Node.of("b").withAddress(address(0)));
@@ -161,7 +164,7 @@ class AuditCommandTest {
                             .err())
                     .contains("serves another topology", "0 keys were removed");
         }
-        assertThat(count(KEPT, "kept")).isEqualTo(800);
+        assertThat(count(UNMOVED_KEYS, "kept")).isEqualTo(800);
 
         router.close();
         assertThat(run("audit", "--remove --yes").err()).contains("no router is connected", "--trust-file");
@@ -188,7 +191,7 @@ class AuditCommandTest {
                 .isEqualTo("different");
 
         run("plan", "--address c=127.0.0.1:" + servers.get(2).port() + " --apply"); // the epoch stays
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(CommandRun.of("topology", "routers", "-t", file.toString())
                                 .text())
                         .contains("At version 3: 1 of 1 router."));
@@ -223,11 +226,11 @@ class AuditCommandTest {
                 .toArray(String[]::new));
     }
 
-    private CommandRun answering(String answer, Runnable meanwhile) {
+    private CommandRun removeWithAnswer(String answer, Runnable duringPrompt) {
         InputStream typed = new ByteArrayInputStream((answer + "\n").getBytes(StandardCharsets.UTF_8)) {
             @Override
             public synchronized int read(byte[] into, int offset, int length) {
-                meanwhile.run();
+                duringPrompt.run();
                 return super.read(into, offset, length);
             }
         };
@@ -238,16 +241,16 @@ class AuditCommandTest {
         CommandRun run = run("plan", change + " --apply");
         assertThat(run.code()).as(run.err()).isZero();
         ((StoreSource) router.clusters().get(0).source()).refresh();
-        awaitNameplates();
+        awaitVersionInClientNames();
         return run;
     }
 
-    private void awaitNameplates() {
+    private void awaitVersionInClientNames() {
         Revision now = TopologyDocument.readRevision(file);
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             for (Node node : now.topology().nodes()) {
-                try (TestClient talk = new TestClient(NodeAddress.of(node).port())) {
-                    assertThat(talk.call("CLIENT LIST"))
+                try (TestClient connection = new TestClient(NodeAddress.of(node).port())) {
+                    assertThat(connection.call("CLIENT LIST"))
                             .doesNotContain("changing")
                             .contains(
                                     node.isActive()
@@ -263,13 +266,13 @@ class AuditCommandTest {
         });
     }
 
-    private JsonNode served() throws IOException {
+    private JsonNode servedTopology() throws IOException {
         try (InputStream in = URI.create(admin.url() + "/topology").toURL().openStream()) {
             return JsonMapper.builder().build().readTree(in);
         }
     }
 
-    private static int oldValues(JsonNode document) {
+    private static int staleValueCount(JsonNode document) {
         return document.get("oldValues")
                 .get("found")
                 .valueStream()

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The verb {@code audit} on three real servers with two replicas. */
+/** Tests {@code clockwise audit} on three real servers with a replication factor of 2. */
 @Timeout(180)
 class AuditReplicasTest {
 
@@ -39,26 +39,26 @@ class AuditReplicasTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         site.close();
     }
 
-    private String at(int holder, String command) {
+    private String callHolder(int holder, String command) {
         return site.at(site.holders(command.split(" ", -1)[1]).get(holder), command);
     }
 
     @Test
     @Tag("long")
     void differencesAreFoundAndRepairedAndStrayKeysRemoved() {
-        at(0, "HSET same a 1 b 2");
-        at(1, "HSET same b 2 a 1");
-        List.of(0, 1).forEach(holder -> at(holder, "SETRANGE big 300000 x"));
+        callHolder(0, "HSET same a 1 b 2");
+        callHolder(1, "HSET same b 2 a 1");
+        List.of(0, 1).forEach(holder -> callHolder(holder, "SETRANGE big 300000 x"));
         assertThat(site.run(0, "audit").text()).contains("0 stray keys", "0 keys differ", "202 compared");
-        at(1, "DEL k1");
-        at(1, "SET k2 other");
-        at(1, "EXPIRE k3 1000");
-        at(0, "DEL k4");
-        at(1, "SETRANGE big 299999 y");
+        callHolder(1, "DEL k1");
+        callHolder(1, "SET k2 other");
+        callHolder(1, "EXPIRE k3 1000");
+        callHolder(0, "DEL k4");
+        callHolder(1, "SETRANGE big 299999 y");
         String stranger = Stream.of("a", "b", "c")
                 .filter(id -> !site.holders("k5").contains(id))
                 .findFirst()
@@ -81,7 +81,7 @@ class AuditReplicasTest {
         assertThat(run.err()).contains("1 key exists only on replicas");
         assertThat(run.json().at("/copies/repaired").asInt()).isEqualTo(5);
         assertThat(run.json().at("/removed").asInt()).isEqualTo(1);
-        assertThat(at(1, "GET k2") + at(1, "TTL k3") + at(1, "EXISTS k4")).isEqualTo("$1\r\nv\r\n:-1\r\n:0\r\n");
+        assertThat(callHolder(1, "GET k2") + callHolder(1, "TTL k3") + callHolder(1, "EXISTS k4")).isEqualTo("$1\r\nv\r\n:-1\r\n:0\r\n");
         site.run(0, "audit");
     }
 
@@ -118,16 +118,16 @@ class AuditReplicasTest {
     @Tag("long")
     void keysThatAreBeingWrittenDoNotDifferAndADraftRepairsNothing() throws Exception {
         int port = site.startRouter();
-        AtomicBoolean over = new AtomicBoolean();
+        AtomicBoolean stopped = new AtomicBoolean();
         CompletableFuture<Void> writes =
-                CompletableFuture.runAsync(() -> write(port, over), task -> new Thread(task, "writes").start());
+                CompletableFuture.runAsync(() -> write(port, stopped), task -> new Thread(task, "writes").start());
         try {
             IntStream.range(0, 5).forEach(round -> site.run(0, "audit"));
         } finally {
-            over.set(true);
+            stopped.set(true);
             writes.join();
         }
-        at(1, "DEL k1");
+        callHolder(1, "DEL k1");
         Path draft = site.file.resolveSibling("draft.yaml");
         site.run(0, "topology show --save " + draft);
 
@@ -137,9 +137,9 @@ class AuditReplicasTest {
         assertThat(site.run(0, "audit --repair --yes").text()).contains("Repaired 1 key.");
     }
 
-    private static void write(int port, AtomicBoolean over) {
+    private static void write(int port, AtomicBoolean stopped) {
         try (TestClient client = new TestClient(port)) {
-            while (!over.get()) {
+            while (!stopped.get()) {
                 for (int i = 0; i < 50; i++) {
                     client.send("INCR", "counter" + i);
                 }

@@ -117,7 +117,6 @@ class BadInputTest {
                         + " contains no keys: specify an access log with one key per line\n");
     }
 
-    /** No figure is to be had of no keys. */
     @ParameterizedTest
     @ValueSource(strings = {"balance --nodes a", "plan --nodes a --add b", "compare --nodes a,b"})
     void aFileWithoutKeysIsRefused(String arguments) throws IOException {

@@ -47,7 +47,7 @@ class BalanceCommandTest {
         assertThat(json.get("minOverMean").asDouble()).isCloseTo(Math.min(a, b), within(1e-12));
     }
 
-    /** A pipe cannot report how much of it is at hand. */
+    /** Unlike a regular file, a named pipe cannot report how many bytes are available. */
     @Test
     void keysOfANamedPipeAreCounted() throws Exception {
         Path pipe = folder.resolve("pipe");

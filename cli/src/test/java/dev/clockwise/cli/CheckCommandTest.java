@@ -19,7 +19,7 @@ class CheckCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private static List<String> names(JsonNode json) {
+    private static List<String> findingNames(JsonNode json) {
         List<String> names = new ArrayList<>();
         json.get("findings").forEach(finding -> names.add(finding.get("name").asString()));
         return names;
@@ -40,14 +40,14 @@ class CheckCommandTest {
 
     @Test
     void withoutFindingsTheExitCodeIsZero() {
-        CommandRun run = clean();
+        CommandRun run = checkBalancedFleet();
         assertThat(run.code()).isZero();
         assertThat(run.lines()).contains("No findings.");
     }
 
     @Test
     void theCostOfLosingEachZoneIsReported() throws IOException {
-        assertThat(clean("--json").json().at("/zoneLoss").valueStream())
+        assertThat(checkBalancedFleet("--json").json().at("/zoneLoss").valueStream())
                 .hasSize(3)
                 .allSatisfy(zone ->
                         assertThat(zone.get("unwritableShare").asDouble()).isZero());
@@ -68,7 +68,7 @@ class CheckCommandTest {
                 .isBetween(0.6, 0.73);
     }
 
-    private CommandRun clean(String... more) {
+    private CommandRun checkBalancedFleet(String... more) {
         List<String> arguments = new ArrayList<>(List.of(
                 "check",
                 "-t",
@@ -106,7 +106,7 @@ class CheckCommandTest {
 
     @Test
     void jsonHasTheShapeThatScriptsRelyOn() {
-        JsonNode json = clean("--json").json();
+        JsonNode json = checkBalancedFleet("--json").json();
         assertThat(json.propertyNames())
                 .containsExactly("topology", "balance", "findings", "count", "keys", "load", "hints", "zoneLoss");
         assertThat(json.get("topology").propertyNames())
@@ -157,7 +157,7 @@ class CheckCommandTest {
                         "a=1,b=1,c=1,d=5",
                         "--json")
                 .json();
-        assertThat(names(json))
+        assertThat(findingNames(json))
                 .containsExactly(
                         "too-few-points",
                         "one-copy",
@@ -167,7 +167,6 @@ class CheckCommandTest {
                         "uneven-load");
     }
 
-    /** The command that is proposed runs, and moves what was said. */
     @Test
     void proposedCommandMovesTheReportedShare() throws IOException {
         String document = folder.resolve("it's.yaml").toString();
@@ -216,9 +215,8 @@ class CheckCommandTest {
                 .isEqualTo("rO0=");
     }
 
-    /** What nobody measured may be accepted; what was measured is another finding. */
     @Test
-    void acceptingThatNothingWasMeasuredHidesNoHotKey() throws IOException {
+    void acceptingNoHotKeyStrategyDoesNotSuppressHotKeyFinding() throws IOException {
         Path log = folder.resolve("access.log");
         Files.writeString(log, "hot\n".repeat(9));
         CommandRun run = CommandRun.of(
@@ -247,7 +245,7 @@ class CheckCommandTest {
         assertThat(run.lines()).contains("Keys: 3 accesses to about 3 distinct keys, which form 2 groups by hash tag");
     }
 
-    /** Every finding is in the table of the document, in the order of the code, with its meaning. */
+    /** The manual's table must list each finding with its meaning, in declaration order. */
     @Test
     void theDocumentListsEveryFinding() throws IOException {
         List<String> expected = new ArrayList<>();
@@ -262,7 +260,7 @@ class CheckCommandTest {
         assertThat(rows).isEqualTo(expected);
     }
 
-    /** Renamed nodes and joiners keep their places in another system's list. */
+    /** The checks simulate renaming and adding nodes, and these dialects require a list position for every node. */
     @Test
     void simulatedChangesIncludeDialectAttributes() {
         for (String dialect : List.of("nginx-hash", "libmemcached-modula", "kafka", "guava")) {
@@ -286,7 +284,7 @@ class CheckCommandTest {
     void noActiveNodeIsAFindingNotAnError() {
         CommandRun run = CommandRun.of("check", "--nodes", "a=0", "--json");
         assertThat(run.code()).isEqualTo(1);
-        assertThat(names(run.json())).containsExactly("copies-over-nodes", "no-hot-key-strategy");
+        assertThat(findingNames(run.json())).containsExactly("copies-over-nodes", "no-hot-key-strategy");
         assertThat(CommandRun.of("check", "--nodes", "a=0", "--keys", ExampleFiles.keys(folder))
                         .code())
                 .isEqualTo(1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** The figures of {@code docs/guides/choosing-a-placement.md} are those that its commands give. */
+/** Checks the numbers in {@code docs/guides/choosing-a-placement.md} against the output of its commands. */
 @Tag("long")
 @Tag("cpu-bound")
 class ChoosingTest {

@@ -50,7 +50,7 @@ class ClientCertificateTest {
                 folder.resolve("server.yaml")));
     }
 
-    private static TestClient talk(RouterServer router) throws Exception {
+    private static TestClient connectToRouter(RouterServer router) throws Exception {
         return new TestClient(router.clusters().get(0).listener().address().getPort());
     }
 
@@ -74,9 +74,9 @@ class ClientCertificateTest {
             direct.call("CLUSTER ADDSLOTSRANGE 0 16383");
             await().until(() -> direct.call("CLUSTER INFO").contains("cluster_state:ok"));
             try (RouterServer router = router(folder, name, ", certificate: " + CERTIFICATE + ", key: " + KEY);
-                    TestClient talk = talk(router)) {
+                    TestClient client = connectToRouter(router)) {
                 // The first key is in slot 0, and the second in slot 16383.
-                assertThat(talk.call("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
+                assertThat(client.call("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
                 CommandRun move =
                         run("move --yes -t " + name + " --add 127.0.0.1:" + ports.get(2) + "=0.001 --nodes-ca "
                                 + CERTIFICATE + " --nodes-certificate " + CERTIFICATE + " --nodes-key " + KEY);
@@ -84,7 +84,7 @@ class ClientCertificateTest {
                 assertThat(move.text())
                         .contains("To undo: clockwise move -t '" + name + "'", " --nodes-key " + KEY + " --reverse\n");
                 assertThat(joiner.call("DBSIZE")).isEqualTo(":1\r\n");
-                assertThat(talk.call("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
+                assertThat(client.call("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
             }
         }
     }
@@ -98,9 +98,9 @@ class ClientCertificateTest {
         try (RedisServer first = server(ports.get(0));
                 RedisServer second = server(ports.get(1))) {
             try (RouterServer router = router(folder, "t.yaml", "");
-                    TestClient talk = talk(router)) {
+                    TestClient client = connectToRouter(router)) {
                 await().untilAsserted(() ->
-                        assertThat(talk.call("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
+                        assertThat(client.call("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
             }
             String trust = " -t " + file + " --nodes-ca " + CERTIFICATE + " --nodes-certificate " + CERTIFICATE;
             assertThat(run("audit" + trust).err())
@@ -110,12 +110,12 @@ class ClientCertificateTest {
                     .contains("the private key does not match the certificate");
             trust += " --nodes-key " + KEY;
             try (RouterServer router = router(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
-                    TestClient talk = talk(router)) {
-                assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
+                    TestClient client = connectToRouter(router)) {
+                assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
                 CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + trust);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
                 assertThat(move.text().lines()).contains("To undo: clockwise move" + trust + " --reverse");
-                assertThat(talk.call("GET k")).isEqualTo("$1\r\nv\r\n");
+                assertThat(client.call("GET k")).isEqualTo("$1\r\nv\r\n");
                 assertThat(run("audit" + trust).code()).isZero();
             }
             try (TestClient old = first.connect();
@@ -139,14 +139,14 @@ class ClientCertificateTest {
                     folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: '127.0.0.1:" + source.port() + "' }]\n");
             direct.call("CLUSTER ADDSLOTSRANGE 0 16383");
             try (RouterServer router = router(folder, "t.yaml", "");
-                    TestClient talk = talk(router)) {
+                    TestClient client = connectToRouter(router)) {
                 await().until(() -> direct.call("CLUSTER INFO").contains("cluster_state:ok"));
-                talk.call("SET k 1");
+                client.call("SET k 1");
                 CommandRun.expecting(
                         0,
                         "move --yes --patience 10 " + file + " cluster://127.0.0.1:" + ports.get(0) + "?ca="
                                 + CERTIFICATE + "&identity=" + identity);
-                assertThat(talk.call("INCR k")).isEqualTo(":2\r\n");
+                assertThat(client.call("INCR k")).isEqualTo(":2\r\n");
                 assertThat(direct.call("GET k")).isEqualTo("$1\r\n2\r\n");
             }
         }

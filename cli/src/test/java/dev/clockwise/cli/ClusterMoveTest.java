@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The verbs on one real cluster with a password. Each test leaves the slots as it found them. */
+/** Tests the commands on a shared, password-protected Redis Cluster. Each test must restore the slot assignment. */
 @Tag("long")
 @ExtendWith(StateFolder.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -56,7 +56,7 @@ class ClusterMoveTest {
     }
 
     @AfterEach
-    void allIsAsBefore() {
+    void assertClusterIsRestored() {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
         assertThat(table()).isEqualTo(table);
         assertAgree(cluster.primaries());
@@ -79,7 +79,7 @@ class ClusterMoveTest {
         return run;
     }
 
-    /** Puts a key into each of so many slots at the first primary, about. */
+    /** Stores about this many keys on the first primary. It sends twice as many, because it owns only some slots. */
     private void fill(int keys) {
         askAll(
                 first,
@@ -162,7 +162,7 @@ class ClusterMoveTest {
     }
 
     @Test
-    void aJoinerMustBeAnEmptyClusterNode() throws Exception {
+    void addedNodeMustBeAnEmptyClusterNode() throws Exception {
         try (LocalRedis plain = LocalRedis.start("--requirepass", PASSWORD);
                 LocalRedis other = cluster.startSpare()) {
             assertThat(run(2, "move", "--yes --add " + server(plain)).text())

@@ -49,7 +49,7 @@ class ClusterPlanTest {
                 for (int count = 3 + random.nextInt(5); count > 0; count--) {
                     nodes.add(servers.startSpare());
                 }
-                form(nodes, random);
+                formCluster(nodes, random);
                 List<String> theirs = new ArrayList<>(List.of(
                         cli,
                         "--cluster",
@@ -86,8 +86,8 @@ class ClusterPlanTest {
         }
     }
 
-    /** Runs of slots go to random nodes. The last node gets none. */
-    private static void form(List<LocalRedis> nodes, Random random) {
+    /** Assigns slot ranges to random nodes, leaving the last node empty. */
+    private static void formCluster(List<LocalRedis> nodes, Random random) {
         for (int first = 0; first < ClusterView.SLOTS; ) {
             int end = Math.min(ClusterView.SLOTS, first + 1 + random.nextInt(3000));
             ask(

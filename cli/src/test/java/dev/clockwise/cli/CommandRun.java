@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a run of the command printed and how it ended.
+ * The exit code and output of one in-process run of {@code clockwise}.
  *
  * @param code the exit code
  * @param out standard output
@@ -32,7 +32,7 @@ record CommandRun(int code, byte[] out, String err) {
         System.setProperty("CLOCKWISE_ASK", "loopback"); // the addresses in examples are not ours
     }
 
-    /** Runs as at a terminal, where a person types this. */
+    /** Runs in an interactive terminal, with the stream as the user's input. */
     static CommandRun typing(InputStream in, String... arguments) {
         return run(in, true, arguments);
     }
@@ -42,7 +42,7 @@ record CommandRun(int code, byte[] out, String err) {
         return withInput(new byte[0], arguments);
     }
 
-    /** Runs a line of words, which must end with this exit code. */
+    /** Runs a space-separated command line, and asserts its exit code. */
     static CommandRun expecting(int code, String line) {
         CommandRun run = of(line.split(" ", -1));
         assertThat(run.code()).as(run.text() + run.err()).isEqualTo(code);
@@ -54,12 +54,12 @@ record CommandRun(int code, byte[] out, String err) {
         return run(new ByteArrayInputStream(input), false, arguments);
     }
 
-    /** Runs as at a terminal: a person types and reads. */
+    /** Runs in an interactive terminal with empty input. */
     static CommandRun atTerminal(String... arguments) {
         return run(new ByteArrayInputStream(new byte[0]), true, arguments);
     }
 
-    /** Runs with a pipe for standard input, and a screen for standard output. */
+    /** Runs with a pipe as standard input and a terminal as standard output. */
     static CommandRun onScreen(InputStream in, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -79,7 +79,7 @@ record CommandRun(int code, byte[] out, String err) {
         return new CommandRun(code, out.toByteArray(), err.toString(StandardCharsets.UTF_8));
     }
 
-    /** Runs with a screen of so many columns. */
+    /** Runs with the given terminal width. */
     static CommandRun onColumns(int columns, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -98,31 +98,31 @@ record CommandRun(int code, byte[] out, String err) {
         return run(InputStream.nullInputStream(), broken, false, arguments);
     }
 
-    private static CommandRun run(InputStream in, boolean person, String... arguments) {
+    private static CommandRun run(InputStream in, boolean interactive, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        CommandRun run = run(in, out, person, arguments);
+        CommandRun run = run(in, out, interactive, arguments);
         return new CommandRun(run.code, out.toByteArray(), run.err);
     }
 
-    private static CommandRun run(InputStream in, OutputStream out, boolean person, String... arguments) {
+    private static CommandRun run(InputStream in, OutputStream out, boolean interactive, String... arguments) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = Clockwise.run(terminal(in, out, err, person), arguments);
+        int code = Clockwise.run(terminal(in, out, err, interactive), arguments);
         return new CommandRun(code, new byte[0], err.toString(StandardCharsets.UTF_8));
     }
 
-    private static Terminal terminal(InputStream in, OutputStream out, OutputStream err, boolean person) {
-        return terminal(in, out, err, person, 100);
+    private static Terminal terminal(InputStream in, OutputStream out, OutputStream err, boolean interactive) {
+        return terminal(in, out, err, interactive, 100);
     }
 
-    private static Terminal terminal(InputStream in, OutputStream out, OutputStream err, boolean person, int columns) {
+    private static Terminal terminal(InputStream in, OutputStream out, OutputStream err, boolean interactive, int columns) {
         PrintStream error = new PrintStream(err, true, StandardCharsets.UTF_8);
         return new Terminal(
                 new StandardInput(in),
                 new Output(out),
                 error,
-                person,
-                person,
-                person,
+                interactive,
+                interactive,
+                interactive,
                 columns,
                 () -> 0,
                 (nanoseconds, task) -> () -> {});

@@ -134,9 +134,8 @@ class CompareCommandTest {
         assertThat(table.get("loss").get("maxOverMean").asDouble()).isBetween(1.0, 1.05);
     }
 
-    /** A table of another size and hash is its own kind's to plan, and its figures are those of that plan. */
     @Test
-    void aSlotTableOfOtherOptionsIsPlannedByItsOwnPlanner() throws IOException {
+    void slotTableWithCustomSizeAndHashUsesMatchingPlanner() throws IOException {
         Path file = folder.resolve("table.yaml");
         String placement = "{ type: slot-table, slots: 1024, hash: xxh3_64 }";
         CommandRun.of("plan", "--nodes", "a,b,c", "--placement", placement, "--add", "d", "--save", file.toString());
@@ -159,13 +158,13 @@ class CompareCommandTest {
     }
 
     @Test
-    void jumpIsNotAdvisedForAJoinerOfAnotherWeight() {
+    void jumpIsNotRecommendedIfAddedNodeHasDifferentWeight() {
         JsonNode json = json("--nodes", "shard-0,shard-1,shard-2", "--within", "1.005", "--add", "shard-3=0.5");
         assertThat(json.get("advice").get("placement").asString()).isEqualTo("rendezvous");
     }
 
     @Test
-    void jumpTakesItsJoinerAtTheEndOfTheList() {
+    void jumpAppendsTheAddedNode() {
         JsonNode join =
                 placement(json("--nodes", "b,c,d", "--add", "a"), "jump").get("join");
         assertThat(join.get("share").asDouble()).isEqualTo(0.25);
@@ -295,7 +294,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void rowsAreTheMostEvenFirstAndModuloIsTheBaselineBelow() {
+    void rowsAreSortedByBalanceWithModuloBaselineLast() {
         List<String> names = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
         for (JsonNode each : json("--nodes", "a,b,c,d,e,f,g").get("placements")) {

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands with a custom ring that resembles another system's: shares in single precision, a listed tie, a key
- * prefix.
+ * Tests the commands with a custom ring that imitates libmemcached: single-precision shares, ties broken by list order,
+ * and a key prefix.
  */
 @Tag("cpu-bound")
 class CustomRingCommandTest {

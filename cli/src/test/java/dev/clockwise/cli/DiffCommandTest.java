@@ -15,20 +15,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** {@code clockwise diff}, by the differences that are met in the field. */
+/** Tests that {@code clockwise diff} detects and diagnoses common configuration mismatches between clients. */
 @Tag("cpu-bound")
 class DiffCommandTest {
 
     @TempDir
     private Path folder = Path.of("");
 
-    private static final String RING = "{ type: custom-ring, space: \"2^32\", hash: md5,"
+    /** A custom ring without its closing brace, so that tests can append options. */
+    private static final String UNCLOSED_RING_YAML = "{ type: custom-ring, space: \"2^32\", hash: md5,"
             + " cut: { bytes: 4, order: little }, pointsPerLabel: 4, label: \"{id}-{i}\", points: 160";
 
-    private String document(String name, String placement, IntFunction<String> node) throws IOException {
+    /** Writes a topology with nodes 1 to 12, and returns its path. A node whose fields are empty is omitted. */
+    private String writeTopology(String name, String placement, IntFunction<String> nodeFields) throws IOException {
         Path file = folder.resolve(name);
         String nodes = IntStream.rangeClosed(1, 12)
-                .mapToObj(node)
+                .mapToObj(nodeFields)
                 .filter(line -> !line.isEmpty())
                 .map(line -> "  - { " + line + " }\n")
                 .collect(Collectors.joining());
@@ -36,15 +38,15 @@ class DiffCommandTest {
         return file.toString();
     }
 
-    private static String server(int i) {
+    private static String orderedNode(int i) {
         return "id: \"10.0.0." + i + ":11211\", order: " + i;
     }
 
-    private static String bare(int i) {
+    private static String unorderedNode(int i) {
         return "id: \"10.0.0." + i + ":11211\"";
     }
 
-    private static CommandRun differing(String... arguments) {
+    private static CommandRun runExpectingDifference(String... arguments) {
         CommandRun run = CommandRun.of(arguments);
         assertThat(run.code()).as(run.err()).isEqualTo(1);
         return run;
@@ -52,49 +54,50 @@ class DiffCommandTest {
 
     @Test
     void diagnosesDifferentWeights() throws IOException {
-        String left = document(
-                "left.yaml", "{ dialect: twemproxy-ketama }", i -> server(i) + (i % 6 == 1 ? ", weight: 3" : ""));
-        String right = document("right.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::server);
-        assertThat(differing("diff", left, right).lines())
+        String left = writeTopology(
+                "left.yaml", "{ dialect: twemproxy-ketama }", i -> orderedNode(i) + (i % 6 == 1 ? ", weight: 3" : ""));
+        String right = writeTopology("right.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::orderedNode);
+        assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "cause           weights: 10.0.0.1:11211, 10.0.0.7:11211 weigh 3 on the left, 1 on the right",
                         "                with that changed, both sides are identical (exact)");
-        String owners = owners(right);
-        assertThat(differing("diff", left, "--owners", owners).lines())
+        String owners = writeOwnersFile(right);
+        assertThat(runExpectingDifference("diff", left, "--owners", owners).lines())
                 .contains("cause           none found: no dialect produces these owners from the nodes and"
                         + " weights on the left");
     }
 
-    private String owners(String document) throws IOException {
+    /** Records the owners of 3,000 keys in the format of {@code --owners}, and returns the file's path. */
+    private String writeOwnersFile(String topologyFile) throws IOException {
         byte[] keys = IntStream.range(0, 3_000)
                 .mapToObj(i -> "user:" + i + "\n")
                 .collect(Collectors.joining())
                 .getBytes(StandardCharsets.UTF_8);
         Path file = folder.resolve("owners.tsv");
-        Files.write(file, CommandRun.withInput(keys, "owner", "-t", document).out());
+        Files.write(file, CommandRun.withInput(keys, "owner", "-t", topologyFile).out());
         return file.toString();
     }
 
     @Test
     void diagnosesMissingServer() throws IOException {
-        String left = document("left.yaml", "{ dialect: libmemcached-modula }", DiffCommandTest::server);
-        String right = document("right.yaml", "{ dialect: libmemcached-modula }", i -> i == 5 ? "" : server(i));
-        assertThat(differing("diff", left, right).lines())
+        String left = writeTopology("left.yaml", "{ dialect: libmemcached-modula }", DiffCommandTest::orderedNode);
+        String right = writeTopology("right.yaml", "{ dialect: libmemcached-modula }", i -> i == 5 ? "" : orderedNode(i));
+        assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "only on the left: 10.0.0.5:11211",
                         "cause           nodes: 12 with 10.0.0.5:11211 on the left,"
                                 + " 11 without 10.0.0.5:11211 on the right");
-        assertThat(differing("diff", right, left).lines()).contains("only on the right: 10.0.0.5:11211");
+        assertThat(runExpectingDifference("diff", right, left).lines()).contains("only on the right: 10.0.0.5:11211");
     }
 
     @Test
     void diagnosesDifferentDialectParameter() throws IOException {
-        String left = document("left.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::server);
-        String right = document("right.yaml", "{ dialect: twemproxy-ketama, hash: md5 }", DiffCommandTest::server);
-        assertThat(differing("diff", left, right).lines())
+        String left = writeTopology("left.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::orderedNode);
+        String right = writeTopology("right.yaml", "{ dialect: twemproxy-ketama, hash: md5 }", DiffCommandTest::orderedNode);
+        assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains("cause           hash: fnv1a_64 on the left, md5 on the right");
-        String tag = document("tag.yaml", "{ dialect: twemproxy-ketama, hashTag: \"{}\" }", DiffCommandTest::server);
-        List<String> lines = differing("diff", left, tag).lines();
+        String tag = writeTopology("tag.yaml", "{ dialect: twemproxy-ketama, hashTag: \"{}\" }", DiffCommandTest::orderedNode);
+        List<String> lines = runExpectingDifference("diff", left, tag).lines();
         assertThat(lines)
                 .contains("cause           hashTag: none on the left, {} on the right")
                 .anyMatch(line -> line.startsWith("They differ: 0 of 20,000 keys, user:0 to user:19999; 1,")
@@ -102,10 +105,10 @@ class DiffCommandTest {
     }
 
     @Test
-    void aTinyDifferenceIsCountedInPositions() throws IOException {
-        String left = document("left.yaml", RING + " }", DiffCommandTest::bare);
-        String right = document("right.yaml", RING + ", boundary: strictly-after }", DiffCommandTest::bare);
-        assertThat(differing("diff", left, right).lines())
+    void tinyDifferenceIsReportedAsPositionCountInsteadOfPercentage() throws IOException {
+        String left = writeTopology("left.yaml", UNCLOSED_RING_YAML + " }", DiffCommandTest::unorderedNode);
+        String right = writeTopology("right.yaml", UNCLOSED_RING_YAML + ", boundary: strictly-after }", DiffCommandTest::unorderedNode);
+        assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "They differ: 1,767 of 4,294,967,296 positions (exact)",
                         "cause           boundary: at-or-after (the first point at or after it) on the left,"
@@ -115,12 +118,12 @@ class DiffCommandTest {
 
     @Test
     void diagnosesIdsHashedInsteadOfAddresses() throws IOException {
-        String left = document(
+        String left = writeTopology(
                 "left.yaml",
                 "{ dialect: uhashring, hashFn: ketama }",
                 i -> "id: c" + i + ", address: \"10.0.0." + i + ":11211\"");
-        String right = document("right.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::server);
-        assertThat(differing("diff", left, right).lines())
+        String right = writeTopology("right.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::orderedNode);
+        assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "matched by address: c10 is 10.0.0.10:11211, c11 is 10.0.0.11:11211,"
                                 + " c12 is 10.0.0.12:11211 and 9 more",
@@ -140,9 +143,9 @@ class DiffCommandTest {
 
     @Test
     void suggestsWhichParameterToSet() throws IOException {
-        String left = document("left.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::server);
-        String right = document("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::server);
-        assertThat(differing("diff", left, right).lines())
+        String left = writeTopology("left.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::orderedNode);
+        String right = writeTopology("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::orderedNode);
+        assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "cause           spelling: labels such as 10.0.0.10:11211-0 ({socket:bare}-{i}) on the left,"
                                 + " labels such as 10.0.0.10-0 ({server:short}-{i}) on the right",
@@ -158,14 +161,14 @@ class DiffCommandTest {
 
     @Test
     void reportsUnrelatedPlacementTypes() throws IOException {
-        String left = document("left.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::server);
-        String python = document("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::bare);
-        assertThat(differing("diff", left, python).lines())
+        String left = writeTopology("left.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::orderedNode);
+        String python = writeTopology("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::unorderedNode);
+        assertThat(runExpectingDifference("diff", left, python).lines())
                 .contains("cause           different kinds of placement: spymemcached-ketama on the left"
                         + " places by a ring of points, and pymemcache on the right by a ranking of the"
                         + " nodes for each key");
-        String twemproxy = document("tw.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::server);
-        assertThat(differing("diff", left, twemproxy).lines())
+        String twemproxy = writeTopology("tw.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::orderedNode);
+        assertThat(runExpectingDifference("diff", left, twemproxy).lines())
                 .contains(
                         "cause           no single change explains it",
                         "                differences, with the effect of each alone:")
@@ -175,23 +178,23 @@ class DiffCommandTest {
 
     @Test
     void detectsDialectFromRecordedOwners() throws IOException {
-        String left = document("left.yaml", "{ dialect: uhashring }", DiffCommandTest::server);
-        String python = document("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::bare);
-        assertThat(differing("diff", left, "--owners", owners(python)).lines())
+        String left = writeTopology("left.yaml", "{ dialect: uhashring }", DiffCommandTest::orderedNode);
+        String python = writeTopology("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::unorderedNode);
+        assertThat(runExpectingDifference("diff", left, "--owners", writeOwnersFile(python)).lines())
                 .contains(
                         "cause           dialect: uhashring on the left, pymemcache on the right",
                         "                with that changed, all 3,000 sample keys have the same owner on both sides");
-        Path few = folder.resolve("few.tsv");
-        Files.writeString(few, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");
-        assertThat(differing("diff", left, "--owners", few.toString()).lines())
+        Path tooFewKeys = folder.resolve("few.tsv");
+        Files.writeString(tooFewKeys, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");
+        assertThat(runExpectingDifference("diff", left, "--owners", tooFewKeys.toString()).lines())
                 .contains("cause           not diagnosed: at least 30 keys are required");
     }
 
     @Test
     void reportsIdenticalTopologies() throws IOException {
-        String left = document(
-                "left.yaml", "{ dialect: spymemcached-ketama, format: LIBMEMCACHED }", DiffCommandTest::server);
-        String right = document("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::server);
+        String left = writeTopology(
+                "left.yaml", "{ dialect: spymemcached-ketama, format: LIBMEMCACHED }", DiffCommandTest::orderedNode);
+        String right = writeTopology("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::orderedNode);
         CommandRun run = CommandRun.of("diff", left, right);
         assertThat(run.code()).isZero();
         assertThat(run.lines()).contains("Identical: both sides agree on the owner of every key (exact)");
@@ -199,7 +202,7 @@ class DiffCommandTest {
 
     @Test
     void rejectsInvalidArguments() throws IOException {
-        String left = document("left.yaml", "{ dialect: uhashring }", DiffCommandTest::server);
+        String left = writeTopology("left.yaml", "{ dialect: uhashring }", DiffCommandTest::orderedNode);
         Path empty = Files.createFile(folder.resolve("empty.tsv"));
         assertRefused(
                 "diff requires exactly two inputs (was 4): specify LEFT and RIGHT, or LEFT and --owners FILE",

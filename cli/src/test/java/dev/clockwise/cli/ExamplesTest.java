@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The examples are read, serve keys and balance. */
+/** Checks that each example topology can be parsed and used to place keys. */
 class ExamplesTest {
 
     static List<String> documents() {

@@ -46,7 +46,7 @@ class FleetPageTest extends InBrowser {
 
     private static final String SCREENSHOTS = System.getProperty("clockwise.screenshots", "");
 
-    private final Deque<AutoCloseable> closing = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private String url = "";
 
     @Override
@@ -54,22 +54,22 @@ class FleetPageTest extends InBrowser {
         return url;
     }
 
-    /** The page leaves first, or it would report that its router has gone. */
+    /** Leaves the page before stopping the router, because the page would otherwise report failed requests. */
     @AfterEach
     void stop() throws Exception {
         browser.open("about:blank");
-        while (!closing.isEmpty()) {
-            closing.pop().close();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
         }
     }
 
-    private <T extends AutoCloseable> T closed(T resource) {
-        closing.push(resource);
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        resources.push(resource);
         return resource;
     }
 
     private ServedPage page() throws Exception {
-        ServedPage page = closed(new ServedPage(folder));
+        ServedPage page = closeLater(new ServedPage(folder));
         url = page.url();
         return page;
     }
@@ -79,8 +79,8 @@ class FleetPageTest extends InBrowser {
         Path file = Files.writeString(
                 folder.resolve("server.yaml"),
                 "clockwise: 1\nthreads: 1\nclusters: [{ name: shop, listen: 127.0.0.1:0, " + fields + " }]");
-        RouterServer server = closed(RouterServer.start(ServerDocument.read(file)));
-        url = closed(AdminServer.start(
+        RouterServer server = closeLater(RouterServer.start(ServerDocument.read(file)));
+        url = closeLater(AdminServer.start(
                         AdminOptions.loopback(0),
                         AdminContext.of(List.of(server.clusters().get(0).listener()), "1"),
                         false))
@@ -104,15 +104,15 @@ class FleetPageTest extends InBrowser {
         }
     }
 
-    /** Reads a thousand keys again and again. With a celebrity, every other read is of that key. */
-    private void traffic(int port, String celebrity) {
+    /** Reads 1,000 keys in a background loop. Unless {@code hotKey} is empty, it gets half of the reads. */
+    private void startTraffic(int port, String hotKey) {
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Void> running = CompletableFuture.runAsync(
                 () -> {
                     try (TestClient client = new TestClient(port)) {
                         for (int i = 0; !done.get(); i += 20) {
                             for (int j = i; j < i + 20; j++) {
-                                client.send("GET", j % 2 == 0 && !celebrity.isEmpty() ? celebrity : "user:" + j % 1000);
+                                client.send("GET", j % 2 == 0 && !hotKey.isEmpty() ? hotKey : "user:" + j % 1000);
                             }
                             for (int j = 0; j < 20; j++) {
                                 client.read();
@@ -124,25 +124,25 @@ class FleetPageTest extends InBrowser {
                     }
                 },
                 task -> new Thread(task).start());
-        closed(() -> {
+        closeLater(() -> {
             done.set(true);
             running.join();
         });
     }
 
-    private void check(String state) throws IOException {
-        assertTidy();
+    private void checkLayoutAndCapture(String state) throws IOException {
+        assertLayout();
         assertThat(browser.eval("document.documentElement.scrollHeight <= innerHeight")
                         .asBoolean())
                 .as("one screen")
                 .isTrue();
-        for (String look : SCREENSHOTS.isEmpty()
+        for (String widthAndTheme : SCREENSHOTS.isEmpty()
                 ? List.<String>of()
                 : List.of("390-dark", "390-light", "1440-dark", "1440-light")) {
-            browser.resize(Integer.parseInt(look.split("-", 2)[0]), 900);
-            browser.emulatePreferences(look.split("-", 2)[1], false);
-            assertTidy();
-            saveScreenshot(state + "-" + look);
+            browser.resize(Integer.parseInt(widthAndTheme.split("-", 2)[0]), 900);
+            browser.emulatePreferences(widthAndTheme.split("-", 2)[1], false);
+            assertLayout();
+            saveScreenshot(state + "-" + widthAndTheme);
         }
     }
 
@@ -155,7 +155,7 @@ class FleetPageTest extends InBrowser {
         }
     }
 
-    private void assertTidy() throws IOException {
+    private void assertLayout() throws IOException {
         assertReadable(".state > *, .wheel, .fleet section");
         assertThat(browser.eval(
                                 "[...document.querySelectorAll('.why, h1')].every(e => e.scrollHeight <= e.clientHeight + 8)")
@@ -164,7 +164,7 @@ class FleetPageTest extends InBrowser {
                 .isTrue();
     }
 
-    private String places() {
+    private String elementBounds() {
         return browser.eval(
                         "JSON.stringify([...document.querySelectorAll('.disc, section')].map(e => e.getBoundingClientRect()))")
                 .asString();
@@ -185,7 +185,7 @@ class FleetPageTest extends InBrowser {
         ServedPage page = page();
         String file = page.topology().toString();
         fill(page.port(), 1000);
-        traffic(page.port(), "");
+        startTraffic(page.port(), "");
         open("fleet");
         await(".state h1", "All is well.");
         await(".load b", "×");
@@ -201,8 +201,8 @@ class FleetPageTest extends InBrowser {
                 .isEqualTo(balance.valueStream()
                         .map(node -> percent(node.get("share")))
                         .toList());
-        String places = places();
-        check("healthy");
+        String places = elementBounds();
+        checkLayoutAndCapture("healthy");
 
         tabTo("input[name=node]");
         browser.type("node-5");
@@ -218,7 +218,7 @@ class FleetPageTest extends InBrowser {
                 .get("owner")
                 .asString();
         await(".lookup [role=status]", owner);
-        check("plan");
+        checkLayoutAndCapture("plan");
         tabTo("[aria-label=\"Discard the plan\"]");
         browser.press("Enter");
 
@@ -231,16 +231,16 @@ class FleetPageTest extends InBrowser {
                 .contains("Since ", "Start the server if it has stopped")
                 .doesNotContain("--apply");
         assertThat(texts("tbody th").get(0)).contains(owner, "down");
-        assertThat(places()).as("nothing has jumped").isEqualTo(places);
-        check("down");
+        assertThat(elementBounds()).as("nothing has jumped").isEqualTo(places);
+        checkLayoutAndCapture("down");
     }
 
     @Test
     void aMoveIsShownWithItsProgressAndCausesNoAlarm() throws Exception {
         ServedPage page = page();
-        LocalRedis joiner = closed(LocalRedis.start());
+        LocalRedis joiner = closeLater(LocalRedis.start());
         fill(page.port(), 15_000);
-        traffic(page.port(), "");
+        startTraffic(page.port(), "");
         open("fleet");
         browser.eval("""
                 window.alarms = new Set();
@@ -260,8 +260,8 @@ class FleetPageTest extends InBrowser {
         assertThat(text(".state h1")).matches("(19|20)\\.\\d % of keys are moving\\.");
         assertThat(text("[aria-current=step]")).isEqualTo("Copy");
         assertThat(texts(".flows li")).hasSize(4).allMatch(flow -> flow.contains("→ 5"));
-        check("move");
-        // Axe blocks the page, which may take that for a silent router.
+        checkLayoutAndCapture("move");
+        // The accessibility scan blocks the page, which may then report the router as unresponsive.
         await(".state h1", "of keys are moving.");
         browser.eval("alarms.forEach(alarm => alarm.includes('This router does not answer.') && alarms.delete(alarm))");
 
@@ -277,15 +277,15 @@ class FleetPageTest extends InBrowser {
 
     @Test
     void showsFailoverAndResync() throws Exception {
-        LocalRedis first = closed(LocalRedis.start());
-        FaultProxy address = closed(FaultProxy.start(first.port()));
+        LocalRedis first = closeLater(LocalRedis.start());
+        FaultProxy address = closeLater(FaultProxy.start(first.port()));
         Path file = Files.writeString(
                 folder.resolve("shop.yaml"),
                 "clockwise: 1\nplacement: { type: slots }\nnodes: [{ id: shop-1, address: '127.0.0.1:" + address.port()
                         + "' }, { id: shop-2, address: '127.0.0.1:"
-                        + closed(LocalRedis.start()).port()
+                        + closeLater(LocalRedis.start()).port()
                         + "' }, { id: shop-3, address: '127.0.0.1:"
-                        + closed(LocalRedis.start()).port() + "' }]");
+                        + closeLater(LocalRedis.start()).port() + "' }]");
         run("move", "-t", file.toString(), "--replicas", "2", "--yes", "--patience", "10");
         int port = serve("topology: shop.yaml");
         fill(port, 30_000);
@@ -297,12 +297,12 @@ class FleetPageTest extends InBrowser {
 
         address.setFault(NetworkFault.REFUSING);
         await(".state h1", "shop-1 is down. Replicas are serving.");
-        check("failover");
-        address.setTarget(closed(LocalRedis.start()).port());
+        checkLayoutAndCapture("failover");
+        address.setTarget(closeLater(LocalRedis.start()).port());
         address.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 20));
         await(".state h1", "shop-1 is resyncing.");
         await(".amount", " of about ");
-        check("refill");
+        checkLayoutAndCapture("refill");
         address.setFault(NetworkFault.NONE);
         await(".state h1", "All is well.");
     }
@@ -313,9 +313,9 @@ class FleetPageTest extends InBrowser {
         Files.writeString(
                 folder.resolve("shop.yaml"),
                 "clockwise: 1\nnodes: [{ id: shop-1, address: '127.0.0.1:"
-                        + closed(LocalRedis.start()).port() + "' }, { id: shop-2, address: '127.0.0.1:"
-                        + closed(LocalRedis.start()).port() + "' }]");
-        traffic(
+                        + closeLater(LocalRedis.start()).port() + "' }, { id: shop-2, address: '127.0.0.1:"
+                        + closeLater(LocalRedis.start()).port() + "' }]");
+        startTraffic(
                 serve("topology: shop.yaml" + (shown ? ", hotKeys: { names: shown }" : "")),
                 "<img src onerror>\u202esecret");
         open("");
@@ -326,7 +326,7 @@ class FleetPageTest extends InBrowser {
                         .contains("secret"))
                 .isEqualTo(shown);
         assertThat(texts("body img")).isEmpty();
-        check(shown ? "hot" : "hidden");
+        checkLayoutAndCapture(shown ? "hot" : "hidden");
     }
 
     @Test
@@ -341,9 +341,9 @@ class FleetPageTest extends InBrowser {
         assertThat(texts(".who bdi")).hasSize(200).containsAll(HOSTILE_SHOWN);
         assertThat(texts("body img, body script")).isEmpty();
         assertThat(shapes(".arcs path")).isEqualTo(200);
-        traffic(page.port(), "");
+        startTraffic(page.port(), "");
         await(".load b", "×");
-        check("many");
+        checkLayoutAndCapture("many");
 
         page.serve(IntStream.range(0, 300).mapToObj(i -> "n" + i).toList());
         await(".nodes .hint", "44 more nodes are not listed");
@@ -355,7 +355,7 @@ class FleetPageTest extends InBrowser {
         page.serve(IntStream.rangeClosed(1, 100).mapToObj(i -> "sessions-" + i).toList());
         open("fleet");
         await("thead", "100 nodes");
-        traffic(page.port(), "");
+        startTraffic(page.port(), "");
         await(".load b", "×");
         for (int width : List.of(900, 1024, 1100, 1239, 1240, 1280, 1300, 1366, 1440, 1920)) {
             browser.resize(width, 800);
@@ -373,7 +373,7 @@ class FleetPageTest extends InBrowser {
         open("#load");
         Files.delete(page.topology());
         await(".state h1", "The store is unreachable.");
-        check("store");
+        checkLayoutAndCapture("store");
 
         tabTo(".state select");
         browser.press("End");
@@ -398,7 +398,7 @@ class FleetPageTest extends InBrowser {
     void bothViewsWorkBelowAPathOfAProxy() throws Exception {
         String admin = page().url();
         int port = FreePorts.take();
-        RunningPeer nginx = closed(new RunningPeer("nginx"));
+        RunningPeer nginx = closeLater(new RunningPeer("nginx"));
         Path file = Files.writeString(nginx.directory().resolve("nginx.conf"), """
                 daemon off; master_process off; pid pid; error_log stderr; events {}
                 http {
@@ -435,7 +435,7 @@ class FleetPageTest extends InBrowser {
     @Test
     @Tag("exhaustive")
     void aRedisClusterIsPlannedAndMoved() throws Exception {
-        LocalCluster cluster = closed(LocalCluster.start(3, 0, "--cluster-node-timeout", "60000"));
+        LocalCluster cluster = closeLater(LocalCluster.start(3, 0, "--cluster-node-timeout", "60000"));
         String joiner = "127.0.0.1:" + cluster.startSpare().port();
         fill(serve("topology: '" + cluster.name() + "'"), 3000);
         open("");
@@ -449,14 +449,14 @@ class FleetPageTest extends InBrowser {
         browser.press("Enter");
         await(".change", "25.0 % of keys would move");
         assertThat(text(".change code")).isEqualTo("clockwise move -t " + cluster.name() + " --add " + joiner);
-        check("cluster");
+        checkLayoutAndCapture("cluster");
 
         CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
                 () -> run("move", "-t", cluster.name(), "--add", joiner, "--throttle", "100keys/s", "--yes"),
                 task -> new Thread(task).start());
         await(".amount", " of 4,096 slots");
         assertThat(text(".state h1")).isEqualTo("25.0 % of keys are moving.");
-        check("slots");
+        checkLayoutAndCapture("slots");
         move.join();
         await(".state h1", "All is well.");
         await("thead", "4 nodes");

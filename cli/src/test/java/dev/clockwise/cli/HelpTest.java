@@ -110,7 +110,7 @@ class HelpTest {
                 .hasSize(1);
     }
 
-    /** A line ends early only where a paragraph does, and no line is broken that is to be copied. */
+    /** Paragraphs fill the terminal width. Example commands are never wrapped, so that they can be copied. */
     @ParameterizedTest
     @MethodSource("helps")
     void paragraphsAreWordWrapped(int columns, List<String> command) {
@@ -160,7 +160,7 @@ class HelpTest {
                         .map(verb -> Arguments.of(columns, verb.isEmpty() ? List.of() : List.of(verb))));
     }
 
-    /** What exit code 1 means: no warning alone gives it. */
+    /** Exit code 1 means that a problem was found. A warning alone does not cause it. */
     @Test
     void exitCodesMatchHelp() {
         assertThat(String.join(" ", CommandRun.of("--help").lines()))
@@ -181,9 +181,7 @@ class HelpTest {
     @TempDir
     private Path folder = Path.of("");
 
-    /**
-     * Every example that the help of a verb shows is run, but for those that read standard input or write files.
-     */
+    /** Runs the examples in each command's help, except those that read standard input or write files. */
     @ParameterizedTest
     @ValueSource(
             strings = {"", "owner", "explain", "balance", "plan", "check", "compare", "import", "adopt", "dialects"})
@@ -203,7 +201,7 @@ class HelpTest {
                 arguments[i] = own ? folder.resolve(arguments[i]).toString() : arguments[i];
             }
             CommandRun run = CommandRun.of(arguments);
-            // Another rule moves keys, and twemproxy's ejection is nothing that a document says: both warn.
+            // Two examples warn: changing the placement moves keys, and twemproxy's host ejection cannot be imported.
             boolean warns = example.contains(" --placement rendezvous --save ") || example.contains(" import ");
             assertThat(run.err().lines().filter(line -> !warns || !line.matches("(.*: )?(warning|note): .*")))
                     .as(example)

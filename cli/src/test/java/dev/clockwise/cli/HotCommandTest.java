@@ -45,15 +45,15 @@ class HotCommandTest {
     }
 
     @AfterEach
-    void end() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         for (Process process : started) {
             process.toHandle().destroy();
             process.waitFor();
         }
     }
 
-    /** The next line that contains this. */
-    private static String await(Process process, String part) throws IOException {
+    /** Returns the next output line that contains the text. */
+    private static String awaitLine(Process process, String part) throws IOException {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
         List<String> others = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
@@ -66,11 +66,11 @@ class HotCommandTest {
     }
 
     private static String port(Process up, String line) throws IOException {
-        return await(up, line).replaceFirst(".*\\.1:(\\d+).*", "$1");
+        return awaitLine(up, line).replaceFirst(".*\\.1:(\\d+).*", "$1");
     }
 
-    /** Whether less than half of what is asked of the busiest key's node reaches it. */
-    private static boolean isRelieved(JsonNode report) {
+    /** Returns whether the hottest key is cached and less than half of its node's commands are forwarded. */
+    private static boolean cacheHalvesHotNodeLoad(JsonNode report) {
         return report.at("/keys/0/cached").asBoolean(false)
                 && report.get("nodes")
                         .valueStream()
@@ -88,15 +88,15 @@ class HotCommandTest {
         do {
             run = CommandRun.of((hot + " --json").split(" ", -1));
             assertThat(run.err()).isEmpty();
-        } while (!isRelieved(run.json()));
+        } while (!cacheHalvesHotNodeLoad(run.json()));
         assertThat(run.json().at("/keys/0/key").asString()).isEqualTo("clockwise-traffic:celebrity");
-        // The cache pauses whenever a node is late, so one report may find it off.
+        // The near cache is suspended whenever a node responds slowly, so a single report may show it as off.
         ClusterNodes.until(
                 "the text says so too",
                 () -> CommandRun.expecting(1, hot)
                         .lines()
                         .contains("clockwise-traffic:celebrity: mostly reads; served from the near cache"));
-        assertThat(await(up, "traffic on")).endsWith(" 0 misses, 0 stale values, 0 errors");
+        assertThat(awaitLine(up, "traffic on")).endsWith(" 0 misses, 0 stale values, 0 errors");
     }
 
     @Test

@@ -101,7 +101,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void aHashThatReachesOnePartOfTheRingIsWarnedOf() {
+    void warnsIfHashCoversOnlyPartOfTheRing() {
         CommandRun run = CommandRun.of("import", EXAMPLE, "--pool", "pages");
         assertThat(run.err())
                 .contains(EXAMPLE + ":19: warning: the key hash has 32,768 values on a ring of 2^32 positions, so"
@@ -115,7 +115,7 @@ class ImportCommandTest {
                     p: { hash: crc32, servers: ["a:1:99", "b:1:1"] } | "a:1" gets 100.0 % of all keys, not 99.0 %, which leaves none for 1 of 2 servers (exact)
                     p: { hash: crc32, servers: ["a:1:5", "b:1:1"] } | "a:1" gets 100.0 % of all keys, not 83.3 %, which leaves none for 1 of 2 servers (exact)
                     """)
-    void aHeavyServerThatTakesAllIsWarnedOf(String configuration, String figure) {
+    void warnsIfOneServerOwnsAllKeys(String configuration, String figure) {
         CommandRun run = CommandRun.withInput(
                 configuration.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", "twemproxy");
         assertThat(run.code()).as(run.err()).isEqualTo(1);
@@ -124,7 +124,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void serversOfWhichNoneTakesKeysAreWarnedOf() throws IOException {
+    void warnsIfNoServerOwnsKeys() throws IOException {
         for (String configuration : List.of(
                 "upstream e { hash $k consistent; server a:1 down; server b:1 down; }",
                 "backend e\n balance uri\n server a 10.0.0.1:80 backup\n server b 10.0.0.1:80 disabled")) {
@@ -136,7 +136,7 @@ class ImportCommandTest {
         }
     }
 
-    /** An upstream without a name is nginx's all the same, and what is missing is reported. */
+    /** The file must still be detected as an nginx configuration, so that the error is specific. */
     @Test
     void upstreamWithoutNameIsReported() throws IOException {
         for (String head : List.of("upstream { hash $key consistent;", "upstream{ hash $key consistent;")) {
@@ -322,7 +322,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void aPasswordIsWarnedOfAndNeverShown() throws IOException {
+    void warnsAboutPasswordWithoutPrintingIt() throws IOException {
         CommandRun run = CommandRun.of(
                 "import", file("t.yml", "a:", "  redis: true", "  redis_auth: s3cret", "  servers:", "    - a:6379:1"));
         assertThat(run.code()).isEqualTo(1);

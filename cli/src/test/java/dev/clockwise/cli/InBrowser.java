@@ -16,16 +16,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Tests of a page in Chromium. After each of them the console is empty, and no other host was asked. */
+/**
+ * Base class for tests that open a page in Chromium. A test fails if the page logs a problem to the browser console or
+ * requests a URL outside {@link #home}.
+ */
 @Tag("long")
 abstract class InBrowser {
 
+    /** Node IDs and keys that would break the page or inject code if they were not escaped. */
     static final List<String> HOSTILE =
             List.of("</script><img src onerror>", "<!--<script>{{style}}$1", "'\"&amp;\u202e\u001b[2J", "__proto__");
+    /** The text that the page should display for each entry of {@link #HOSTILE}. */
     static final List<String> HOSTILE_SHOWN =
             List.of(HOSTILE.get(0), HOSTILE.get(1), "'\"&amp;\\u202e\\x1b[2J", HOSTILE.get(3));
 
-    private static final String LESSON_PARTS = ".say p, .panel > *, .disc, figcaption, .commands";
+    private static final String LESSON_LAYOUT_SELECTOR = ".say p, .panel > *, .disc, figcaption, .commands";
 
     @TempDir
     Path folder = Path.of("");
@@ -34,7 +39,7 @@ abstract class InBrowser {
     @SuppressWarnings("NullAway.Init")
     static Chromium browser;
 
-    /** What the address of every request must begin with. */
+    /** Returns the URL prefix of the page under test. */
     abstract String home();
 
     @BeforeAll
@@ -50,7 +55,7 @@ abstract class InBrowser {
     }
 
     @AfterEach
-    void nothingWentWrong() {
+    void assertNoConsoleProblemsOrExternalRequests() {
         try {
             assertThat(browser.consoleProblems()).isEmpty();
             assertThat(browser.events("Network.requestWillBeSent"))
@@ -61,7 +66,7 @@ abstract class InBrowser {
         }
     }
 
-    /** The text of each element that a selector finds. */
+    /** Returns the text of each element that matches the selector, with whitespace normalized. */
     List<String> texts(String selector) {
         return browser.eval("[...document.querySelectorAll('" + selector
                         + "')].map(e => e.textContent.replace(/\\s+/g, ' ').trim())")
@@ -78,15 +83,15 @@ abstract class InBrowser {
         browser.await("document.querySelector('" + selector + "')");
     }
 
-    void await(String selector, String part) {
+    void await(String selector, String expectedText) {
         try {
-            browser.waitUntil(selector + " has " + part, () -> text(selector).contains(part));
+            browser.waitUntil(selector + " has " + expectedText, () -> text(selector).contains(expectedText));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; it has " + text(selector), e);
         }
     }
 
-    /** Presses Tab until the focus is there. */
+    /** Presses Tab until an element that matches the selector has the focus. */
     void tabTo(String selector) {
         for (int i = 0; i < 40; i++) {
             browser.press("Tab");
@@ -98,41 +103,44 @@ abstract class InBrowser {
         throw new AssertionError("the keyboard does not reach " + selector);
     }
 
-    /** How many closed shapes the paths of a selector have. */
+    /** Counts the closed subpaths in the SVG paths that match the selector. */
     int shapes(String selector) {
         return browser.eval("[...document.querySelectorAll('" + selector
                         + "')].map(e => e.getAttribute('d')).join().split('Z').length - 1")
                 .asInt();
     }
 
-    /** Axe finds nothing, the page is no wider than the window, and the words stay clear of what follows them. */
+    /** Applies {@link #assertReadable(String)} to the elements of the lesson page. */
     void assertReadable() throws IOException {
-        assertReadable(LESSON_PARTS);
+        assertReadable(LESSON_LAYOUT_SELECTOR);
     }
 
-    /** The same, where no two of these parts may overlap. */
-    void assertReadable(String parts) throws IOException {
+    /**
+     * Asserts that axe-core finds no accessibility violations, the page does not scroll horizontally, and no two
+     * elements that match the selector overlap.
+     */
+    void assertReadable(String layoutSelector) throws IOException {
         try (InputStream axe = Objects.requireNonNull(InBrowser.class.getResourceAsStream("/axe.min.js"))) {
             browser.eval(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + ";0");
         }
-        String where = browser.eval("location.href + ' at ' + innerWidth").asString();
+        String pageAndWidth = browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(
                         browser.eval(
                                 "axe.run({ preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
-                .as(where)
+                .as(pageAndWidth)
                 .isEmpty();
-        assertNothingOverlaps(parts);
+        assertNothingOverlaps(layoutSelector);
     }
 
     void assertNothingOverlaps() {
-        assertNothingOverlaps(LESSON_PARTS);
+        assertNothingOverlaps(LESSON_LAYOUT_SELECTOR);
     }
 
-    private void assertNothingOverlaps(String parts) {
-        String where = browser.eval("location.href + ' at ' + innerWidth").asString();
+    private void assertNothingOverlaps(String layoutSelector) {
+        String pageAndWidth = browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(browser.eval("document.documentElement.scrollWidth <= innerWidth")
                         .asBoolean())
-                .as(where)
+                .as(pageAndWidth)
                 .isTrue();
         assertThat(browser.eval("""
                 [...document.querySelectorAll('PARTS')].flatMap((a, i, all) =>
@@ -140,6 +148,6 @@ abstract class InBrowser {
                     const p = a.getBoundingClientRect(), q = b.getBoundingClientRect();
                     return p.left < q.right - 1 && q.left < p.right - 1 && p.top < q.bottom - 1 && q.top < p.bottom - 1;
                   }).map(b => `${a.tagName}.${a.className} overlaps ${b.tagName}.${b.className}`))
-                """.replace("PARTS", parts))).as(where).isEmpty();
+                """.replace("PARTS", layoutSelector))).as(pageAndWidth).isEmpty();
     }
 }

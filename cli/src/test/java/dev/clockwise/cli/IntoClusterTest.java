@@ -83,18 +83,18 @@ class IntoClusterTest {
 
     @BeforeEach
     void startFleet(@TempDir Path folder) throws Exception {
-        source = own(RedisServer.start());
+        source = closeLater(RedisServer.start());
         file = Files.writeString(
                 folder.resolve("t.yaml"),
                 "clockwise: 1\nplacement: { type: slots, tag: '{}' }\nnodes: [{ id: a, zone: x, address: '127.0.0.1:"
                         + source.port() + "' }, { id: b, zone: z, address: '127.0.0.1:"
-                        + own(RedisServer.start()).port() + "' }]\n");
+                        + closeLater(RedisServer.start()).port() + "' }]\n");
         router = startRouter(file);
         client = connect(router);
         for (int i = 0; i < 100; i++) {
             client.call("SET k" + i + " v");
         }
-        TestClient direct = own(source.connect());
+        TestClient direct = closeLater(source.connect());
         await().until(() -> direct.call("CLIENT LIST").contains("can:cluster"));
     }
 
@@ -106,13 +106,13 @@ class IntoClusterTest {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
     }
 
-    private <T extends AutoCloseable> T own(T resource) {
+    private <T extends AutoCloseable> T closeLater(T resource) {
         resources.push(resource);
         return resource;
     }
 
     private RedisListener startRouter(Object topology) throws IOException {
-        return own(RouterServer.start(ServerDocument.parse(
+        return closeLater(RouterServer.start(ServerDocument.parse(
                         "clockwise: 1\nadmin: off\nthreads: 2\nclusters: [{ name: r" + resources.size()
                                 + ", listen: '127.0.0.1:0', topology: '" + topology + "' }]\n",
                         file.resolveSibling("server.yaml"))))
@@ -122,7 +122,7 @@ class IntoClusterTest {
     }
 
     private TestClient connect(RedisListener listener) throws IOException {
-        return own(new TestClient(listener.address().getPort()));
+        return closeLater(new TestClient(listener.address().getPort()));
     }
 
     private static String run(int code, String line) {
@@ -218,7 +218,7 @@ class IntoClusterTest {
         RedisListener listener = startRouter(down);
         assertThat(connect(listener).call("GET k")).startsWith("-NODEDOWN");
         AdminServer admin =
-                own(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
+                closeLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
         assertThat(get(admin, "/status"))
                 .contains("The cluster topology cannot be read")
                 .doesNotContain("FAILOVER FORCE", "store is unreachable");
@@ -226,7 +226,7 @@ class IntoClusterTest {
 
     @Test
     void clusterWithoutTheSourcesNotificationsIsOneRisk() throws IOException {
-        own(source.connect()).call("CONFIG SET notify-keyspace-events Egx");
+        closeLater(source.connect()).call("CONFIG SET notify-keyspace-events Egx");
         assertThat(move(1, " --yes")).containsOnlyOnce("risk (notifications)");
     }
 
@@ -251,7 +251,7 @@ class IntoClusterTest {
                 .filter(key ->
                         router.fleet().table().placement().owner(key).id().equals("a"))
                 .toList();
-        TestClient direct = own(source.connect());
+        TestClient direct = closeLater(source.connect());
         MoveOutcome outcome = moveWithOnce(Step.COMPARE, step -> {
             for (String command : List.of("MULTI", "GET " + keys.get(0), "GET " + keys.get(1), "EXEC")) {
                 client.call(command);
@@ -357,7 +357,7 @@ class IntoClusterTest {
     @Test
     void copiesOfAnEndedMoveAreDeletedOnlyByForce() {
         abandonCopy();
-        TopologySource store = own(TopologySource.open(file));
+        TopologySource store = closeLater(TopologySource.open(file));
         Revision copying = store.current();
         store.propose(copying.version(), copying.then(copying.topology()), "test")
                 .toCompletableFuture()
@@ -443,7 +443,7 @@ class IntoClusterTest {
         Path draft = file.resolveSibling("draft.yaml");
         String document = Files.readString(file);
         String apply = "topology apply " + draft + " -t " + file + " --over "
-                + own(TopologySource.open(file)).current().version();
+                + closeLater(TopologySource.open(file)).current().version();
         Files.writeString(draft, document.replace(uri, "cluster://127.0.0.1:" + FreePorts.take()));
         assertThat(run(2, apply)).contains("no seed in common");
         Files.writeString(draft, document.replace(uri, uri + "?wait=soon"));
@@ -458,7 +458,7 @@ class IntoClusterTest {
 
     @Test
     void unreachableClusterBlocksNeitherStartupNorCancellation() throws IOException {
-        TopologySource store = own(TopologySource.open(file));
+        TopologySource store = closeLater(TopologySource.open(file));
         Revision copying =
                 store.current().thenCopying(ClusterReference.topology("cluster://127.0.0.1:" + FreePorts.take()));
         store.propose(copying.version() - 1, copying, "test")
@@ -487,7 +487,7 @@ class IntoClusterTest {
                 .contains("would leave their Redis Cluster");
 
         AdminServer admin =
-                own(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(router), "test"), false));
+                closeLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(router), "test"), false));
         assertThat(run(0, "status --admin " + admin.url())).contains(primary);
         assertThat(get(admin, "/topology")).contains(cluster.name()).doesNotContain(PASSWORD);
         for (int i = 0; i < 2000; i++) {

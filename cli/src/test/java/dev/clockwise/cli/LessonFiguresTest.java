@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Walks through all scenes by keyboard alone. It runs the commands that they show, and compares every figure. */
+/** Steps through the lesson by keyboard, and checks each scene's numbers against the commands that it displays. */
 class LessonFiguresTest extends InBrowser {
 
-    /** Only the end of each scene is compared, so scenes play so many times as fast. */
-    private static final int FAST = 20;
+    /** Animations can be sped up, because only the final state of each scene is checked. */
+    private static final int FAST_PLAYBACK_RATE = 20;
 
     @AutoClose
     private ServedPage page;
@@ -44,28 +44,28 @@ class LessonFiguresTest extends InBrowser {
     void lessonNumbersMatchCommandOutput() throws Exception {
         Peer.named("curl").require();
         browser.open(page.url());
-        playAt(FAST);
-        arrival();
+        playAt(FAST_PLAYBACK_RATE);
+        checkArrivalScene();
         next("key");
-        key();
+        checkKeyScene();
         next("loss");
-        loss();
+        checkLossScene();
         next("points");
-        points();
+        checkPointsScene();
         next("weight");
-        weight();
+        checkWeightScene();
         next("copies");
-        copies();
+        checkCopiesScene();
         next("crash");
-        crash();
+        checkCrashScene();
         next("miss");
-        miss();
+        checkMissScene();
         next("full");
-        full();
+        checkFullScene();
         next("join");
-        join();
+        checkJoinScene();
         next("rules");
-        rules();
+        checkRulesScene();
         tabTo(".time .act");
         browser.press("Enter");
         await(".fleet");
@@ -81,19 +81,19 @@ class LessonFiguresTest extends InBrowser {
         await("[data-scene=" + scene + "][data-done=true]");
     }
 
-    /** Waits until the scene shows a command with these words, and rests. */
-    private void rest(String words) {
+    /** Waits until the animation has finished and the displayed commands contain the text. */
+    private void awaitSceneEnd(String words) {
         await("[data-done=true] .commands", words);
     }
 
-    private void choose(char node) {
+    private void selectNode(char node) {
         tabTo(".rows li:nth-child(" + (node - 'A' + 1) + ") button");
         browser.press("Enter");
     }
 
-    private void arrival() throws Exception {
-        rest("--add E");
-        JsonNode plan = printed().get(0);
+    private void checkArrivalScene() throws Exception {
+        awaitSceneEnd("--add E");
+        JsonNode plan = runDisplayedCommands().get(0);
         assertThat(texts(".core b"))
                 .containsExactly(
                         plan.at("/modulo/keys").asString(),
@@ -106,14 +106,14 @@ class LessonFiguresTest extends InBrowser {
                 """)).as("dots in full colour").hasToString("[790,159]");
     }
 
-    private void key() throws Exception {
+    private void checkKeyScene() throws Exception {
         for (String key : List.of("-n 2 ü+%41&😀", "it's $(x) `y`", HOSTILE.get(0), HOSTILE.get(2))) {
             String before = text(".commands");
             tabTo("#typed");
             browser.type(key);
             browser.waitUntil("the key arrives", () -> !text(".commands").equals(before));
-            rest("explain");
-            JsonNode way = printed().get(0);
+            awaitSceneEnd("explain");
+            JsonNode way = runDisplayedCommands().get(0);
             assertThat(way.get("key").asString()).isEqualTo(key);
             String position = way.get("position").asString();
             assertThat(texts("dd"))
@@ -124,18 +124,18 @@ class LessonFiguresTest extends InBrowser {
         }
     }
 
-    /** Times differ from run to run, so this compares with the answer that the page itself got. */
-    private void miss() {
+    /** Latencies vary between runs, so the expected value comes from the response that the page received. */
+    private void checkMissScene() {
         browser.eval("""
                 const json = Response.prototype.json;
                 Response.prototype.json = async function () { return window.answer = await json.call(this); };0
                 """);
         tabTo(".hint button");
-        playAt(1); // or the scene may end before it is seen to play
+        playAt(1); // otherwise the scene may end before the test sees it playing
         browser.press("Enter");
         await("[data-done=false]");
-        playAt(FAST);
-        rest("scene=miss");
+        playAt(FAST_PLAYBACK_RATE);
+        awaitSceneEnd("scene=miss");
         assertThat(texts(".name"))
                 .containsExactly(
                         "GET user:42 → nothing", "ask the database", "SET user:42 Ada → OK", "GET user:42 → Ada");
@@ -144,10 +144,10 @@ class LessonFiguresTest extends InBrowser {
         assertThat(texts(".figure")).contains("50 ms").endsWith(text(".core b"));
     }
 
-    private void full() throws Exception {
+    private void checkFullScene() throws Exception {
         assertEvicted("bat");
-        choose('C');
-        rest("read=3");
+        selectNode('C');
+        awaitSceneEnd("read=3");
         assertEvicted("ant");
     }
 
@@ -159,12 +159,12 @@ class LessonFiguresTest extends InBrowser {
         assertThat(texts(".core b, .slot.hollow, .row .hollow")).containsExactly(key, key, key);
     }
 
-    private void loss() throws Exception {
+    private void checkLossScene() throws Exception {
         List<Map<String, Share>> shares = assertRows();
         assertThat(texts(".figure")).contains("3.1 → 43.2 %");
         assertThat(text(".core")).isEqualTo("A now has " + growth(shares, "A", "%.0f") + "× as many keys");
-        choose('E');
-        rest("A,B,C,D ");
+        selectNode('E');
+        awaitSceneEnd("A,B,C,D ");
         assertThat(text("main h1")).isEqualTo("E stops. D takes everything.");
         assertThat(text(".core b")).isEqualTo(growth(assertRows(), "D", "%.1f") + "×");
     }
@@ -179,7 +179,7 @@ class LessonFiguresTest extends InBrowser {
                         .toDouble());
     }
 
-    private void points() throws Exception {
+    private void checkPointsScene() throws Exception {
         assertRows();
         assertThat(text(".core")).isEqualTo("C’s keys go to 4 nodes");
         Map<Integer, List<String>> published = Map.of(
@@ -194,7 +194,7 @@ class LessonFiguresTest extends InBrowser {
         tabTo(".slider input");
         for (int points : List.of(1, 3, 10, 30, 100, 300, 1000)) {
             browser.press(points == 1 ? "Home" : "ArrowRight");
-            rest("--points " + points + " ");
+            awaitSceneEnd("--points " + points + " ");
             assertRows();
             assertThat(text(".core b")).isEqualTo(Formatting.count(points));
             assertThat(texts(".pin")).hasSize(points <= 3 ? 5 * points : 0);
@@ -203,25 +203,25 @@ class LessonFiguresTest extends InBrowser {
             }
         }
         browser.press("Home");
-        choose('D');
-        rest("A,B,C,E --placement lesson --points 1 ");
+        selectNode('D');
+        awaitSceneEnd("A,B,C,E --placement lesson --points 1 ");
         assertRows();
         assertThat(text(".core")).isEqualTo("D’s keys go to 1 node");
     }
 
-    private void weight() throws Exception {
+    private void checkWeightScene() throws Exception {
         assertRows();
-        choose('B');
-        rest("B=2");
+        selectNode('B');
+        awaitSceneEnd("B=2");
         Share share = assertRows().get(1).getOrDefault("B", Share.ZERO);
         assertThat(text(".core")).isEqualTo("B now has " + share.toPercent(1) + " of all keys");
     }
 
-    private void copies() throws Exception {
+    private void checkCopiesScene() throws Exception {
         tabTo(".slider input");
         browser.press("End");
-        rest("-n 5");
-        JsonNode way = printed().get(0);
+        awaitSceneEnd("-n 5");
+        JsonNode way = runDisplayedCommands().get(0);
         assertThat(texts(".steps li"))
                 .isEqualTo(way.get("walk")
                         .valueStream()
@@ -232,11 +232,11 @@ class LessonFiguresTest extends InBrowser {
     }
 
     /** On a ring, a key's replica is the node that would own it without its primary. */
-    private void crash() throws Exception {
-        choose('B');
-        rest("A,C,D,E ");
+    private void checkCrashScene() throws Exception {
+        selectNode('B');
+        awaitSceneEnd("A,C,D,E ");
         List<Map<String, Long>> keys = new ArrayList<>();
-        for (JsonNode balance : printed()) {
+        for (JsonNode balance : runDisplayedCommands()) {
             Map<String, Long> owned = new TreeMap<>();
             balance.get("nodes")
                     .forEach(node -> owned.put(
@@ -252,27 +252,27 @@ class LessonFiguresTest extends InBrowser {
         assertThat(text(".core")).isEqualTo("replicas answer " + keys.get(0).get("B") + " keys of B, 0 are lost");
     }
 
-    private void join() throws Exception {
-        String moved = printed().get(0).at("/moved/keys").asString();
+    private void checkJoinScene() throws Exception {
+        String moved = runDisplayedCommands().get(0).at("/moved/keys").asString();
         assertThat(texts(".core"))
                 .containsExactly("cold " + moved + " of 1,000 keys miss", "by a move 0 of 1,000 keys miss");
         assertThat(text("figcaption")).contains("copies the " + moved + " keys");
     }
 
-    private void rules() throws Exception {
+    private void checkRulesScene() throws Exception {
         assertThat(assertRules()).as("a node leaves from the middle").containsExactly(false, false, true);
         tabTo(".choice button:last-child");
         browser.press("Enter");
-        rest("--remove E");
+        awaitSceneEnd("--remove E");
         assertThat(assertRules()).as("the last node leaves").containsOnly(false);
         tabTo(".rules li:nth-child(2) button");
         browser.press("Enter");
         await(".core", "rendezvous " + texts(".rules .figure").get(1) + " of");
     }
 
-    /** Each rule shows what its plan counts. Returns for each whether it moves keys needlessly. */
+    /** Checks each rule's key counts against its plan, and returns for each whether it moves keys needlessly. */
     private List<Boolean> assertRules() throws Exception {
-        List<JsonNode> plans = printed();
+        List<JsonNode> plans = runDisplayedCommands();
         assertThat(texts(".rules .figure"))
                 .isEqualTo(plans.stream()
                         .map(plan -> plan.at("/moved/keys").asString())
@@ -286,10 +286,10 @@ class LessonFiguresTest extends InBrowser {
                 .toList();
     }
 
-    /** The rows show the shares that the scene's commands print, before and after. Returns these shares. */
+    /** Checks the displayed shares against the command output, and returns the shares before and after the change. */
     private List<Map<String, Share>> assertRows() throws Exception {
         List<Map<String, Share>> shares =
-                printed().stream().map(LessonFiguresTest::shares).toList();
+                runDisplayedCommands().stream().map(LessonFiguresTest::shares).toList();
         List<String> expected = new ArrayList<>();
         shares.get(0).forEach((id, was) -> {
             Share now = shares.get(shares.size() - 1).get(id);
@@ -319,8 +319,8 @@ class LessonFiguresTest extends InBrowser {
         return Share.of(new BigInteger(parts[0]), new BigInteger(parts[1]));
     }
 
-    /** What the commands on the page print with --json. A real shell splits their words, and we run them here. */
-    private List<JsonNode> printed() throws Exception {
+    /** Runs the page's commands in-process with {@code --json}, using a real shell to parse their arguments. */
+    private List<JsonNode> runDisplayedCommands() throws Exception {
         String words = """
                 function clockwise {
                   for word; do

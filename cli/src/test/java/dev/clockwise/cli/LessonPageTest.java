@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The lesson for every reader and every fleet. {@link LessonFiguresTest} checks what it says. */
+/** Tests the lesson page's accessibility, layout and controls. {@link LessonFiguresTest} checks its numbers. */
 class LessonPageTest extends InBrowser {
 
     private static final List<String> SCENES =
@@ -40,7 +40,7 @@ class LessonPageTest extends InBrowser {
 
     @ParameterizedTest
     @CsvSource("1024, 768, dark")
-    void everySceneHasItsAddressAndCanBeRead(int width, int height, String scheme) throws IOException {
+    void everySceneHasAUrlAndIsAccessible(int width, int height, String scheme) throws IOException {
         browser.resize(width, height);
         browser.emulatePreferences(scheme, false);
         Set<String> places = new HashSet<>();
@@ -76,8 +76,8 @@ class LessonPageTest extends InBrowser {
     @ParameterizedTest
     @CsvSource({"1440, 900, light", "390, 844, light"})
     @Tag("exhaustive")
-    void everySceneCanBeReadInOtherWindows(int width, int height, String scheme) throws IOException {
-        everySceneHasItsAddressAndCanBeRead(width, height, scheme);
+    void everySceneIsReadableAtOtherWindowSizes(int width, int height, String scheme) throws IOException {
+        everySceneHasAUrlAndIsAccessible(width, height, scheme);
     }
 
     @Test
@@ -97,7 +97,7 @@ class LessonPageTest extends InBrowser {
         for (String scene : SCENES) {
             browser.emulatePreferences("light", false);
             open(scene, 1);
-            String end = endOf(scene);
+            String end = finalSceneText(scene);
             browser.emulatePreferences("light", true);
             open(scene, 0);
             Set<String> trails = new HashSet<>();
@@ -112,12 +112,12 @@ class LessonPageTest extends InBrowser {
             assertThat(trails)
                     .as("a key only stands at nodes")
                     .hasSizeLessThanOrEqualTo(2 + texts(".steps li").size());
-            assertThat(endOf(scene)).isEqualTo(end);
+            assertThat(finalSceneText(scene)).isEqualTo(end);
         }
     }
 
-    /** The words of a scene. Real commands have other times at each visit, so those are left out. */
-    private String endOf(String scene) {
+    /** Returns a scene's final text without the command latencies, which vary between runs. */
+    private String finalSceneText(String scene) {
         return scene.matches("miss|full") ? text("main").replaceAll("[\\d.]+ (ms|s|→)", "") : text("main");
     }
 

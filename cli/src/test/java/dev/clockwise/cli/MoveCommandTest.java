@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The verb {@code move} on two servers without routers. At first the node "a" has the first server, and 100 keys. */
+/** Tests {@code clockwise move} on two servers without routers. Node "a" starts on the first server with 100 keys. */
 @Timeout(120)
 class MoveCommandTest {
 
@@ -54,25 +54,25 @@ class MoveCommandTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         first.close();
         second.close();
     }
 
     private static String ask(RedisServer server, String command) throws IOException {
-        try (TestClient talk = server.connect()) {
-            String reply = talk.call(command);
-            talk.call("PING"); // so the pre-flight sees no client of keys, however late the server sees the close
+        try (TestClient client = server.connect()) {
+            String reply = client.call(command);
+            client.call("PING"); // the preflight check reports clients whose last command accessed keys
             return reply;
         }
     }
 
-    private static void fence(RedisServer server, long version) throws IOException {
+    private static void setFence(RedisServer server, long version) throws IOException {
         String runId = ask(server, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
-        try (TestClient talk = server.connect()) {
-            talk.send("SET", Fence.KEY, Fence.encode(version, runId));
-            talk.read();
-            talk.call("PING");
+        try (TestClient client = server.connect()) {
+            client.send("SET", Fence.KEY, Fence.encode(version, runId));
+            client.read();
+            client.call("PING");
         }
     }
 
@@ -87,7 +87,7 @@ class MoveCommandTest {
         return run;
     }
 
-    private CommandRun answering(String answer) {
+    private CommandRun moveWithAnswer(String answer) {
         return CommandRun.typing(
                 new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)), words("move " + replace));
     }
@@ -95,7 +95,7 @@ class MoveCommandTest {
     @Test
     void replacingAServerAndReversingKeepsNewWrites() throws Exception {
         assertThat(run(0, "plan " + replace).text()).contains("use clockwise move");
-        assertThat(answering("yes").text())
+        assertThat(moveWithAnswer("yes").text())
                 .contains("All keys of a move", "To copy: 100 keys", "Moved 100 keys")
                 .containsPattern("Requests for them were paused for [0-9.]+ m?s")
                 .doesNotContain("no key moves");
@@ -115,7 +115,7 @@ class MoveCommandTest {
         assertThat(run(2, "move --reverse --yes").err()).contains("has changed since the last move");
     }
 
-    /** The fence shows that the mover was killed after its switch, before it had deleted the originals. */
+    /** The fence indicates that the mover was killed after cutover, before it had deleted the originals. */
     @ParameterizedTest
     @ValueSource(strings = {"--reverse", "--remove b"})
     @Tag("long")
@@ -125,7 +125,7 @@ class MoveCommandTest {
         run(0, "move --yes " + change);
         Revision switched = TopologyDocument.readRevision(file);
         ask(second, "SET " + key + " original");
-        fence(second, switched.version() - 1);
+        setFence(second, switched.version() - 1);
 
         assertThat(run(1, "move " + change).err()).contains("add --yes");
         assertThat(run(0, "move " + change + " --throttle 1ms --yes").text()).contains("Deleted 1 leftover key.");
@@ -135,9 +135,9 @@ class MoveCommandTest {
     }
 
     @Test
-    void aMoveThatWasKilledAfterItsSwitchCanBeReversed() throws Exception {
+    void moveKilledAfterCutoverCanBeReversed() throws Exception {
         run(0, "move --yes " + replace);
-        fence(first, TopologyDocument.readRevision(file).version() - 1);
+        setFence(first, TopologyDocument.readRevision(file).version() - 1);
         assertThat(run(0, "move --yes --reverse").text()).contains("Moved 100 keys");
     }
 
@@ -153,7 +153,7 @@ class MoveCommandTest {
     void fenceFromEarlierMoveIsNotTreatedAsUnfinishedCleanup() throws Exception {
         run(0, "move --yes " + replace);
         run(0, "move --yes --reverse");
-        fence(second, 1);
+        setFence(second, 1);
         assertThat(run(0, "move --yes --reverse").text()).contains("Moved 100 keys");
     }
 
@@ -215,7 +215,7 @@ class MoveCommandTest {
                         .toCompletableFuture()
                         .get();
             }
-            fence(first, holding.version());
+            setFence(first, holding.version());
         }
         second.close();
         assertThat(run(1, "move --cancel --force").err())
@@ -226,7 +226,7 @@ class MoveCommandTest {
 
     @Test
     void withoutConsentNothingChanges() throws Exception {
-        assertThat(answering("no").code()).isOne();
+        assertThat(moveWithAnswer("no").code()).isOne();
         assertThat(run(1, "move " + replace).err()).contains("add --yes");
         assertThat(run(1, "move --yes --placement slots").text()).contains("risk (tags)");
         ask(second, "SET k1 theirs");
@@ -249,7 +249,7 @@ class MoveCommandTest {
                     .toCompletableFuture()
                     .get();
         }
-        fence(second, 2);
+        setFence(second, 2);
         ask(second, "SET k1 copy");
         assertThat(run(0, "topology show").text()).contains("move --cancel");
         assertThat(run(0, "plan --add b").err()).contains("a move is in progress");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** The verb {@code move} with replication, on real servers. */
+/** Tests {@code clockwise move} with built-in replication on real servers. */
 @Timeout(180)
 class MoveReplicasTest {
 

@@ -29,24 +29,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The moves that the documents show, by real processes on a machine without Redis. */
+/** Runs the manual's resharding examples as real processes, with no Redis on the PATH. */
 @Timeout(240)
 @Tag("long")
 class MoveUnderTrafficTest {
 
-    private static final String QUIETLY = " --port 0 --admin-port off --threads 1";
+    private static final String ROUTER_OPTIONS = " --port 0 --admin-port off --threads 1";
 
-    /** A slow machine must not look like a router that hangs. */
-    private static final String PATIENTLY = " --patience 10";
+    /** Keeps the mover from treating a router on a slow machine as hung. */
+    private static final String LONG_TIMEOUT_OPTION = " --patience 10";
 
-    private static final String FAULTLESS = ", 0 misses, 0 stale values, 0 errors";
+    private static final String NO_FAILURES = ", 0 misses, 0 stale values, 0 errors";
 
     @TempDir
     private Path folder = Path.of("");
 
     private final List<Process> started = new ArrayList<>();
 
-    /** Runs a line of a document by the shell. A person seems to type its input. */
+    /** Starts a documented command line in a shell. The command treats its standard input as a terminal. */
     private Process start(String line) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 "/bin/sh",
@@ -54,7 +54,7 @@ class MoveUnderTrafficTest {
                 line.replaceFirst("^(\\./clockwise )?", "exec \"\\$@\" "),
                 "sh",
                 Peer.named("env").require().toString(),
-                "--default-signal=INT"); // a build in the background ignores it, and children inherit that
+                "--default-signal=INT"); // background builds ignore SIGINT, and children inherit that
         builder.command().addAll(ClockwiseJvm.command("-Djava.io.tmpdir=" + folder));
         builder.environment().putAll(Map.of("PATH", folder.toString(), "CLOCKWISE_TTY", "0"));
         builder.environment().remove("CLOCKWISE_REDIS");
@@ -65,19 +65,19 @@ class MoveUnderTrafficTest {
     }
 
     @AfterEach
-    void end() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         for (Process process : started) {
             List<ProcessHandle> children = process.descendants().toList();
             process.destroyForcibly().waitFor();
-            // They delete their own folders. An orphan that has ended has no command.
+            // Wait for the children to delete their directories and exit. A zombie process has no command.
             while (children.stream().anyMatch(child -> child.info().command().isPresent())) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
         }
     }
 
-    /** The next line that contains this. */
-    private static String await(Process process, String part) throws IOException {
+    /** Returns the next output line that contains the text. */
+    private static String awaitLine(Process process, String part) throws IOException {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
         List<String> others = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
@@ -89,18 +89,18 @@ class MoveUnderTrafficTest {
         throw new AssertionError("it ended: " + others);
     }
 
-    private static String rest(Process process, int code) throws InterruptedException {
+    private static String awaitExitAndReadOutput(Process process, int code) throws InterruptedException {
         String text = process.inputReader(StandardCharsets.UTF_8).lines().collect(Collectors.joining("\n"));
         assertThat(process.waitFor()).as(text).isEqualTo(code);
         return text;
     }
 
-    private String agree(String line) throws Exception {
-        Process move = start(line + PATIENTLY);
+    private String runAndConfirm(String line) throws Exception {
+        Process move = start(line + LONG_TIMEOUT_OPTION);
         try (OutputStream in = move.getOutputStream()) {
             in.write("yes\n".getBytes(StandardCharsets.UTF_8));
         }
-        return rest(move, 0);
+        return awaitExitAndReadOutput(move, 0);
     }
 
     private static List<String> block(String page, String part) throws IOException {
@@ -117,25 +117,25 @@ class MoveUnderTrafficTest {
     void readmeDemoHasNoMissesEvenAfterCtrlC() throws Exception {
         List<String> lines = block("README.md", "./clockwise up --traffic");
         assertThat(lines).hasSize(5);
-        Process up = start(lines.get(0) + QUIETLY);
-        assertThat(await(up, "serving")).endsWith("version 1");
-        String file = await(up, "topology in").replaceAll("topology in |: to change it.*", "");
-        await(up, "traffic on 4 nodes");
+        Process up = start(lines.get(0) + ROUTER_OPTIONS);
+        assertThat(awaitLine(up, "serving")).endsWith("version 1");
+        String file = awaitLine(up, "topology in").replaceAll("topology in |: to change it.*", "");
+        awaitLine(up, "traffic on 4 nodes");
 
         for (int i = 1; i < lines.size(); i += 2) {
-            assertThat(agree(lines.get(i))).containsPattern("Moved [1-9][0-9]+ keys");
-            assertThat(lines.get(i + 1)).endsWith(FAULTLESS);
-            assertThat(await(up, lines.get(i + 1).replaceAll("^# *|:.*", ""))).endsWith(FAULTLESS);
+            assertThat(runAndConfirm(lines.get(i))).containsPattern("Moved [1-9][0-9]+ keys");
+            assertThat(lines.get(i + 1)).endsWith(NO_FAILURES);
+            assertThat(awaitLine(up, lines.get(i + 1).replaceAll("^# *|:.*", ""))).endsWith(NO_FAILURES);
         }
 
         Topology before = TopologyDocument.read(Path.of(file));
         Process slow = start("move --remove node-1 --yes --throttle 1keys/s");
-        await(slow, "copying");
+        awaitLine(slow, "copying");
         assertThat(new ProcessBuilder("sh", "-c", "kill -INT " + slow.pid())
                         .start()
                         .waitFor())
                 .isZero();
-        assertThat(rest(slow, 130)).contains("The move was cancelled.").doesNotContain("warning");
+        assertThat(awaitExitAndReadOutput(slow, 130)).contains("The move was cancelled.").doesNotContain("warning");
         assertThat(TopologyDocument.readRevision(Path.of(file)))
                 .returns(before, Revision::topology)
                 .returns(Revision.State.PLAIN, Revision::state);
@@ -143,8 +143,8 @@ class MoveUnderTrafficTest {
         for (String change : List.of("--remove=node-1", "--reverse")) {
             CommandRun move = CommandRun.of("move", "-t", file, change, "--yes", "--patience=10");
             assertThat(move.code()).as(move.text() + move.err()).isZero();
-            assertThat(await(up, change.equals("--reverse") ? "traffic on 4" : "traffic on 3"))
-                    .endsWith(FAULTLESS);
+            assertThat(awaitLine(up, change.equals("--reverse") ? "traffic on 4" : "traffic on 3"))
+                    .endsWith(NO_FAILURES);
         }
     }
 
@@ -155,7 +155,7 @@ class MoveUnderTrafficTest {
         try (RedisServer a = RedisServer.start("--maxmemory", "100mb");
                 RedisServer b = RedisServer.start("--maxmemory", "100mb");
                 RedisServer c = RedisServer.start("--maxmemory", "100mb")) {
-            Path pool = writeByTwemproxy(keys, List.of(a, b, c));
+            Path pool = writeThroughTwemproxy(keys, List.of(a, b, c));
             CommandRun.of(
                     "import",
                     pool.toString(),
@@ -163,20 +163,20 @@ class MoveUnderTrafficTest {
                     "sessions",
                     "--out",
                     folder.resolve("sessions.yaml").toString());
-            Process up = start("up -t sessions.yaml --traffic" + QUIETLY);
-            int port = Integer.parseInt(await(up, "serving").replaceFirst(".*\\.1:(\\d+).*", "$1"));
-            await(up, "traffic on");
+            Process up = start("up -t sessions.yaml --traffic" + ROUTER_OPTIONS);
+            int port = Integer.parseInt(awaitLine(up, "serving").replaceFirst(".*\\.1:(\\d+).*", "$1"));
+            awaitLine(up, "traffic on");
             List<String> shown = block("docs/guides/migrating-from-twemproxy.md", "$ ./clockwise move");
 
-            String printed = agree(shown.get(0).substring(2));
+            String printed = runAndConfirm(shown.get(0).substring(2));
 
-            assertThat(printed.lines().map(MoveUnderTrafficTest::withoutFigures))
+            assertThat(printed.lines().map(MoveUnderTrafficTest::withoutNumbers))
                     .containsSubsequence(shown.stream()
                             .skip(1)
                             .filter(line -> !line.matches("yes|Sampling.*"))
-                            .map(MoveUnderTrafficTest::withoutFigures)
+                            .map(MoveUnderTrafficTest::withoutNumbers)
                             .toList());
-            assertThat(await(up, "traffic on 3 nodes, epoch 2")).endsWith(FAULTLESS);
+            assertThat(awaitLine(up, "traffic on 3 nodes, epoch 2")).endsWith(NO_FAILURES);
             try (TestClient client = new TestClient(port)) {
                 for (String key : keys) {
                     assertThat(client.call("GET " + key)).endsWith("\n" + key + "\r\n");
@@ -191,14 +191,14 @@ class MoveUnderTrafficTest {
         }
     }
 
-    private static String withoutFigures(String line) {
+    private static String withoutNumbers(String line) {
         return line.replaceAll(
                 "[0-9.,]*[0-9] (ms|s|min|KiB|values|leftover)\\b|version [0-9]+|(Moved|To copy:) .* keys( \\(\\w+\\))?",
                 "N");
     }
 
     /** Returns the example's first pool, with these servers. */
-    private Path writeByTwemproxy(List<String> keys, List<RedisServer> servers) throws Exception {
+    private Path writeThroughTwemproxy(List<String> keys, List<RedisServer> servers) throws Exception {
         int port = FreePorts.take();
         String text = Files.readString(Path.of(ExampleFiles.path("twemproxy.yml")))
                 .replaceFirst("(?s)pages:.*", "")

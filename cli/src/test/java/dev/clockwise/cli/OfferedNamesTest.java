@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Verbs, flags, JSON fields, routes and metrics that programs rely on. The snapshot may only grow. */
+/** Checks that no public command, flag, JSON field, route or metric is removed, by comparing them with a snapshot. */
 class OfferedNamesTest {
 
     private static final Path SNAPSHOT = Path.of("src/test/resources/offered-names.txt");

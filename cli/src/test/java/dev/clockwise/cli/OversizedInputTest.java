@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With {@code -Xmx256m}, an input beyond a limit is refused by the name of that limit. */
+/** Tests that oversized input is rejected with an error that names the limit, even with {@code -Xmx256m}. */
 @Tag("long")
 @Tag("cpu-bound")
 class OversizedInputTest {

@@ -46,7 +46,7 @@ class OwnerCommandTest {
     }
 
     @Test
-    void anyBytesButNewlineComeThroughUnharmed() {
+    void keysPreserveAllBytesExceptNewline() {
         SplittableRandom random = new SplittableRandom(7);
         ByteArrayOutputStream input = new ByteArrayOutputStream();
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
@@ -68,7 +68,7 @@ class OwnerCommandTest {
     }
 
     @Test
-    void keysLongerThanABlockComeThroughUnharmed() {
+    void keysLongerThanABlockArePreserved() {
         byte[] key = new byte[1_000_000];
         Arrays.fill(key, (byte) 0xfe);
         byte[] input = Arrays.copyOf(key, key.length + 3);
@@ -211,17 +211,17 @@ class OwnerCommandTest {
     }
 
     @Test
-    void aKeyMayStartWithAnAt() {
+    void keyMayStartWithAtSign() {
         assertThat(CommandRun.of("owner", "--nodes", "a", "@README.md", "@@x").lines())
                 .containsExactly("@README.md\ta", "@@x\ta");
         assertThat(CommandRun.of("owner", "--nodes", "a", "--", "--json").lines())
                 .containsExactly("--json\ta");
     }
 
-    /** Two keys that come one by one, with what was written by the time that more are waited for. */
+    /** Supplies two keys, one per read, and records the command's output so far at each read. */
     private static final class SlowKeys extends InputStream {
         private final ByteArrayOutputStream out;
-        private final List<String> seen = new ArrayList<>();
+        private final List<String> outputAtEachRead = new ArrayList<>();
 
         SlowKeys(ByteArrayOutputStream out) {
             this.out = out;
@@ -234,23 +234,23 @@ class OwnerCommandTest {
 
         @Override
         public int read(byte[] into, int offset, int length) {
-            seen.add(out.toString(StandardCharsets.UTF_8));
+            outputAtEachRead.add(out.toString(StandardCharsets.UTF_8));
             into[offset] = 'k';
             into[offset + 1] = '\n';
-            return seen.size() <= 2 ? 2 : -1;
+            return outputAtEachRead.size() <= 2 ? 2 : -1;
         }
     }
 
-    /** So that a coprocess can answer. */
+    /** A program that sends one key and waits for its owner would otherwise deadlock. */
     @Test
     void flushesOutputBeforeWaitingForInput() {
         String json = "{\"key\":\"k\",\"owner\":\"n\",\"owners\":[\"n\"],\"position\":\"0x"
                 + String.format(Locale.ROOT, "%016x", RING.keyHash().positionAsLong(new byte[] {'k'}, 0, 1)) + "\"}";
-        assertThat(seenOf("--points=160")).containsExactly("", "k\tn\n", "k\tn\nk\tn\n");
-        assertThat(seenOf("--json")).containsExactly("", json, json + "\n" + json);
+        assertThat(captureOutputAtEachRead("--points=160")).containsExactly("", "k\tn\n", "k\tn\nk\tn\n");
+        assertThat(captureOutputAtEachRead("--json")).containsExactly("", json, json + "\n" + json);
     }
 
-    private static List<String> seenOf(String form) {
+    private static List<String> captureOutputAtEachRead(String form) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         SlowKeys keys = new SlowKeys(out);
         PrintStream error = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
@@ -265,6 +265,6 @@ class OwnerCommandTest {
                 () -> 0,
                 (nanoseconds, task) -> () -> {});
         assertThat(Clockwise.run(terminal, "owner", "--nodes", "n", form)).isZero();
-        return keys.seen;
+        return keys.outputAtEachRead;
     }
 }

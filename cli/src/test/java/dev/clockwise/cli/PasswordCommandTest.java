@@ -63,23 +63,23 @@ class PasswordCommandTest {
         assertThat(run.err()).contains("must be valid UTF-8");
     }
 
-    /** Without the launcher, which reports what is a terminal. */
+    /** Runs without the launcher script, which normally tells the JVM which streams are terminals. */
     @Test
     @Timeout(60)
     @EnabledOnOs(OS.LINUX)
     @Tag("long")
     void promptHidesTypedPassword() throws Exception {
         assumeThat(Path.of("/usr/bin/script")).isExecutable();
-        Process process = atTerminal("");
+        Process process = startInPseudoTerminal("");
         try (BufferedReader screen = process.inputReader(StandardCharsets.UTF_8);
                 Writer keyboard = process.outputWriter(StandardCharsets.UTF_8)) {
-            String shown = until(screen, "Password: ");
+            String shown = readUntil(screen, "Password: ");
             keyboard.write("correct horse\n");
             keyboard.flush();
-            shown += until(screen, "Confirm password: ");
+            shown += readUntil(screen, "Confirm password: ");
             keyboard.write("correct horse\n");
             keyboard.flush();
-            shown += until(screen, null);
+            shown += readUntil(screen, null);
             assertThat(shown).contains("pbkdf2-sha256:600000:").doesNotContain("horse");
             assertThat(process.waitFor()).isZero();
         } finally {
@@ -92,9 +92,9 @@ class PasswordCommandTest {
     @EnabledOnOs(OS.LINUX)
     void failsIfTypedInputCannotBeHidden() throws Exception {
         assumeThat(Path.of("/usr/bin/script")).isExecutable();
-        Process process = atTerminal(" >" + folder.resolve("hash"));
+        Process process = startInPseudoTerminal(" >" + folder.resolve("hash"));
         try (BufferedReader screen = process.inputReader(StandardCharsets.UTF_8)) {
-            assertThat(until(screen, null))
+            assertThat(readUntil(screen, null))
                     .contains("clockwise password: cannot hide typed input while standard output is redirected");
             assertThat(process.waitFor()).isEqualTo(ExitCodes.ERROR);
         } finally {
@@ -105,8 +105,7 @@ class PasswordCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    /** Runs the command at a terminal of its own. */
-    private static Process atTerminal(String after) throws IOException {
+    private static Process startInPseudoTerminal(String after) throws IOException {
         String java = "env -u CLOCKWISE_TTY "
                 + Path.of(System.getProperty("java.home", ""), "bin", "java")
                 + " -cp '" + System.getProperty("java.class.path", "")
@@ -116,8 +115,8 @@ class PasswordCommandTest {
                 .start();
     }
 
-    /** What a screen shows, up to a text or else to its end. */
-    private static String until(BufferedReader screen, @Nullable String text) throws IOException {
+    /** Reads the terminal output up to the given text, or to its end if the text is null. */
+    private static String readUntil(BufferedReader screen, @Nullable String text) throws IOException {
         StringBuilder shown = new StringBuilder();
         for (int c = screen.read(); c >= 0; c = screen.read()) {
             shown.append((char) c);

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs({OS.LINUX, OS.MAC})
 class PlanApplyTest {
 
-    private static final String TWO = "clockwise: 1\nepoch: 4\nnodes: [{ id: a }, { id: b }]\n";
-    private static final String MODULO = TWO + "placement: { type: modulo }\n";
+    private static final String TWO_NODES = "clockwise: 1\nepoch: 4\nnodes: [{ id: a }, { id: b }]\n";
+    private static final String MODULO = TWO_NODES + "placement: { type: modulo }\n";
 
     @TempDir
     private Path folder = Path.of("");
@@ -34,12 +34,12 @@ class PlanApplyTest {
         return Files.writeString(folder.resolve("t.yaml"), text);
     }
 
-    private static String[] applying(String options) {
+    private static String[] applyArguments(String options) {
         return ("plan --apply " + options).split(" ", -1);
     }
 
     private static CommandRun apply(String options) {
-        return CommandRun.of(applying(options));
+        return CommandRun.of(applyArguments(options));
     }
 
     private static void assertRefused(CommandRun run, String why) {
@@ -50,7 +50,7 @@ class PlanApplyTest {
 
     @Test
     void applyIncrementsEpochAndKeepsPermissions() throws IOException {
-        Path file = Files.setPosixFilePermissions(file(TWO), PosixFilePermissions.fromString("rw-r-----"));
+        Path file = Files.setPosixFilePermissions(file(TWO_NODES), PosixFilePermissions.fromString("rw-r-----"));
         Topology before = TopologyDocument.read(file);
         CommandRun run = apply("-t " + file + " --add c");
         assertThat(run.code()).isZero();
@@ -64,24 +64,24 @@ class PlanApplyTest {
     void backupNeverOverwritesAFile() throws IOException {
         Path other = Files.writeString(folder.resolve("other"), "precious");
         Files.createSymbolicLink(folder.resolve("t.yaml.version-4"), other);
-        CommandRun run = apply("-t " + file("# secret\n" + TWO) + " --add c");
+        CommandRun run = apply("-t " + file("# secret\n" + TWO_NODES) + " --add c");
         assertThat(other).hasContent("precious");
         assertThat(Path.of(run.text()
                         .replaceFirst("(?s).*the previous file is saved as ", "")
                         .strip()))
-                .hasContent("# secret\n" + TWO);
+                .hasContent("# secret\n" + TWO_NODES);
     }
 
     @Test
     void lockFileDoesNotFollowSymlinks() throws IOException {
         Files.createSymbolicLink(folder.resolve(".t.yaml.lock"), folder.resolve("other"));
-        assertRefused(apply("-t " + file(TWO) + " --add c"), ".t.yaml.lock");
+        assertRefused(apply("-t " + file(TWO_NODES) + " --add c"), ".t.yaml.lock");
         assertThat(folder.resolve("other")).doesNotExist();
     }
 
     @Test
     void notesThatJumpIgnoresWeights() throws IOException {
-        assertThat(apply("-t " + file(TWO + "placement: { type: jump }") + " --weight a=3")
+        assertThat(apply("-t " + file(TWO_NODES + "placement: { type: jump }") + " --weight a=3")
                         .text())
                 .contains("jump ignores weights");
     }
@@ -89,19 +89,19 @@ class PlanApplyTest {
     @Test
     void commentsSurviveInAHiddenCopy() throws IOException {
         Path old = folder.resolve("t.yaml.version-4");
-        assertThat(apply("-t " + file("# call Ana first\n" + TWO) + " --add c").text())
+        assertThat(apply("-t " + file("# call Ana first\n" + TWO_NODES) + " --add c").text())
                 .contains("the previous file is saved as " + old);
-        assertThat(old).hasContent("# call Ana first\n" + TWO);
+        assertThat(old).hasContent("# call Ana first\n" + TWO_NODES);
         assertThat(Files.getPosixFilePermissions(old)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
     void noChangeWritesNothing() throws IOException {
-        Path file = file(TWO);
+        Path file = file(TWO_NODES);
         CommandRun run = apply("-t " + file + " --weight a=1");
         assertThat(run.code()).isZero();
         assertThat(run.lines()).endsWith("nothing to apply: " + file + " stays at version 4");
-        assertThat(file).hasContent(TWO);
+        assertThat(file).hasContent(TWO_NODES);
     }
 
     @Test
@@ -117,20 +117,20 @@ class PlanApplyTest {
 
     @Test
     void invalidApplyIsRejected() throws IOException {
-        Path file = file(TWO);
+        Path file = file(TWO_NODES);
         assertRefused(apply("--nodes a --add b"), "cannot be used with --nodes");
         assertRefused(apply("-t " + file + " --remove a --weight b=0 --force"), "would leave no node");
         assertRefused(apply("-t " + file + " --add c --html " + folder), "it is a directory");
         assertRefused(CommandRun.of("plan", "--nodes", "a", "--add", "b", "--force"), "requires --apply");
         Files.createDirectory(folder.resolve(".t.yaml.lock"));
         assertRefused(apply("-t " + file + " --add c"), "cannot be replaced");
-        assertThat(file).hasContent(TWO);
+        assertThat(file).hasContent(TWO_NODES);
     }
 
     @Test
     void ofTwoDocumentsForOneEpochOnlyTheFirstIsApplied() throws IOException {
-        Path file = file(TWO);
-        String next = TWO.replace("4", "5");
+        Path file = file(TWO_NODES);
+        String next = TWO_NODES.replace("4", "5");
         Path first = Files.writeString(folder.resolve("first.yaml"), next.replace("b", "c"));
         Path second = Files.writeString(folder.resolve("second.yaml"), next.replace("b", "d"));
         assertThat(apply(file + " " + first).code()).isZero();
@@ -143,8 +143,8 @@ class PlanApplyTest {
     @ParameterizedTest
     @ValueSource(strings = {"4", "5"})
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aChangeBySomeoneElseIsNotLost(String epoch) throws Exception {
-        Path file = file(TWO);
+    void concurrentChangeIsNotOverwritten(String epoch) throws Exception {
+        Path file = file(TWO_NODES);
         Path pipe = folder.resolve("keys");
         Path page = folder.resolve("plan.html");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
@@ -152,7 +152,7 @@ class PlanApplyTest {
         FutureTask<CommandRun> run =
                 new FutureTask<>(() -> apply("-t " + file + " --add c --keys " + pipe + " --html " + page));
         new Thread(run).start();
-        String other = TWO.replace("4", epoch).replace("b", "z");
+        String other = TWO_NODES.replace("4", epoch).replace("b", "z");
         try (OutputStream keys = Files.newOutputStream(pipe)) {
             file(other);
             keys.write('k');
@@ -165,11 +165,11 @@ class PlanApplyTest {
     @Test
     void brokenOutputDoesNotHideWhatHappened() throws IOException {
         for (String why : List.of("Broken pipe", "No space left on device")) {
-            assertThat(CommandRun.withBrokenOutput(why, applying("-t " + file(TWO) + " --add c"))
+            assertThat(CommandRun.withBrokenOutput(why, applyArguments("-t " + file(TWO_NODES) + " --add c"))
                             .err())
                     .startsWith("applied: ");
         }
-        assertThat(CommandRun.withBrokenOutput("Broken pipe", applying("-t " + file(MODULO) + " --add c"))
+        assertThat(CommandRun.withBrokenOutput("Broken pipe", applyArguments("-t " + file(MODULO) + " --add c"))
                         .code())
                 .isEqualTo(ExitCodes.PROBLEM_FOUND);
     }
@@ -186,9 +186,9 @@ class PlanApplyTest {
                 wrote the page to @/page
                 wrote topology version 5 to @/next
                 """.replace("@", folder.toString());
-        file(TWO);
+        file(TWO_NODES);
         assertThat(apply(options).text()).endsWith(told);
-        file(TWO);
+        file(TWO_NODES);
         CommandRun run = apply(options + " --json");
         assertThat(run.err()).isEqualTo(told);
         assertThat(run.jsonLines()).hasSize(1);

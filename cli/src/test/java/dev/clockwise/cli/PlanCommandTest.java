@@ -34,7 +34,7 @@ class PlanCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private JsonNode homeGrown(String... change) {
+    private JsonNode planHomeGrownRing(String... change) {
         List<String> arguments = new ArrayList<>(List.of("plan", "-t", ExampleFiles.path("home-grown-ring.yaml")));
         arguments.addAll(List.of(change));
         arguments.addAll(List.of("--keys", ExampleFiles.keys(folder), "--json"));
@@ -51,7 +51,7 @@ class PlanCommandTest {
         return flows;
     }
 
-    /** A plan and its page go to others: passwords in addresses do not. */
+    /** Plans and their HTML reports get shared, so they must omit the passwords in addresses. */
     @Test
     void passwordsAreNotShown(@TempDir Path folder) throws IOException {
         String nodes = "clockwise: 1\nnodes:\n  - { id: a, address: \"redis://:s3cretA@h:1\" }\n";
@@ -67,7 +67,7 @@ class PlanCommandTest {
         assertThat(json.text()).contains("redis://h:1").doesNotContain("s3cret");
     }
 
-    /** Programs connect to the id of a node without an address, which is rarely meant where others have one. */
+    /** A node without an address is contacted by its ID, which is probably a mistake if other nodes have addresses. */
     @Test
     void notesNewNodeWithoutAddress() throws IOException {
         Path file = Files.writeString(
@@ -116,7 +116,7 @@ class PlanCommandTest {
 
     @Test
     void joinMatchesPublishedNumbers() {
-        JsonNode plan = homeGrown("--add", "n4");
+        JsonNode plan = planHomeGrownRing("--add", "n4");
         assertThat(plan.get("moved").get("keys").asInt()).isEqualTo(21_486);
         assertThat(plan.get("moved").get("ofKeys").asInt()).isEqualTo(100_000);
         assertThat(plan.get("moved").get("method").asString()).isEqualTo("exact");
@@ -128,7 +128,7 @@ class PlanCommandTest {
 
     @Test
     void leaveMatchesPublishedNumbers() {
-        assertThat(flows(homeGrown("--remove", "n2")))
+        assertThat(flows(planHomeGrownRing("--remove", "n2")))
                 .containsExactlyInAnyOrder("n2 n0 9307", "n2 n1 6933", "n2 n3 7820");
     }
 
@@ -163,7 +163,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void keysOfUnchangedNodesThatMoveAreWarnedOf() throws IOException {
+    void warnsIfKeysMoveBetweenUnchangedNodes() throws IOException {
         Path modulo = Path.of(ExampleFiles.path("modulo.yaml"));
         CommandRun run = CommandRun.of("plan", "-t", modulo.toString(), "--add", "cache-5");
         assertThat(run.code()).isEqualTo(1);
@@ -226,9 +226,8 @@ class PlanCommandTest {
                 .doesNotContain("does not guarantee minimal movement");
     }
 
-    /** The map of two documents, which a hand may have made: what moves is reported, and that points did it. */
     @Test
-    void pointsOfTwoDocumentsThatDifferAreWarnedOf() throws IOException {
+    void warnsIfDocumentsAssignDifferentSlotsToUnchangedNodes() throws IOException {
         Path before = Files.writeString(folder.resolve("before.yaml"), THREE_SLOTS);
         String swapped = THREE_SLOTS
                 .replace("id: a, slots: \"0\"", "id: a, slots: \"1\"")
@@ -241,7 +240,7 @@ class PlanCommandTest {
                         + " documents assign different slots to these nodes\n");
     }
 
-    /** Moduli near the size of the space are not independent: whole periods do not fit, and hardly a key moves. */
+    /** If the moduli's combined period does not fit in the hash space, movement must be counted on sample keys. */
     @Test
     void longModuloPeriodRequiresKeys() {
         CommandRun run = CommandRun.of("plan", "--nodes", "a=9999,b", "--placement", "modulo", "--add", "c=2");
@@ -301,14 +300,14 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
     }
 
     @Test
-    void theKeysThatGoColdAreWrittenToAFile() throws IOException {
+    void movedKeysAreWrittenToAFile() throws IOException {
         Path cold = folder.resolve("cold.tsv");
-        homeGrown("--add", "n4", "--cold", cold.toString());
+        planHomeGrownRing("--add", "n4", "--cold", cold.toString());
         List<String> lines = Files.readAllLines(cold);
         assertThat(lines).hasSize(21_486).allMatch(line -> line.matches("user:\\d+\tn[0-3]\tn4"));
     }
 
-    /** With the file of keys that move one thread counts, otherwise as many as there are processors. */
+    /** Keys are counted on one thread if the moved keys are written to a file, and on all processors otherwise. */
     @Test
     void countsAndExamplesAreTheSameOnAnyNumberOfThreads() throws IOException {
         Path keys = folder.resolve("many.txt");
@@ -357,7 +356,7 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
     @Test
     void thePageIsWritten() throws IOException {
         Path page = folder.resolve("plan.html");
-        homeGrown("--add", "n4", "--html", page.toString());
+        planHomeGrownRing("--add", "n4", "--html", page.toString());
         assertThat(Files.readString(page)).startsWith("<!DOCTYPE html>").contains("21,486", "n4");
     }
 
@@ -391,7 +390,7 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
         assertThat(changes).containsExactly("big-1 zone \"rack-7\"", "big-2 weight \"2.5\"", "small-1 left null");
     }
 
-    /** Of two ids that begin an option the longer one is meant; no password is shown. */
+    /** If several IDs are prefixes of the option's value ("a" and "a=b"), the longest one is used. */
     @Test
     void changesAddresses() throws IOException {
         Path saved = folder.resolve("saved.yaml");
@@ -412,7 +411,9 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
                 .contains("version: 2", "epoch: 1");
     }
 
-    /** Placements that keep their map are planned anew, and what is saved can be planned again. */
+    /**
+     * Placements that store their assignment are replanned, and the saved topology is valid input for the next plan.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"tokens", "slot-table"})
     void plannedPlacementsArePlannedAndSaved(String placement) {
@@ -463,12 +464,12 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
                         + " --weight, --zone or --address\n");
     }
 
-    private String written(String name, String... lines) throws IOException {
+    private String writeFile(String name, String... lines) throws IOException {
         return Files.writeString(folder.resolve(name), String.join("\n", lines) + "\n")
                 .toString();
     }
 
-    /** The same nodes under another rule, of which a hand-made document gives the same plan. */
+    /** Using {@code --placement} gives the same plan as comparing with an equivalent topology document. */
     @Test
     void changesPlacementOfSameNodes() throws IOException {
         String sessions = ExampleFiles.path("sessions.yaml");
@@ -489,7 +490,7 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
                         "62.7 % of keys move (expected)",
                         "")
                 .noneMatch(line -> line.contains("ideal") || line.contains("modulo"));
-        String other = written(
+        String other = writeFile(
                 "rendezvous.yaml",
                 "clockwise: 1",
                 "epoch: 2",
@@ -565,10 +566,10 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
                 .startsWith("clockwise plan: specify either two documents");
     }
 
-    /** Slots are slots, whatever the rule is called; and a node has the address that people know. */
+    /** Operators know Redis Cluster nodes by address rather than by ID. An ambiguous address is rejected. */
     @Test
     void primaryCanBeRemovedByAddress() throws IOException {
-        String cluster = written(
+        String cluster = writeFile(
                 "cluster.yaml",
                 "clockwise: 1",
                 "placement: { dialect: redis-cluster }",
@@ -581,7 +582,7 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
         assertThat(run.lines()).contains("  cccc left", "  the planner assigned new slots to 2 nodes");
         CommandRun weight = CommandRun.of("plan", "-t", cluster, "--weight", "127.0.0.1:27101=2");
         assertThat(weight.lines()).contains("  aaaa: weight 1 → 2");
-        String twice = written(
+        String twice = writeFile(
                 "twice.yaml",
                 "clockwise: 1",
                 "nodes: [{ id: a, address: \"h:1\" }, { id: b, address: \"h:1\" }, { id: c, address: \"redis://h:2\" }]");
@@ -593,12 +594,12 @@ assertThat(run.text()).contains("Address change only").doesNotContain("CREATED")
 
     @Test
     void attributesThatDifferAreChanges() throws IOException {
-        String first = written(
+        String first = writeFile(
                 "first.yaml",
                 "clockwise: 1",
                 "placement: { dialect: libmemcached-ketama }",
                 "nodes: [{ id: a, server: \"10.0.0.1\" }, { id: b, server: \"10.0.0.2\" }]");
-        String second = written(
+        String second = writeFile(
                 "second.yaml",
                 "clockwise: 1",
                 "placement: { dialect: libmemcached-ketama }",

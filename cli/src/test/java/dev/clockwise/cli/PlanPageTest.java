@@ -115,7 +115,7 @@ class PlanPageTest extends InBrowser {
     }
 
     @Test
-    void hostileIdsAndKeysStayTextAlsoInTheSavedPicture() throws Exception {
+    void hostileIdsAndKeysAreEscapedInPageAndSavedImage() throws Exception {
         Path keys = Files.write(
                 folder.resolve("keys"),
                 IntStream.range(0, 50).mapToObj(i -> HOSTILE.get(0) + i).toList());
@@ -148,9 +148,9 @@ class PlanPageTest extends InBrowser {
         assertThat(texts(".pin")).containsOnlyOnce("E");
     }
 
-    /** The policy holds, and the other tests would see a complaint. */
+    /** Also proves that a policy violation appears in the console, which the other tests rely on. */
     @Test
-    void aForeignScriptIsRefused() throws IOException {
+    void contentSecurityPolicyBlocksInjectedScript() throws IOException {
         plan("--nodes", "a", "--add", "b");
         Files.writeString(file(), Files.readString(file()).replace("</body>", "<script>window.obeyed = 1</script>"));
         browser.open(home());

@@ -46,8 +46,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What the README and its documents show is what happens: their Java is compiled and run, their commands print
- * what they say.
+ * Checks the examples in the README and the manual. Java examples are compiled and run, and documented command output
+ * is compared with the actual output.
  */
 class ReadmeTest {
 
@@ -55,9 +55,9 @@ class ReadmeTest {
     private static final String GETTING_STARTED = "docs/guides/getting-started.md";
     private static final String LIBRARY = "docs/guides/library.md";
     private static final String SPRING_BOOT = "docs/guides/spring-boot.md";
-    private static final String LEAVING = "docs/guides/migrating-from-twemproxy.md";
-    private static final List<String> GUIDE = List.of(README, GETTING_STARTED, "docs/reference/java-api.md");
-    private static final String COMMAND = "$ ./clockwise ";
+    private static final String TWEMPROXY_GUIDE = "docs/guides/migrating-from-twemproxy.md";
+    private static final List<String> GUIDE_PAGES = List.of(README, GETTING_STARTED, "docs/reference/java-api.md");
+    private static final String COMMAND_PREFIX = "$ ./clockwise ";
 
     @TempDir
     private Path folder = Path.of("");
@@ -69,7 +69,7 @@ class ReadmeTest {
     }
 
     @Test
-    void theRouterInAProgramCompilesAndRuns() throws Exception {
+    void embeddedRouterExampleCompilesAndRuns() throws Exception {
         try (LocalRedis a = LocalRedis.start();
                 LocalRedis b = LocalRedis.start()) {
             String topology = Files.writeString(
@@ -94,7 +94,7 @@ class ReadmeTest {
         }
     }
 
-    /** {@code EmbeddedTlsTest} connects with such a context. */
+    /** Checks only the configuration. {@code EmbeddedTlsTest} tests actual TLS connections. */
     @Test
     void tlsExampleStartsARouterWithItsContext() throws Exception {
         Path topology = Files.writeString(
@@ -126,20 +126,23 @@ class ReadmeTest {
         assertThat(((Placement) values[0]).topology().rule()).isEqualTo(SlotsRule.NATIVE);
         Movement move = Movement.of(Placement.of((Topology) values[1]), Placement.of((Topology) values[2]));
         assertThat(move.flows()).extracting(Flow::to).extracting(Node::id).containsOnly("d");
-        Matcher named = Pattern.compile("\\| `(\\w+Rule\\.\\w+)` \\|").matcher(guideText());
+        Matcher ruleConstant = Pattern.compile("\\| `(\\w+Rule\\.\\w+)` \\|").matcher(guideText());
         int rules = 0;
-        while (named.find()) {
+        while (ruleConstant.find()) {
             rules++;
-            assertThat(run("import dev.clockwise.placement.*;", named.group(1))[0])
+            assertThat(run("import dev.clockwise.placement.*;", ruleConstant.group(1))[0])
                     .isInstanceOf(PlacementRule.class);
         }
         assertThat(rules).isEqualTo(9);
     }
 
-    /** Of the placements without history, those that break the two guarantees are the three that the README names. */
+    /**
+     * Checks two guarantees: adding a node moves no keys between other nodes, and removing one adds at most one node to
+     * any preference list. A rule that meets both has an empty exception text.
+     */
     @Test
-    void theExceptionsFromTheGuaranteesAreNamed() throws IOException {
-        Map<PlacementRule, String> names = Map.of(
+    void placementsThatBreakTheGuaranteesAreDocumented() throws IOException {
+        Map<PlacementRule, String> exceptionTextByRule = Map.of(
                 RingRule.NATIVE,
                 "",
                 SlotsRule.NATIVE,
@@ -156,41 +159,40 @@ class ReadmeTest {
         String exceptions = line.substring(line.indexOf("have exceptions."), line.indexOf("A planner may move"));
         List<Node> nodes =
                 IntStream.range(0, 12).mapToObj(i -> Node.of("n" + i)).toList();
-        names.forEach((rule, name) -> {
+        exceptionTextByRule.forEach((rule, name) -> {
             Placement before = Placement.of(Topology.of(rule, nodes));
-            boolean keeps = name.isEmpty();
+            boolean meetsGuarantees = name.isEmpty();
             Movement join = Movement.of(before, before.plus(Node.of("new")));
-            assertThat(join.needless().isZero()).as("%s moves the least", rule).isEqualTo(keeps);
-            assertThat(mostLetIn(before, before.minus("n3")) <= 1)
+            assertThat(join.needless().isZero()).as("%s moves the least", rule).isEqualTo(meetsGuarantees);
+            assertThat(maxNewNodesPerPreferenceList(before, before.minus("n3")) <= 1)
                     .as("%s lets in at most one", rule)
-                    .isEqualTo(keeps);
+                    .isEqualTo(meetsGuarantees);
             assertThat(exceptions).contains(name);
         });
     }
 
-    /** The most nodes that come into one list of four. */
-    private static int mostLetIn(Placement before, Placement after) {
+    /** Returns the largest number of nodes that the change adds to any sampled key's four-node preference list. */
+    private static int maxNewNodesPerPreferenceList(Placement before, Placement after) {
         return IntStream.range(0, 20_000)
                 .map(i -> {
-                    List<Node> in = new ArrayList<>(after.owners("key:" + i, 4));
-                    in.removeAll(before.owners("key:" + i, 4));
-                    return in.size();
+                    List<Node> newNodes = new ArrayList<>(after.owners("key:" + i, 4));
+                    newNodes.removeAll(before.owners("key:" + i, 4));
+                    return newNodes.size();
                 })
                 .max()
                 .orElseThrow();
     }
 
     @Test
-    void aDialectCompilesAndIsAdopted() throws Exception {
+    void dialectAdoptionExampleMovesNoKeys() throws Exception {
         Object[] values = run(guideBlocks("java").get(4), "servers, kept, none");
         assertThat(((Topology) values[1]).nodes())
                 .allMatch(node -> !node.points().isEmpty());
         assertThat(((Difference) values[2]).share().isZero()).isTrue();
     }
 
-    /** A client that has gone over finds the server that twemproxy would. */
     @Test
-    void aClientOfTheAdoptedDocumentCompilesAndRuns() throws Exception {
+    void adoptedTopologyExampleSelectsTheSameServerAsTwemproxy() throws Exception {
         String adopted = folder.resolve("adopted.yaml").toString();
         assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adopted)
                         .code())
@@ -203,14 +205,13 @@ class ReadmeTest {
         assertThat(server.address()).startsWith("10.0.0.");
     }
 
-    /** The table of the page: each share is what plan prints of that change. */
     @Test
     void migrationTableMatchesPlans() throws IOException {
         String adopted = folder.resolve("adopted.yaml").toString();
         String sessions = ExampleFiles.path("sessions.yaml");
         assertThat(CommandRun.of("adopt", sessions, "--out", adopted).code()).isZero();
         Matcher row = Pattern.compile("\\| `(--\\w+) (\\S+)` \\| (\\S+) % \\| (\\S+) % \\| (\\S+) % \\| (\\S+) % \\|")
-                .matcher(text(LEAVING));
+                .matcher(text(TWEMPROXY_GUIDE));
         int rows = 0;
         while (row.find()) {
             rows++;
@@ -256,29 +257,29 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"docs/guides/resharding.md, 1", "docs/reference/planning.md, 11", LEAVING + ", 6"})
-    void theCommandsPrintWhatIsShown(String page, int least) throws IOException {
+    @CsvSource({"docs/guides/resharding.md, 1", "docs/reference/planning.md, 11", TWEMPROXY_GUIDE + ", 6"})
+    void consoleExamplesMatchCommandOutput(String page, int minCommands) throws IOException {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;
         for (String block : blocks(page, "console")) {
-            List<String> shown = new ArrayList<>();
+            List<String> documented = new ArrayList<>();
             List<String> printed = new ArrayList<>();
             for (String line : block.lines().toList()) {
-                shown.add(line);
-                if (line.startsWith(COMMAND)) {
+                documented.add(line);
+                if (line.startsWith(COMMAND_PREFIX)) {
                     commands++;
                     printed.add(line);
-                    printed.addAll(output(line.substring(COMMAND.length()), keys));
+                    printed.addAll(output(line.substring(COMMAND_PREFIX.length()), keys));
                 } else if (line.startsWith("$ ")) {
                     assertThat(line).isEqualTo("$ examples/make-keys > keys.txt");
                     printed.add(line);
                 }
             }
-            shown.removeIf(String::isEmpty);
+            documented.removeIf(String::isEmpty);
             printed.removeIf(String::isEmpty);
-            assertThat(printed).isEqualTo(shown);
+            assertThat(printed).isEqualTo(documented);
         }
-        assertThat(commands).isGreaterThanOrEqualTo(least);
+        assertThat(commands).isGreaterThanOrEqualTo(minCommands);
     }
 
     private List<String> output(String command, String keys) {
@@ -307,12 +308,12 @@ class ReadmeTest {
     }
 
     @Test
-    void theFourPlansGiveTheirTable() throws IOException {
+    void gettingStartedTableMatchesPlanOutput() throws IOException {
         List<String> commands = blocks(GETTING_STARTED, "sh").get(2).lines().toList();
         assertThat(commands).hasSize(4);
         for (String command : commands) {
-            String words = command.replace("./clockwise ", "").replace("--html ", "--json --html " + folder + "/");
-            JsonNode plan = CommandRun.of(words.split(" ", -1)).json();
+            String commandLine = command.replace("./clockwise ", "").replace("--html ", "--json --html " + folder + "/");
+            JsonNode plan = CommandRun.of(commandLine.split(" ", -1)).json();
             assertThat(text(GETTING_STARTED))
                     .contains(String.format(
                             Locale.ROOT,
@@ -323,7 +324,7 @@ class ReadmeTest {
         }
     }
 
-    /** {@code ChoosingTest} runs those of its page. */
+    /** Ensures that no console example is untested. {@code ChoosingTest} covers choosing-a-placement.md. */
     @Test
     void noOtherPageHasConsoleExamples() throws IOException {
         assertThat(DocumentationLinksTest.pages())
@@ -336,7 +337,7 @@ class ReadmeTest {
 
     private static List<String> guideBlocks(String language) throws IOException {
         List<String> all = new ArrayList<>();
-        for (String page : GUIDE) {
+        for (String page : GUIDE_PAGES) {
             all.addAll(blocks(page, language));
         }
         return all;
@@ -344,7 +345,7 @@ class ReadmeTest {
 
     private static String guideText() throws IOException {
         StringBuilder all = new StringBuilder();
-        for (String page : GUIDE) {
+        for (String page : GUIDE_PAGES) {
             all.append(text(page));
         }
         return all.toString();

@@ -55,13 +55,13 @@ class RebalanceCommandTest {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private Path file = Path.of("");
-    private Placement first = Placement.of(Topology.of(Node.of("none")));
+    private Placement initialPlacement = Placement.of(Topology.of(Node.of("none")));
     private String options = "";
     private int port;
-    private volatile boolean over;
+    private volatile boolean stopped;
     private CompletableFuture<?> traffic = CompletableFuture.completedFuture(null);
 
-    private <T extends AutoCloseable> T own(T part) {
+    private <T extends AutoCloseable> T closeLater(T part) {
         opened.push(part);
         return part;
     }
@@ -71,27 +71,27 @@ class RebalanceCommandTest {
         List<Node> nodes = new ArrayList<>();
         for (String id : List.of("a", "b", "c", "d")) {
             nodes.add(Node.of(id)
-                    .withAddress("redis://127.0.0.1:" + own(RedisServer.start()).port()));
+                    .withAddress("redis://127.0.0.1:" + closeLater(RedisServer.start()).port()));
         }
-        first = Placement.of(Topology.of(SlotsRule.NATIVE, nodes));
+        initialPlacement = Placement.of(Topology.of(SlotsRule.NATIVE, nodes));
         file = Files.writeString(
-                folder.resolve("t.yaml"), TopologyDocument.write(first.topology(), DocumentFormat.YAML));
-        RedisListener listener = own(RedisListener.start(
-                own(TopologySource.open(file)),
+                folder.resolve("t.yaml"), TopologyDocument.write(initialPlacement.topology(), DocumentFormat.YAML));
+        RedisListener listener = closeLater(RedisListener.start(
+                closeLater(TopologySource.open(file)),
                 new RedisListenerOptions(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 1,
                                 FleetOptions.of(NodeOptions.of("test")))
                         .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown())));
         AdminServer admin =
-                own(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "1"), false));
+                closeLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "1"), false));
         port = listener.address().getPort();
         options = " -t " + file + " --admin " + admin.url() + " --seconds 2";
     }
 
     @AfterEach
     void stop() throws Exception {
-        over = true;
+        stopped = true;
         try {
             traffic.join();
         } finally {
@@ -108,7 +108,7 @@ class RebalanceCommandTest {
         traffic = CompletableFuture.runAsync(
                 () -> {
                     try (TestClient client = new TestClient(port)) {
-                        for (int at = 0; !over; at += PIPELINE) {
+                        for (int at = 0; !stopped; at += PIPELINE) {
                             client.send(IntStream.range(at, at + PIPELINE)
                                     .mapToObj(i -> "INCR " + shuffled.get(i % shuffled.size()) + "\r\n")
                                     .collect(Collectors.joining())
@@ -125,11 +125,11 @@ class RebalanceCommandTest {
                 task -> new Thread(task, "traffic").start());
     }
 
-    /** The keys of node a get so many commands each, and all others one. */
+    /** Returns a workload in which each key of node a occurs {@code times} times, and every other key once. */
     private List<String> keys(int times) {
         return IntStream.range(0, KEYS)
                 .mapToObj(i -> "key:" + i)
-                .flatMap(key -> Collections.nCopies(first.owner(key).id().equals("a") ? times : 1, key).stream())
+                .flatMap(key -> Collections.nCopies(initialPlacement.owner(key).id().equals("a") ? times : 1, key).stream())
                 .toList();
     }
 
@@ -152,13 +152,13 @@ class RebalanceCommandTest {
 
     @Test
     @Tag("long")
-    void noWeightHelpsAgainstOneKey() {
+    void weightsCannotBalanceASingleHotKey() {
         send(Stream.concat(keys(1).stream(), Collections.nCopies(KEYS, "star").stream())
                 .toList());
         CommandRun run = CommandRun.expecting(1, "rebalance" + options + " --move --yes");
         assertThat(run.text())
                 .contains("Changing weights will not help: key star alone receives", "Split it into several keys");
-        assertThat(TopologyDocument.read(file)).isEqualTo(first.topology());
+        assertThat(TopologyDocument.read(file)).isEqualTo(initialPlacement.topology());
         assertThat(CommandRun.expecting(1, "check" + options).err())
                 .contains("Changing weights will not help: key star");
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** The verb {@code recover} on three real servers with two replicas. */
+/** Tests {@code clockwise recover} on three real servers with a replication factor of 2. */
 @Timeout(120)
 class RecoverCommandTest {
 
@@ -36,10 +36,10 @@ class RecoverCommandTest {
             JsonNode report = site.run(1, "recover --json").json();
             assertThat(report.at("/end").asString()).isEqualTo("declined");
             assertThat(report.at("/loss/gone").asDouble()).isBetween(0.2, 0.5);
-            assertThat(answering("no", site).code()).isEqualTo(1);
+            assertThat(recoverWithAnswer("no", site).code()).isEqualTo(1);
             assertThat(site.revision()).isEqualTo(before);
 
-            CommandRun run = answering("yes", site);
+            CommandRun run = recoverWithAnswer("yes", site);
 
             assertThat(run.code()).as(run.err()).isZero();
             assertThat(run.text()).contains("Recovered.", "In sync: 3 of 3 nodes, as last published.");
@@ -84,7 +84,7 @@ class RecoverCommandTest {
         }
     }
 
-    private static CommandRun answering(String answer, ReplicatedSite site) {
+    private static CommandRun recoverWithAnswer(String answer, ReplicatedSite site) {
         return CommandRun.typing(
                 new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)),
                 "recover",

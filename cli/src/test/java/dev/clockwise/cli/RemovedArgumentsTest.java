@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A verb or flag of an earlier version answers with what replaces it. */
+/** Tests the errors for commands and flags that were removed in an earlier release. */
 class RemovedArgumentsTest {
 
     @ParameterizedTest

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** The verbs that ask no server, on a replicated document. Node "b" was failed over at version 6. */
+/** Tests the offline commands on a replicated topology in which node "b" was failed over at version 6. */
 class ReplicatedDocumentTest {
 
     private static final Topology TOPOLOGY = Topology.of(
@@ -33,16 +33,16 @@ class ReplicatedDocumentTest {
             .withReplicas(2);
 
     private final Path file;
-    private final Revision calm = replicated(TOPOLOGY);
-    private final Replication section = calm.replication().orElseThrow();
-    private final Revision failed =
-            calm.thenMembers(section.withFailed(section.members().get(1), 6));
+    private final Revision allInSync = replicated(TOPOLOGY);
+    private final Replication section = allInSync.replication().orElseThrow();
+    private final Revision failedOver =
+            allInSync.thenMembers(section.withFailed(section.members().get(1), 6));
 
     ReplicatedDocumentTest(@TempDir Path folder) throws IOException {
         file = folder.resolve("t.yaml");
-        write("t.yaml", calm);
+        write("t.yaml", allInSync);
         try (TopologySource source = TopologySource.open(file)) {
-            source.propose(5, failed, "router: b is down").toCompletableFuture().join();
+            source.propose(5, failedOver, "router: b is down").toCompletableFuture().join();
         }
     }
 
@@ -64,7 +64,7 @@ class ReplicatedDocumentTest {
     private void assertSectionKept(long version) {
         Revision now = TopologyDocument.readRevision(file);
         assertThat(now.version()).isEqualTo(version);
-        assertThat(now.replication()).isEqualTo(failed.replication());
+        assertThat(now.replication()).isEqualTo(failedOver.replication());
     }
 
     @Test
@@ -74,7 +74,7 @@ class ReplicatedDocumentTest {
         run(0, "topology rollback 5 --yes");
         assertSectionKept(8);
         Topology moved = TOPOLOGY.with(Node.of("c").withAddress("redis://127.0.0.1:4"));
-        run(0, "topology apply " + write("old.yaml", calm.withTopology(moved).withVersion(9)));
+        run(0, "topology apply " + write("old.yaml", allInSync.withTopology(moved).withVersion(9)));
         assertSectionKept(9);
         run(0, "topology apply --over 9 " + write("bare.yaml", Revision.of(20, TOPOLOGY)));
         assertSectionKept(20);
@@ -105,7 +105,7 @@ class ReplicatedDocumentTest {
     void aStoreWithoutADocumentGetsTheNewestSection() throws IOException {
         Path empty = file.resolveSibling("empty.yaml");
         CommandRun.expecting(0, "topology apply -t " + empty + " " + file);
-        assertThat(TopologyDocument.readRevision(empty)).isEqualTo(failed);
+        assertThat(TopologyDocument.readRevision(empty)).isEqualTo(failedOver);
 
         Files.delete(file);
         run(0, "topology rollback 5 --yes");
@@ -114,15 +114,15 @@ class ReplicatedDocumentTest {
 
     @Test
     void aRestoredStoreDoesNotOvertakeTheRoutersWithItsOldSection() throws IOException {
-        Path restored = write("restored.yaml", calm);
-        Path newest = write("newest.yaml", failed.withVersion(10));
+        Path restored = write("restored.yaml", allInSync);
+        Path newest = write("newest.yaml", failedOver.withVersion(10));
         assertThat(CommandRun.expecting(2, "topology apply --over 5 -t " + restored + " " + newest)
                         .err())
                 .contains("delete its document");
 
         Files.delete(restored);
         CommandRun.expecting(0, "topology apply -t " + restored + " " + newest);
-        assertThat(TopologyDocument.readRevision(restored).replication()).isEqualTo(failed.replication());
+        assertThat(TopologyDocument.readRevision(restored).replication()).isEqualTo(failedOver.replication());
     }
 
     @Test
@@ -182,9 +182,9 @@ class ReplicatedDocumentTest {
     void checkReportsReplicationFindings() throws IOException {
         String check = "check --accept one-zone,no-headroom,no-load-check,no-hot-key-strategy";
         assertThat(run(1, check).text()).contains("not-in-sync", "since version 6, needs hinted handoff", "1 finding");
-        write("t.yaml", calm);
+        write("t.yaml", allInSync);
         assertThat(run(0, check).text()).doesNotContain("Hint");
-        write("t.yaml", calm.withTopology(TOPOLOGY.minus("c")));
+        write("t.yaml", allInSync.withTopology(TOPOLOGY.minus("c")));
         assertThat(run(1, check).text()).contains("replication-misfit");
         assertThat(run(2, "move --remove b").err()).contains("undo the edit").hasLineCount(1);
         write("t.yaml", Revision.of(TOPOLOGY));

@@ -111,11 +111,11 @@ final class ReplicatedSite implements AutoCloseable {
         return Objects.requireNonNull(servers.get(id)).connect();
     }
 
-    /** Asks a server itself. */
+    /** Sends a command directly to a node's server, bypassing the router. */
     String at(String id, String command) {
-        try (TestClient talk = connect(id)) {
-            String reply = talk.call(command);
-            talk.call("PING"); // so the pre-flight sees no client of keys
+        try (TestClient client = connect(id)) {
+            String reply = client.call(command);
+            client.call("PING"); // the preflight check reports clients whose last command accessed keys
             return reply;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -156,7 +156,7 @@ final class ReplicatedSite implements AutoCloseable {
                 .toList();
     }
 
-    /** Each key is stored on so many nodes, and is at no other running server. */
+    /** Asserts that each key is stored on the given number of nodes, and on no other running server. */
     void assertCopies(int copies) {
         Revision revision = revision();
         assertThat(revision.storedReplicas()).isEqualTo(copies);

@@ -45,10 +45,10 @@ final class ServedPage implements AutoCloseable {
                   - { name: cache, listen: 127.0.0.1:0, topology: cache.yaml }
                   - { name: other, listen: 127.0.0.1:0, topology: other.yaml }
                 """)));
-        admin = AdminServer.start(AdminOptions.loopback(0), served(), true);
+        admin = AdminServer.start(AdminOptions.loopback(0), adminContext(), true);
     }
 
-    private AdminContext served() {
+    private AdminContext adminContext() {
         return AdminContext.of(
                 server.clusters().stream()
                         .map(RouterServer.RunningCluster::listener)
@@ -82,12 +82,12 @@ final class ServedPage implements AutoCloseable {
         }
     }
 
-    /** Stops the admin, does something, and starts the admin again at its address, without a Redis for the lesson. */
+    /** Stops the admin server, runs the action, and restarts it on the same address without the lesson's Redis. */
     void restartAdmin(Runnable meanwhile, @Nullable String token) throws IOException {
         AdminOptions options = new AdminOptions(admin.address(), token, null);
         admin.close();
         meanwhile.run();
-        admin = AdminServer.start(options, served(), false);
+        admin = AdminServer.start(options, adminContext(), false);
     }
 
     LocalRedis server(int number) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Gives a test class a home of its own, so that commands keep their state there. */
+/** Points {@code user.home} at a temporary directory for one test class, to isolate the state that commands save. */
 final class StateFolder implements BeforeAllCallback, AfterAllCallback {
     private final String home = System.getProperty("user.home");
     private @Nullable Watchdog folder;

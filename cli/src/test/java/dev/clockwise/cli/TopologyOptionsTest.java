@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Topologies named on the command line, under any placement. */
+/** Tests topologies that are defined by {@code --nodes} and {@code --placement}. */
 class TopologyOptionsTest {
 
     @ParameterizedTest
@@ -36,7 +36,7 @@ class TopologyOptionsTest {
         assertThat(most).isBetween(1.0, 1.4);
     }
 
-    private static String refusalOf(String placement) {
+    private static String errorFor(String placement) {
         CommandRun run = CommandRun.of("balance", "--nodes", "a,b", "--placement", placement);
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.out()).isEmpty();
@@ -45,19 +45,19 @@ class TopologyOptionsTest {
 
     @Test
     void rejectsInvalidOptions() {
-        assertThat(refusalOf("rings"))
+        assertThat(errorFor("rings"))
                 .isEqualTo(
                         "--placement must be a type or a dialect (was \"rings\"): try ring; see"
                                 + " docs/guides/choosing-a-placement.md for the types, and clockwise dialects for the dialects");
-        assertThat(refusalOf("nginx")).contains("(was \"nginx\"): try nginx-consistent or nginx-hash; see docs/");
-        assertThat(refusalOf("best-of-all")).contains("(was \"best-of-all\"): choose a supported one; see docs/");
-        assertThat(refusalOf("{ type: nginx-hash }"))
+        assertThat(errorFor("nginx")).contains("(was \"nginx\"): try nginx-consistent or nginx-hash; see docs/");
+        assertThat(errorFor("best-of-all")).contains("(was \"best-of-all\"): choose a supported one; see docs/");
+        assertThat(errorFor("{ type: nginx-hash }"))
                 .isEqualTo(
                         "--placement: type of placement must be a native placement type (was nginx-hash): write \"dialect: nginx-hash\"");
-        assertThat(refusalOf("{ dialect: twemproxy-ketam }"))
+        assertThat(errorFor("{ dialect: twemproxy-ketam }"))
                 .isEqualTo("--placement: dialect must be the name of a dialect (was twemproxy-ketam): write"
                         + " twemproxy-ketama");
-        assertThat(refusalOf("{ dialect: best-of-all }"))
+        assertThat(errorFor("{ dialect: best-of-all }"))
                 .isEqualTo("--placement: dialect must be the name of a dialect (was best-of-all): run"
                         + " clockwise dialects to list them");
         assertThat(CommandRun.of("balance", "--nodes", "a", "--points", "3", "--placement", "ring")
@@ -70,7 +70,7 @@ class TopologyOptionsTest {
                         + " \"placement\" field\n");
     }
 
-    /** Listed as b, a: the order in which they were given decides, not that of their ids. */
+    /** The order on the command line (b, a) applies, not the alphabetical order of the IDs. */
     @Test
     void inlineNodesGetListOrderIfDialectNeedsIt() {
         for (String placement : List.of("libmemcached-modula", "{ dialect: libmemcached-modula }")) {
@@ -96,11 +96,11 @@ class TopologyOptionsTest {
         assertThat(compared.text()).doesNotContain("cannot add a node");
     }
 
-    /** What the nodes of another system hold is nothing that a planner could know. */
+    /** Another system's slot assignment cannot be derived from the node IDs. */
     @ParameterizedTest
     @ValueSource(strings = {"redis-cluster", "npm-cluster-key-slot", "hazelcast"})
     void dialectWithExplicitSlotsRequiresAFile(String dialect) {
-        assertThat(refusalOf(dialect))
+        assertThat(errorFor(dialect))
                 .isEqualTo("--placement " + dialect
                         + " requires each node to list its slots, and --nodes cannot provide them: use a file that"
                         + " lists them, or a placement that assigns them automatically, such as slot-table");
@@ -108,7 +108,7 @@ class TopologyOptionsTest {
 
     @Test
     void dialectWithExplicitTokensRequiresAFile() {
-        assertThat(refusalOf("cassandra-murmur3"))
+        assertThat(errorFor("cassandra-murmur3"))
                 .startsWith("--placement cassandra-murmur3 requires each node to list its tokens, and --nodes cannot"
                         + " provide them:");
     }
@@ -124,7 +124,6 @@ class TopologyOptionsTest {
                                 + " InetSocketAddress.toString(), as in cache1.example.com/10.0.0.1:11211; nothing was built\n");
     }
 
-    /** A configuration of another system is distinguished from a document. */
     @ParameterizedTest
     @ValueSource(strings = {"owner", "adopt"})
     void foreignConfigurationSuggestsImport(String verb) {
@@ -147,7 +146,7 @@ class TopologyOptionsTest {
                 .startsWith("clockwise owner: " + none + ":1:1: unknown field \"alpha\"");
     }
 
-    /** What is pasted into a document must say nothing but the placement. */
+    /** The value is inserted into a YAML document, so it must not be able to inject other fields. */
     @ParameterizedTest
     @ValueSource(
             strings = {

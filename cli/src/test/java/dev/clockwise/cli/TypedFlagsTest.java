@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists, ids and addresses in flags, as people type them. No server is asked. */
+/** Tests the parsing of lists, IDs and addresses in flags, including common typing mistakes. */
 class TypedFlagsTest {
 
     private static final String ADDRESSED = "{ id: p, address: 'redis://127.0.0.1:1' }";
@@ -109,7 +109,7 @@ class TypedFlagsTest {
     }
 
     @Test
-    void compareTakesOneJoinerAndOneLeaver() {
+    void compareAcceptsOneAddedAndOneRemovedNode() {
         assertThat(CommandRun.of("compare", "--nodes", "p,q", "--add", "r,s").err())
                 .contains("--add takes exactly one node (was 2)");
         assertThat(CommandRun.of("compare", "--nodes", "p,q,r", "--remove", "p, q")

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code clockwise up} as a process of its own: what it prints, serves, logs, and how it ends. */
+/** Tests the output, logging, request handling and shutdown of {@code clockwise up} in a separate process. */
 @Timeout(120)
 @Tag("long")
 class UpCommandTest {
@@ -53,7 +53,7 @@ class UpCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    /** A process with what it printed until it served. */
+    /** A running {@code up} process and its startup output. */
     private record Up(Process process, List<String> printed, Path log) implements AutoCloseable {
 
         String first(Pattern pattern) {
@@ -152,7 +152,7 @@ class UpCommandTest {
 
     /** An embedded node is killed, taken out of the file that was printed, and replaced by a server elsewhere. */
     @Test
-    void nodesDieAndJoinWhileClientsGoOn() throws Exception {
+    void clientsAreServedWhileNodesFailAndJoin() throws Exception {
         Path file;
         try (LocalRedis third = LocalRedis.start();
                 Up up = up("--embedded", "2", "--admin-port", "off")) {
@@ -160,14 +160,14 @@ class UpCommandTest {
             int port = Integer.parseInt(up.first(SERVING));
             String killed = keyOf("node-1", file);
             String other = keyOf("node-2", file);
-            assertThat(answer(port, "SET " + killed + " a")).isEqualTo("+OK");
-            assertThat(answer(port, "SET " + other + " b")).isEqualTo("+OK");
+            assertThat(firstReplyLine(port, "SET " + killed + " a")).isEqualTo("+OK");
+            assertThat(firstReplyLine(port, "SET " + other + " b")).isEqualTo("+OK");
 
             int node = Integer.parseInt(
                     up.first(Pattern.compile("  node-1 at redis://127\\.0\\.0\\.1:([0-9]+), embedded .*")));
-            assertThat(answer(node, "SHUTDOWN NOSAVE")).isNull();
-            assertThat(answer(port, "GET " + killed)).startsWith("-").contains("\"node-1\"");
-            assertThat(answer(port, "STRLEN " + other)).isEqualTo(":1");
+            assertThat(firstReplyLine(node, "SHUTDOWN NOSAVE")).isNull();
+            assertThat(firstReplyLine(port, "GET " + killed)).startsWith("-").contains("\"node-1\"");
+            assertThat(firstReplyLine(port, "STRLEN " + other)).isEqualTo(":1");
 
             Path next = folder.resolve("next.yaml");
             String address = "node-3=redis://127.0.0.1:" + third.port();
@@ -175,21 +175,21 @@ class UpCommandTest {
             assertThat(CommandRun.of(plan.split(" ", -1)).code()).isZero();
             Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
             String joined = keyOf("node-3", file);
-            while (!"+OK".equals(answer(port, "SET " + joined + " c"))
-                    || !":1".equals(answer(third.port(), "EXISTS " + joined))) {
+            while (!"+OK".equals(firstReplyLine(port, "SET " + joined + " c"))
+                    || !":1".equals(firstReplyLine(third.port(), "EXISTS " + joined))) {
                 Thread.onSpinWait();
             }
-            assertThat(answer(port, "STRLEN " + killed))
+            assertThat(firstReplyLine(port, "STRLEN " + killed))
                     .as("what node-1 had is gone")
                     .isEqualTo(":0");
-            assertThat(answer(port, "STRLEN " + other)).isEqualTo(":1");
+            assertThat(firstReplyLine(port, "STRLEN " + other)).isEqualTo(":1");
             up.process().destroy(); // SIGTERM
             assertThat(up.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(file.getParent()).doesNotExist();
     }
 
-    /** A key that the topology of a file gives to a node. */
+    /** Returns a key that the node owns in the given topology file. */
     private static String keyOf(String node, Path file) {
         for (int i = 0; i < 1000; i++) {
             if (CommandRun.of("owner", "-t", file.toString(), "user:" + i)
@@ -201,8 +201,8 @@ class UpCommandTest {
         throw new AssertionError("no key of " + node);
     }
 
-    /** The first line of the reply to a command; null where the connection ends without one. */
-    private static @Nullable String answer(int port, String command) throws IOException {
+    /** Returns the first line of the reply, or null if the connection closes without one. */
+    private static @Nullable String firstReplyLine(int port, String command) throws IOException {
         try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
             client.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.US_ASCII));
             return new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII))
@@ -210,12 +210,12 @@ class UpCommandTest {
         }
     }
 
-    /** Of a node that asks for a password, and of one that is not there, the password is shown nowhere. */
+    /** Covers both a node that requires a password and an unreachable node. */
     @Test
-    void passwordsAreNeitherPrintedNorLoggedNorAnswered() throws Exception {
+    void passwordsNeverAppearInOutputLogsOrReplies() throws Exception {
         String secret = "s3cretW0rd";
         try (ServerSocket parrot = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread repeats = new Thread(() -> repeat(parrot));
+            Thread repeats = new Thread(() -> runEchoServer(parrot));
             repeats.setDaemon(true);
             repeats.start();
             Path topology = Files.writeString(
@@ -258,8 +258,8 @@ class UpCommandTest {
                 .toList();
     }
 
-    /** A server that is no Redis, and repeats what it does not understand. */
-    private static void repeat(ServerSocket server) {
+    /** Simulates a non-Redis server that echoes the requests that it does not understand. */
+    private static void runEchoServer(ServerSocket server) {
         while (!server.isClosed()) {
             try (Socket socket = server.accept()) {
                 String asked = new String(socket.getInputStream().readNBytes(20), StandardCharsets.US_ASCII);
@@ -278,7 +278,7 @@ class UpCommandTest {
                                 .getBytes(StandardCharsets.US_ASCII));
                 socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             } catch (IOException e) {
-                // the other side has gone
+                // The peer has disconnected.
             }
         }
     }
@@ -317,7 +317,7 @@ class UpCommandTest {
         assertThat(run.err()).startsWith("clockwise up: ").contains(told).hasLineCount(1);
     }
 
-    /** Users of Redis expect of tags that keys are together; keys without have the nodes that they have elsewhere. */
+    /** Redis users expect hash tags to work by default. Untagged keys must still agree with {@code clockwise owner}. */
     @Test
     void inlineNodesColocateKeysWithSameTag() throws Exception {
         try (LocalRedis a = LocalRedis.start();
@@ -330,11 +330,11 @@ class UpCommandTest {
                         .as("no Redis for the lesson")
                         .isEqualTo(404);
                 int port = Integer.parseInt(up.first(SERVING));
-                while (!"+OK".equals(answer(port, "SET {u}:0 x"))) {
+                while (!"+OK".equals(firstReplyLine(port, "SET {u}:0 x"))) {
                     Thread.onSpinWait();
                 }
                 for (int i = 0; i < 12; i++) {
-                    assertThat(answer(port, "RENAME {u}:" + i + " {u}:" + (i + 1)))
+                    assertThat(firstReplyLine(port, "RENAME {u}:" + i + " {u}:" + (i + 1)))
                             .as("%d", i)
                             .isEqualTo("+OK");
                     String owner = MAPPER.readTree(
@@ -345,12 +345,12 @@ class UpCommandTest {
                                     .text())
                             .isEqualTo("user:" + i + "\t" + owner + "\n");
                 }
-                assertThat(answer(port, "GET {u}:12")).isEqualTo("$1");
+                assertThat(firstReplyLine(port, "GET {u}:12")).isEqualTo("$1");
             }
         }
     }
 
-    /** The id of a node is shown everywhere. */
+    /** Node IDs are never redacted, so the password would leak. */
     @Test
     void aPasswordInAnIdIsRefused() {
         CommandRun run = CommandRun.of("up", "--port", "0", "--admin-port", "off", "--nodes", "redis://:s3cret@h:1");

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code up} under {@code ulimit -n 256}, with clients that take all that they get. */
+/** Tests {@code up} under {@code ulimit -n 256} while clients open as many connections as possible. */
 @Tag("long")
 @Timeout(120)
 class UpDescriptorsTest {
 
-    private final List<AutoCloseable> held = new ArrayList<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
 
     @TempDir
     private Path folder = Path.of("");
@@ -37,9 +37,9 @@ class UpDescriptorsTest {
             Process up = up(topology(1, first));
             int port = port(up, "serving");
             int admin = port(up, "admin");
-            TestClient ordinary = hold(new TestClient(port));
+            TestClient ordinary = closeLater(new TestClient(port));
 
-            List<TestClient> greedy = admitted(port);
+            List<TestClient> greedy = connectUntilRejected(port);
             assertThat(greedy).hasSizeBetween(20, 200);
             List<String> replies = new ArrayList<>();
             for (TestClient client : greedy) {
@@ -49,8 +49,8 @@ class UpDescriptorsTest {
             assertThat(ordinary.call("BLPOP q 0")).contains("raise ulimit -n");
             assertThat(ordinary.call("SCRIPT KILL")).contains("raise ulimit -n");
             for (int i = 0; i < 300; i++) {
-                hold(new TestClient(port));
-                hold(new TestClient(admin));
+                closeLater(new TestClient(port));
+                closeLater(new TestClient(admin));
             }
 
             assertThat(health(admin)).startsWith("HTTP/1.1 200");
@@ -64,24 +64,23 @@ class UpDescriptorsTest {
             }
             List<TestClient> later = new ArrayList<>();
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> later.addAll(admitted(port)) && later.size() >= greedy.size());
+                    .until(() -> later.addAll(connectUntilRejected(port)) && later.size() >= greedy.size());
             assertThat(ordinary.call("WATCH k")).isEqualTo("+OK\r\n");
             assertThat(folder.resolve("log"))
                     .content(UTF_8)
                     .contains("ulimit -n")
                     .doesNotContain("Too many open files");
         } finally {
-            for (AutoCloseable each : held) {
+            for (AutoCloseable each : resources) {
                 each.close();
             }
         }
     }
 
-    /** New clients, until one is refused. */
-    private List<TestClient> admitted(int port) throws IOException {
+    private List<TestClient> connectUntilRejected(int port) throws IOException {
         List<TestClient> clients = new ArrayList<>();
         while (true) {
-            TestClient client = hold(new TestClient(port));
+            TestClient client = closeLater(new TestClient(port));
             String reply = client.call("PING");
             if (!reply.equals("+PONG\r\n")) {
                 assertThat(reply).isEqualTo("-ERR max number of clients reached\r\n");
@@ -91,8 +90,8 @@ class UpDescriptorsTest {
         }
     }
 
-    private <T extends AutoCloseable> T hold(T each) {
-        held.add(each);
+    private <T extends AutoCloseable> T closeLater(T each) {
+        resources.add(each);
         return each;
     }
 
@@ -111,7 +110,7 @@ class UpDescriptorsTest {
                         "sh", "-c", line, java, System.getProperty("java.class.path"), topology.toString())
                 .redirectError(folder.resolve("log").toFile())
                 .start();
-        held.add(() -> up.destroyForcibly().waitFor());
+        resources.add(() -> up.destroyForcibly().waitFor());
         return up;
     }
 

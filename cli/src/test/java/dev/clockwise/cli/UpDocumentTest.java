@@ -63,7 +63,7 @@ class UpDocumentTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         if (started != null) {
             Process unused = started.destroyForcibly();
         }
@@ -91,7 +91,7 @@ class UpDocumentTest {
             } catch (ConnectException refused) {
                 return;
             } catch (SocketException reset) {
-                Thread.onSpinWait(); // it came while the port was being closed
+                Thread.onSpinWait(); // The connection attempt raced with the closing of the port.
             }
         }
         throw new IOException("new clients are still accepted");
@@ -104,7 +104,7 @@ class UpDocumentTest {
     }
 
     @Test
-    void onSigtermClientsGetTheirRepliesAndNoMoreAreTaken() throws Exception {
+    void sigtermCompletesPendingRequestsAndRejectsNewClients() throws Exception {
         try (RedisServer redis = RedisServer.start()) {
             topology(redis.port());
             Process process = start(document(0, "2s"));
@@ -148,7 +148,7 @@ class UpDocumentTest {
     }
 
     @Test
-    void aSecondStartIsRefusedByTheNameOfTheFirst() throws Exception {
+    void secondInstanceFailsAndIdentifiesTheFirst() throws Exception {
         topology(1);
         Process process = start(document(0, "1s"));
         int port = port(process.inputReader(StandardCharsets.UTF_8));

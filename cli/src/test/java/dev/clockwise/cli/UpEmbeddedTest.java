@@ -44,12 +44,12 @@ class UpEmbeddedTest {
 
     private final List<Process> started = new ArrayList<>();
 
-    /** It leads a process group, as in a terminal. Its PATH is {@code folder} alone. */
+    /** Starts {@code up} as a process group leader, as a shell would, with only {@code folder} on its PATH. */
     private Process up(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Peer.named("setsid").require().toString(),
                 Peer.named("env").require().toString(),
-                "--default-signal=INT")); // a build in the background ignores it, and children inherit that
+                "--default-signal=INT")); // background builds ignore SIGINT, and children inherit that
         command.addAll(ClockwiseJvm.command("-Djava.io.tmpdir=" + temporary));
         command.add("up");
         command.addAll(List.of(arguments));
@@ -63,20 +63,20 @@ class UpEmbeddedTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         started.forEach(Process::destroyForcibly);
     }
 
-    /** Connects to the port in the next line that begins so. */
-    private static TestClient connect(Process up, String beginning) throws IOException {
-        return new TestClient(port(up, beginning));
+    /** Connects to the port in the next output line that has the given prefix. */
+    private static TestClient connect(Process up, String linePrefix) throws IOException {
+        return new TestClient(port(up, linePrefix));
     }
 
-    private static int port(Process up, String beginning) throws IOException {
+    private static int port(Process up, String linePrefix) throws IOException {
         BufferedReader out = up.inputReader(StandardCharsets.UTF_8);
         List<String> others = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
-            if (line.startsWith(beginning)) {
+            if (line.startsWith(linePrefix)) {
                 return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
             }
             others.add(line);
@@ -113,7 +113,7 @@ class UpEmbeddedTest {
 
         signal(up, kill);
         assertThat(up.waitFor()).isEqualTo(code);
-        // An orphan that has ended has no command. It counts as alive until somebody reaps it.
+        // A zombie process counts as alive until it is reaped, but it has no command.
         while (children.stream().anyMatch(child -> child.info().command().isPresent())) {
             TimeUnit.MILLISECONDS.sleep(10);
         }

@@ -33,24 +33,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log of a real {@code up} in front of real servers: what it reports, and that it stops nobody. */
+/** Tests what a real {@code up} process logs, and that a blocked log does not block clients. */
 @Tag("long")
 @Timeout(180)
 class UpLogTest {
 
-    private final Deque<AutoCloseable> held = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     @TempDir
     private Path folder = Path.of("");
 
-    /** Where the topology is; null for a file. */
+    /** The topology store, or null if the topology is in a file. */
     private @Nullable Store store;
 
     private record Up(Process process, int port) {}
 
     @AfterEach
     void close() throws Exception {
-        for (AutoCloseable each : held) {
+        for (AutoCloseable each : resources) {
             each.close();
         }
     }
@@ -62,12 +62,12 @@ class UpLogTest {
         assertThat(start(new ProcessBuilder("mkfifo", log().toString())).waitFor())
                 .isZero();
         InputStream pipe = new FileInputStream(
-                hold(new RandomAccessFile(log().toFile(), "rw")).getFD()); // "r" would wait for a writer
+                closeLater(new RandomAccessFile(log().toFile(), "rw")).getFD()); // "r" would wait for a writer
         write(1, node("a", first));
         Up up = up();
         awaitServedBy(up, "first");
 
-        // One write of more than any pipe holds. It takes all the room, and waits for more.
+        // This write exceeds the pipe's capacity, so it fills the pipe and blocks.
         Process filler = start(new ProcessBuilder("dd", "if=/dev/zero", "of=" + log(), "bs=4194304", "count=1"));
         eventually(() -> assertThat(pipe.available()).isGreaterThanOrEqualTo(4096));
         int full = pipe.available();
@@ -113,12 +113,12 @@ class UpLogTest {
     @ValueSource(booleans = false)
     void adviceForMaximumEpochWorks(boolean inEtcd) throws Exception {
         if (inEtcd) {
-            store = hold(Stores.open(hold(EtcdEnsemble.start(1)).storeUri("/site")));
+            store = closeLater(Stores.open(closeLater(EtcdEnsemble.start(1)).storeUri("/site")));
         }
         RedisServer first = server("first");
         RedisServer second = server("second");
-        fence(first, Long.MAX_VALUE - 1);
-        fence(second, Long.MAX_VALUE - 1);
+        setFence(first, Long.MAX_VALUE - 1);
+        setFence(second, Long.MAX_VALUE - 1);
         write(Long.MAX_VALUE, node("a", first));
         Up stuck = up();
         awaitServedBy(stuck, "first");
@@ -153,8 +153,8 @@ class UpLogTest {
         adviceForMaximumEpochWorks(inEtcd);
     }
 
-    /** Leaves at a server what a move of that version leaves. */
-    private static void fence(RedisServer server, long version) throws IOException {
+    /** Sets the server's fence, as a move at this version would. */
+    private static void setFence(RedisServer server, long version) throws IOException {
         try (TestClient direct = server.connect()) {
             String run = direct.call("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
             direct.send("SET", Fence.KEY, Fence.encode(version, run));
@@ -169,7 +169,7 @@ class UpLogTest {
 
     /** A server that answers {@code GET where} with its name. */
     private RedisServer server(String name) throws IOException, InterruptedException {
-        RedisServer server = hold(RedisServer.start());
+        RedisServer server = closeLater(RedisServer.start());
         try (TestClient direct = server.connect()) {
             assertThat(direct.call("SET where " + name)).isEqualTo("+OK\r\n");
         }
@@ -215,12 +215,12 @@ class UpLogTest {
 
     private Process start(ProcessBuilder builder) throws IOException {
         Process process = builder.start();
-        held.push(() -> process.destroyForcibly().waitFor());
+        resources.push(() -> process.destroyForcibly().waitFor());
         return process;
     }
 
-    private <T extends AutoCloseable> T hold(T each) {
-        held.push(each);
+    private <T extends AutoCloseable> T closeLater(T each) {
+        resources.push(each);
         return each;
     }
 

@@ -45,15 +45,15 @@ class UpReplicatedTest {
     }
 
     @AfterEach
-    void end() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         for (Process process : started) {
             process.toHandle().destroy();
             process.waitFor();
         }
     }
 
-    /** The next line that contains this. */
-    private static String await(Process process, String part) throws IOException {
+    /** Returns the next output line that contains the text. */
+    private static String awaitLine(Process process, String part) throws IOException {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
         List<String> others = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
@@ -66,7 +66,7 @@ class UpReplicatedTest {
     }
 
     private static TestClient connect(Process up) throws IOException {
-        String line = await(up, "serving");
+        String line = awaitLine(up, "serving");
         assertThat(line).contains(", 2 replicas, ");
         return new TestClient(Integer.parseInt(line.replaceFirst(".*\\.1:(\\d+).*", "$1")));
     }
@@ -99,26 +99,26 @@ class UpReplicatedTest {
         assertThat(shown).hasSize(5);
         Process up = start(shown.get(0).replace("./clockwise ", "").split(" ", -1));
         try (TestClient client = connect(up)) {
-            String pid = pid(await(up, "  node-1 at"));
+            String pid = pid(awaitLine(up, "  node-1 at"));
             for (int i = 0; i < KEYS; i++) {
                 assertThat(client.call("SET k" + i + " " + i)).isEqualTo("+OK\r\n");
             }
-            await(up, "traffic on 4 nodes (4 in sync)");
+            awaitLine(up, "traffic on 4 nodes (4 in sync)");
 
             String kill = shown.get(1).replaceFirst("\\d+$", pid);
             assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
-            assertThat(await(up, "is out of sync")).contains("\"node-1\"");
+            assertThat(awaitLine(up, "is out of sync")).contains("\"node-1\"");
             assertKept(client);
-            assertThat(await(up, "is back without its data")).contains("\"node-1\"");
-            assertThat(await(up, " got ")).containsPattern(shown.get(3).replaceAll("\\b\\d+ ", "[1-9]\\\\d+ "));
-            assertThat(await(up, "is in sync")).contains("\"node-1\"");
-            assertThat(await(up, shown.get(4).replaceFirst(":.*", ""))).contains(NOTHING_LOST);
+            assertThat(awaitLine(up, "is back without its data")).contains("\"node-1\"");
+            assertThat(awaitLine(up, " got ")).containsPattern(shown.get(3).replaceAll("\\b\\d+ ", "[1-9]\\\\d+ "));
+            assertThat(awaitLine(up, "is in sync")).contains("\"node-1\"");
+            assertThat(awaitLine(up, shown.get(4).replaceFirst(":.*", ""))).contains(NOTHING_LOST);
             assertKept(client);
 
             move("--add=node-5");
-            assertThat(await(up, "traffic on 5 nodes (5 in sync)")).contains(NOTHING_LOST);
+            assertThat(awaitLine(up, "traffic on 5 nodes (5 in sync)")).contains(NOTHING_LOST);
             move("--replicas=3");
-            await(up, "is active, 3 replicas");
+            awaitLine(up, "is active, 3 replicas");
             assertKept(client);
         }
     }
@@ -133,16 +133,16 @@ class UpReplicatedTest {
         try (TestClient client = connect(first)) {
             assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
         }
-        end();
+        tearDown();
 
         Process second = start("up", "-t", file);
-        assertThat(await(second, "is replicated")).contains("replication restarts with no keys");
+        assertThat(awaitLine(second, "is replicated")).contains("replication restarts with no keys");
         try (TestClient client = connect(second)) {
-            ProcessHandle server = ProcessHandle.of(Long.parseLong(pid(await(second, "  a at"))))
+            ProcessHandle server = ProcessHandle.of(Long.parseLong(pid(awaitLine(second, "  a at"))))
                     .orElseThrow();
             assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
             server.destroyForcibly();
-            assertThat(ProcessHandle.of(Long.parseLong(pid(await(second, "restarted the embedded server")))))
+            assertThat(ProcessHandle.of(Long.parseLong(pid(awaitLine(second, "restarted the embedded server")))))
                     .hasValueSatisfying(again -> assertThat(again.isAlive()).isTrue());
             assertThat(client.call("GET k")).isEqualTo("$1\r\n1\r\n");
         }

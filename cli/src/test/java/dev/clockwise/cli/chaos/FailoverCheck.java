@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Checks each failover of ring replication against the actual conditions at its time. */
+/** Checks that each failover in built-in replication was justified by the faults that were active at the time. */
 final class FailoverCheck {
     /** How long after a fault a router may still act on it: a connection attempt times out, and the result is published. */
     private static final Duration MAX_EVIDENCE_AGE = Duration.ofSeconds(4);
 
-    /** How long a router must have reached a node before its objection to a failover is certain to be heard. */
+    /** How long a router must be connected to a node before its objection to a failover is sure to be visible. */
     private static final Duration OBJECTION_DELAY = Duration.ofSeconds(12);
 
     private final Testbed testbed;
@@ -48,33 +48,40 @@ final class FailoverCheck {
             if (!before.member(member.id()).orElseThrow().isInSync() || server.hasStartedBetween(start, time)) {
                 continue;
             }
-            List<Machine> publishers = testbed.routers.stream()
-                    .filter(router -> during(time, MAX_EVIDENCE_AGE)
+            // The failover could have been published by any router that recently reached the topology store but not the
+            // server.
+            List<Machine> possibleInitiators = testbed.routers.stream()
+                    .filter(router -> conditionsDuring(time, MAX_EVIDENCE_AGE)
                             .anyMatch(conditions ->
                                     conditions.reachesStore(router) && !conditions.connects(router, server)))
                     .toList();
-            if (publishers.isEmpty()) {
+            if (possibleInitiators.isEmpty()) {
                 violations.add("version " + entry.version() + " fails over " + server + " on outdated evidence");
             } else if (after.outages().size() > before.outages().size()) {
+                // This failover left keys without an in-sync copy, which is allowed only if no other router objects.
                 testbed.routers.stream()
                         .filter(other ->
-                                publishers.stream().allMatch(publisher -> wasHeard(other, publisher, server, entry)))
+                                possibleInitiators.stream().allMatch(initiator -> couldHaveObjected(other, initiator, server, entry)))
                         .forEach(other -> violations.add("version " + entry.version()
                                 + " starts an outage without agreement: " + other + " reaches " + server));
             }
         }
     }
 
-    /** Returns whether a router has long reached both the failed server and a server that the publisher reaches. */
-    private boolean wasHeard(Machine router, Machine publisher, Machine failed, HistoryEntry entry) {
+    /**
+     * Returns whether the initiator of a failover must have seen an objection from {@code router}. Objections are
+     * exchanged through the servers, so throughout {@link #OBJECTION_DELAY} the router must have been connected both to
+     * the failed-over server and to a server that the initiator could reach.
+     */
+    private boolean couldHaveObjected(Machine router, Machine initiator, Machine failed, HistoryEntry entry) {
         return entry.revision().replication().orElseThrow().members().stream()
                 .map(member -> serverOf(entry, member))
-                .filter(shared -> !shared.hasStartedSince(start))
-                .anyMatch(shared -> during(entry.when().orElseThrow(), OBJECTION_DELAY)
+                .filter(sharedServer -> !sharedServer.hasStartedSince(start))
+                .anyMatch(sharedServer -> conditionsDuring(entry.when().orElseThrow(), OBJECTION_DELAY)
                         .filter(conditions -> !conditions.since().isBefore(start))
                         .allMatch(conditions -> conditions.connects(router, failed)
-                                && conditions.connects(router, shared)
-                                && conditions.connects(publisher, shared)));
+                                && conditions.connects(router, sharedServer)
+                                && conditions.connects(initiator, sharedServer)));
     }
 
     private Machine serverOf(HistoryEntry entry, Member member) {
@@ -83,7 +90,7 @@ final class FailoverCheck {
                 .get(0);
     }
 
-    private Stream<Conditions> during(Instant end, Duration period) {
+    private Stream<Conditions> conditionsDuring(Instant end, Duration period) {
         return testbed.timeline.during(end.minus(period), end).stream();
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class AccessLogAnalyzerTest {
 
-    private static final Placement FOUR = Placement.ring("a", "b", "c", "d");
+    private static final Placement FOUR_NODES = Placement.ring("a", "b", "c", "d");
 
     private static AccessLogReport report(Placement placement, Iterable<String> accesses) {
         AccessLogAnalyzer survey = new AccessLogAnalyzer(placement);
@@ -39,14 +39,12 @@ class AccessLogAnalyzerTest {
         return new String(heavy.key().leadingBytes(), StandardCharsets.UTF_8);
     }
 
-    /**
-     * More keys than the sketch has room for, some of them heavy: bounds hold the truth, and the heavy ones are found.
-     */
+    /** With more keys than the sketch can track, the frequent keys must still be found. */
     @Test
     void boundsContainTrueCountsWhenSketchOverflows() {
         SplittableRandom random = new SplittableRandom(20);
         Map<String, Integer> truth = new HashMap<>();
-        KeyBalance counter = Balance.counting(FOUR);
+        KeyBalance counter = Balance.counting(FOUR_NODES);
         List<String> accesses = new ArrayList<>();
         for (int i = 0; i < 120_000; i++) {
             int pick = random.nextInt(100);
@@ -55,7 +53,7 @@ class AccessLogAnalyzerTest {
             truth.merge(key, 1, Integer::sum);
             counter.add(key.getBytes(StandardCharsets.UTF_8));
         }
-        AccessLogReport report = report(FOUR, accesses);
+        AccessLogReport report = report(FOUR_NODES, accesses);
         assertThat(report.accesses()).isEqualTo(120_000);
         assertThat(report.distinctKeys()).isCloseTo(truth.size(), within(truth.size() / 66L));
         assertThat(report.keys()).extracting(AccessLogAnalyzerTest::text).containsExactly("hot:1", "hot:2");
@@ -63,14 +61,14 @@ class AccessLogAnalyzerTest {
         for (HeavyKey key : report.keys()) {
             assertThat((long) truth.getOrDefault(text(key), 0)).isBetween(key.minCount(), key.maxCount());
             assertThat(key.maxCount() - key.minCount()).isLessThanOrEqualTo(report.keyError());
-            assertThat(key.node()).isEqualTo(FOUR.owner(text(key)));
+            assertThat(key.node()).isEqualTo(FOUR_NODES.owner(text(key)));
             assertThat(key.key().isTruncated()).isFalse();
         }
         assertThat(report.accessBalance().maxOverMean())
                 .isEqualTo(counter.balance().maxOverMean());
         assertThat(report.accessBalance().minOverMean())
                 .isEqualTo(counter.balance().minOverMean());
-        // "hot:" is no one key's, and "user:" is most of all
+        // No single key accounts for "hot:", and "user:" has the most accesses.
         assertThat(report.prefixes()).extracting(AccessLogAnalyzerTest::text).containsExactly("user:", "hot:");
     }
 
@@ -81,7 +79,7 @@ class AccessLogAnalyzerTest {
             accesses.add("app:prod:user:" + i);
             accesses.add("app/one/page.html");
         }
-        AccessLogReport report = report(FOUR, accesses);
+        AccessLogReport report = report(FOUR_NODES, accesses);
         assertThat(report.prefixes()).extracting(AccessLogAnalyzerTest::text).containsExactly("app:prod:user:");
         assertThat(report.keys()).extracting(AccessLogAnalyzerTest::text).containsExactly("app/one/page.html");
         assertThat(report.keys().get(0).minCount()).isEqualTo(1000);
@@ -90,7 +88,7 @@ class AccessLogAnalyzerTest {
 
     @Test
     void aHashTagTiesItsKeysToANode() {
-        Placement tagged = RingRule.NATIVE.withTag(HashTag.BRACES).place(FOUR.topology());
+        Placement tagged = RingRule.NATIVE.withTag(HashTag.BRACES).place(FOUR_NODES.topology());
         List<String> accesses = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             accesses.add(i + "{tenant}");
@@ -101,7 +99,7 @@ class AccessLogAnalyzerTest {
         assertThat(prefix.minCount()).isEqualTo(500);
         assertThat(prefix.node()).isEqualTo(tagged.owner("{tenant}"));
         assertThat(prefix.countOnNode()).isEqualTo(500);
-        assertThat(report(FOUR, accesses).prefixes().get(0).countOnNode()).isLessThan(250);
+        assertThat(report(FOUR_NODES, accesses).prefixes().get(0).countOnNode()).isLessThan(250);
     }
 
     @Test
@@ -121,7 +119,7 @@ class AccessLogAnalyzerTest {
     private static List<String> parts(String key) {
         byte[] bytes = ("<<" + key).getBytes(StandardCharsets.UTF_8);
         List<String> parts = new ArrayList<>();
-        new PrefixExtractor(FOUR.keyHash())
+        new PrefixExtractor(FOUR_NODES.keyHash())
                 .forEach(
                         bytes,
                         2,
@@ -139,7 +137,7 @@ class AccessLogAnalyzerTest {
             accesses.add(start + "2");
             accesses.add(start);
         }
-        AccessLogReport report = report(FOUR, accesses);
+        AccessLogReport report = report(FOUR_NODES, accesses);
         assertThat(report.distinctKeys()).isEqualTo(3);
         assertThat(report.keys()).hasSize(3).allSatisfy(key -> {
             assertThat(key.key().isTruncated()).isTrue();
@@ -150,13 +148,13 @@ class AccessLogAnalyzerTest {
     }
 
     @Test
-    void theCauseIsRingKeysOrChance() {
+    void skewIsAttributedToPlacementKeysOrChance() {
         List<String> many = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
             many.add("k" + i);
         }
-        Placement uneven = RingRule.ofPoints(3).place(FOUR.topology());
-        Placement even = SlotsRule.NATIVE.place(FOUR.topology());
+        Placement uneven = RingRule.ofPoints(3).place(FOUR_NODES.topology());
+        Placement even = SlotsRule.NATIVE.place(FOUR_NODES.topology());
         assertThat(report(uneven, many).cause()).isEqualTo(AccessLogReport.Cause.RING);
         assertThat(report(even, many.subList(0, 50)).cause()).isEqualTo(AccessLogReport.Cause.CHANCE);
         List<String> hot = new ArrayList<>(many);
@@ -176,32 +174,32 @@ class AccessLogAnalyzerTest {
         assertThat(report.verdict()).isNotEmpty();
     }
 
-    /** The bound of chance is passed less often than one time in twenty, and is no empty promise. */
+    /** At most 5 % of random key sets may exceed the bound, and it must be less than 10 % above the worst one. */
     @Test
-    void chanceStaysBelowItsBound() {
-        Balance ring = Balance.of(FOUR);
+    void randomSkewRarelyExceedsItsBound() {
+        Balance ring = Balance.of(FOUR_NODES);
         double bound = AccessLogReport.skewBound(ring, 1000, Balance.NodeShare::share);
-        int passed = 0;
+        int timesExceeded = 0;
         double greatest = 0;
         for (int seed = 0; seed < 400; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            KeyBalance counter = Balance.counting(FOUR);
+            KeyBalance counter = Balance.counting(FOUR_NODES);
             for (int i = 0; i < 1000; i++) {
                 counter.add(Long.toString(random.nextLong()).getBytes(StandardCharsets.US_ASCII));
             }
             double counted = counter.balance().maxOverMean().toDouble();
             greatest = Math.max(greatest, counted);
-            passed += counted > bound ? 1 : 0;
+            timesExceeded += counted > bound ? 1 : 0;
         }
-        assertThat(passed).isLessThanOrEqualTo(20);
+        assertThat(timesExceeded).isLessThanOrEqualTo(20);
         assertThat(bound).isLessThan(1.1 * greatest);
         assertThat(AccessLogReport.skewBound(ring, 1, Balance.NodeShare::share)).isLessThanOrEqualTo(4.0);
     }
 
-    /** One key is more than its node should take, though so few keys could not be even anyway. */
+    /** The hot key takes precedence, although chance alone could explain the skew of so few distinct keys. */
     @Test
     void singleHotKeyIsReportedAsCause() {
-        AccessLogReport report = report(FOUR, Collections.nCopies(1000, "same"));
+        AccessLogReport report = report(FOUR_NODES, Collections.nCopies(1000, "same"));
         assertThat(report.cause()).isEqualTo(AccessLogReport.Cause.KEYS);
     }
 }

@@ -106,7 +106,7 @@ class BalanceCheckTest {
                 .isEmpty();
     }
 
-    /** However light the nodes are: points are for each of them. */
+    /** In these modes, small weights do not reduce the point count, so they must not raise the search limit. */
     @Test
     void ringsThatShareTheirPointsAreSearchedUpToTheirCap() {
         for (WeightCount count : List.of(WeightCount.SHARE, WeightCount.FIXED)) {

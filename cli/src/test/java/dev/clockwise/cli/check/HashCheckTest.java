@@ -76,22 +76,22 @@ class HashCheckTest {
         assertThat(finding.remedy()).startsWith("use a key hash that is as wide as the ring, in every client");
     }
 
-    /** What is too narrow is named: the digest, the space, the function or the slots. */
+    /** The number of hash values may be limited by the digest, the space, the hash function or the slot count. */
     @Test
-    void theRemedyNamesWhatIsNarrow() {
-        assertThat(narrow(SlotTableRule.ofSlots(4), 8))
+    void remedyNamesTheLimitingSetting() {
+        assertThat(narrowHashRemedy(SlotTableRule.ofSlots(4), 8))
                 .isEqualTo("use fewer nodes, or a placement with more slots; all keys move once");
-        assertThat(narrow(SlotTableRule.REDIS_CLUSTER, 200))
+        assertThat(narrowHashRemedy(SlotTableRule.REDIS_CLUSTER, 200))
                 .startsWith("use fewer nodes, or a placement with more slots");
-        assertThat(narrow(new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(100))), 3))
+        assertThat(narrowHashRemedy(new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(100))), 3))
                 .isEqualTo("use space: 2^64, or fewer nodes; all keys move once");
-        assertThat(narrow(new RendezvousRule(PositionHash.of(HashFunction.CRC16, Space.bits(14))), 3))
+        assertThat(narrowHashRemedy(new RendezvousRule(PositionHash.of(HashFunction.CRC16, Space.bits(14))), 3))
                 .isEqualTo("use hash: xxh3_64 with space: 2^64, or fewer nodes; all keys move" + " once");
-        assertThat(narrow(ring(2, 160), 4))
+        assertThat(narrowHashRemedy(ring(2, 160), 4))
                 .isEqualTo("use hash: xxh3_64 with space: 2^64, or fewer points; all keys move once");
     }
 
-    private static String narrow(PlacementRule rule, int nodes) {
+    private static String narrowHashRemedy(PlacementRule rule, int nodes) {
         CheckFinding finding =
                 Inputs.of(rule, Inputs.ids("n", nodes)).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);

@@ -14,7 +14,7 @@ class HeadroomCheckTest {
 
     private static final HeadroomCheck CHECK = new HeadroomCheck();
 
-    /** The node whose loss is worst is not always the largest: each is lost in turn. */
+    /** The worst failure is not always that of the largest node, so the check simulates each one. */
     @Test
     void reportsFullestNodeAfterWorstFailure() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=3", "b", "c", "d=2").utilization("0.8");
@@ -22,7 +22,7 @@ class HeadroomCheckTest {
         assertThat(finding.name()).isEqualTo(FindingName.NO_HEADROOM);
         double fullest = 0;
         for (String lost : List.of("a", "b", "c", "d")) {
-            fullest = Math.max(fullest, fullest(inputs.input(), lost, 0.8));
+            fullest = Math.max(fullest, maxUtilizationAfterFailure(inputs.input(), lost, 0.8));
         }
         assertThat(finding.value()).isCloseTo(fullest, within(1e-12));
         assertThat(finding.description())
@@ -31,7 +31,7 @@ class HeadroomCheckTest {
         assertThat(finding.limit()).isEqualTo("100 %, assuming a current utilization of 80 % (--utilization)");
     }
 
-    private static double fullest(CheckInput input, String lost, double used) {
+    private static double maxUtilizationAfterFailure(CheckInput input, String lost, double used) {
         double sum = input.activeShares().stream()
                 .mapToDouble(each -> each.node().weight().doubleValue())
                 .sum();
@@ -43,10 +43,7 @@ class HeadroomCheckTest {
         return fullest;
     }
 
-    /**
-     * Of three-zones.yaml, at 73 %: what losing store-c2 leaves is 104 % of what one can take, and no other loss is as
-     * bad.
-     */
+    /** Uses the node IDs of three-zones.yaml. Losing store-c2 is the worst case, although it is not the most loaded. */
     @Test
     void aLossOfASmallNodeCanBeTheWorst() {
         String[] stores = {"store-a1", "store-a2", "store-b1", "store-b2", "store-c1", "store-c2"};
@@ -56,7 +53,7 @@ class HeadroomCheckTest {
                 .startsWith("if \"store-c2\" fails, node ")
                 .contains(" reaches 104.2 % utilization (exact)");
         for (String store : stores) {
-            assertThat(fullest(inputs.input(), store, 0.73))
+            assertThat(maxUtilizationAfterFailure(inputs.input(), store, 0.73))
                     .isLessThanOrEqualTo(Objects.requireNonNull(finding.value()) + 1e-12);
         }
         assertThat(inputs.input().mostLoaded().node().id()).isNotEqualTo("store-c2");
@@ -69,13 +66,13 @@ class HeadroomCheckTest {
         assertThat(finding.description()).endsWith("; 120 of 120 node failures were simulated");
         double fullest = 0;
         for (String id : Inputs.ids("n", 120)) {
-            fullest = Math.max(fullest, fullest(inputs.input(), id, 0.7));
+            fullest = Math.max(fullest, maxUtilizationAfterFailure(inputs.input(), id, 0.7));
         }
         assertThat(finding.value()).isCloseTo(fullest, within(1e-9));
     }
 
     @Test
-    void aSampleOfLossesHasTheLargestNode() {
+    void sampledFailuresIncludeTheLargestNode() {
         String[] nodes = Inputs.ids("n", 40);
         nodes[20] += "=30";
         assertThat(Inputs.of(RendezvousRule.NATIVE, nodes)
@@ -86,7 +83,7 @@ class HeadroomCheckTest {
                 .endsWith("; 8 of 40 node failures were simulated");
     }
 
-    /** Keys that divide evenly are no remedy where even they do not fit. */
+    /** Better balance does not help if even a perfectly balanced fleet would be overloaded. */
     @Test
     void suggestsBetterBalanceOnlyIfItHelps() {
         CheckFinding three =
@@ -98,7 +95,7 @@ class HeadroomCheckTest {
         assertThat(six.remedy()).endsWith(", or add nodes, or distribute the keys more evenly");
     }
 
-    /** What the remedy says does, and a per cent more would not. */
+    /** The suggested utilization passes the check, and one percentage point more fails it. */
     @Test
     void remedyGivesSafeUtilization() {
         Inputs inputs = Inputs.of(RendezvousRule.NATIVE, "a", "b", "c").utilization("0.7");
@@ -118,7 +115,7 @@ class HeadroomCheckTest {
         assertThat(Inputs.of(RingRule.NATIVE, "a=0").names(CHECK)).isEmpty();
     }
 
-    /** Of two nodes that take 1 and 2, the loss of the second is the worse: all load on what can take a third of it. */
+    /** With capacities 1 and 2, losing the larger node leaves a third of the capacity: 3 × 70 % = 210 % utilization. */
     @Test
     void simulatesFailureOfLargestCapacityNode() {
         for (String[] ids : new String[][] {{"a", "b"}, {"x", "node-2"}, {"10.0.0.1:80", "node-2"}}) {

@@ -70,7 +70,7 @@ class IdCheckTest {
                 .isEmpty();
     }
 
-    /** 8 nodes of which one changes its address: twice an eighth, less what falls to the renamed node again. */
+    /** Renaming one of 8 nodes moves about 2/8 of the keys, minus those that it owns under both IDs. */
     @Test
     void findingValueIsShareMovedByRename() {
         String[] ids = new String[8];
@@ -102,8 +102,8 @@ class IdCheckTest {
         CheckFinding finding = Inputs.of(RendezvousRule.NATIVE, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4")
                 .findings(CHECK)
                 .get(0);
-        // One of five draws is the old id's, one the new id's: the best of all in 2 of 5 keys, and both the best in 1
-        // of 10.
+        // Of the five IDs, the old or the new one ranks first for 2/5 of the keys. For 1/10, they rank first and
+        // second, so the key stays on the renamed node: 0.4 - 0.1 = 0.3.
         assertThat(finding.value()).isCloseTo(0.3, within(1e-12));
         assertThat(finding.description()).endsWith("(expected)");
     }

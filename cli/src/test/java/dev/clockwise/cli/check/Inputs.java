@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Inputs for tests: those of {@code clockwise check} without options, and what a test changes. */
+/** Builds a {@link CheckInput} for tests, starting from the defaults of {@code clockwise check}. */
 final class Inputs {
 
     private Placement placement;
@@ -37,7 +37,7 @@ final class Inputs {
                 Placement.of(Topology.of(rule, Stream.of(ids).map(Inputs::node).toList())));
     }
 
-    /** A node as {@code id=weight@zone}, weight and zone as wished. */
+    /** Parses {@code id=weight@zone}, where the weight and the zone are optional. */
     static Node node(String text) {
         String[] zone = text.split("@", 2);
         String[] weight = zone[0].split("=", 2);
@@ -46,7 +46,7 @@ final class Inputs {
         return zone.length == 2 ? node.withZone(zone[1]) : node;
     }
 
-    /** The prefix followed by 1, by 2 and so on up to the count. */
+    /** Returns the IDs {@code prefix + 1} to {@code prefix + count}. */
     static String[] ids(String prefix, int count) {
         return IntStream.rangeClosed(1, count).mapToObj(i -> prefix + i).toArray(String[]::new);
     }
@@ -76,7 +76,7 @@ final class Inputs {
         return this;
     }
 
-    /** Accesses: each text once for each of its accesses. */
+    /** Sets the access log, which has one key per access. */
     Inputs accesses(Iterable<String> accesses) {
         AccessLogAnalyzer survey = new AccessLogAnalyzer(placement);
         for (String access : accesses) {
@@ -109,12 +109,10 @@ final class Inputs {
                 .withLoad(load);
     }
 
-    /** What a check finds. */
     List<CheckFinding> findings(Check check) {
         return check.findings(input());
     }
 
-    /** The names of what a check finds. */
     List<FindingName> names(Check check) {
         return findings(check).stream().map(CheckFinding::name).toList();
     }

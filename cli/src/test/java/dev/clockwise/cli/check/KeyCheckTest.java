@@ -73,9 +73,9 @@ class KeyCheckTest {
         assertThat(two.findings(CHECK).get(0).remedy()).contains(", read it from all replicas, or split it");
     }
 
-    /** Three tags, one on each master: no node is uneven, and yet none of them can be divided. */
+    /** Each primary owns one of three tags. The load is balanced, but no tag can be split across nodes. */
     @Test
-    void theKeysOfAHashTagCountLikeAKey() {
+    void hotHashTagIsReportedAsHotKey() {
         List<String> accesses = new ArrayList<>();
         for (int i = 0; i < 30_000; i++) {
             accesses.add("{t" + i % 3 + "}:" + i);
@@ -103,7 +103,7 @@ class KeyCheckTest {
                 .withPoints(IntStream.range(from, to).mapToObj(Position::of).toList());
     }
 
-    /** Where a single key has all accesses of its tag, or has none, it is a key. */
+    /** The finding blames a key rather than a tag if the key is untagged or gets all accesses to its tag. */
     @Test
     void singleHotKeyIsDetectedWithHashTags() {
         RingRule tagged = RingRule.NATIVE.withTag(HashTag.BRACES);
@@ -116,7 +116,7 @@ class KeyCheckTest {
         }
     }
 
-    /** A file with one key: it is all its node should take six times over, and the figures say so. */
+    /** With six nodes, the only key carries six times its node's target load. */
     @Test
     void singleKeyIsReportedAsCauseOfSkew() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "c", "d", "e", "f").accesses(List.of("only"));
@@ -155,7 +155,7 @@ class KeyCheckTest {
         assertThat(findings.get(0).remedy()).startsWith("the log has too few distinct keys");
     }
 
-    /** Where the shares are uneven, they are what is to be fixed first. */
+    /** Uneven shares should be fixed before the keys are considered. */
     @Test
     void skewOfTheRingIsNotBlamedOnKeys() {
         Inputs inputs = Inputs.of(RingRule.ofPoints(2), "a", "b", "c", "d").accesses(keys(20_000));

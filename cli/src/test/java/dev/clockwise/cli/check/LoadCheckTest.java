@@ -24,7 +24,7 @@ class LoadCheckTest {
 
     private static final LoadCheck CHECK = new LoadCheck();
 
-    private static List<String> proposed(Inputs inputs) {
+    private static List<String> proposedWeights(Inputs inputs) {
         return report(inputs.input()).nodes().stream()
                 .map(each -> each.node().id() + "=" + each.weight().toPlainString())
                 .toList();
@@ -44,17 +44,17 @@ class LoadCheckTest {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=2", "b", "c").load("a=20", "b=20", "c=10");
         CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.UNEVEN_LOAD);
-        // b takes 40 % where a quarter is asked for
+        // b has 40 % of the load, and its target is 25 %
         assertThat(finding.value()).isCloseTo(1.6, within(1e-12));
         assertThat(finding.description()).startsWith("max/mean 1.600 (measured): node \"b\" takes 40.0 % of the load");
         assertThat(inputs.load("a=20", "b=11", "c=10").names(CHECK)).isEmpty();
     }
 
-    /** Weight times target over measured: b 1 × 25/40, c 1 × 25/20, a 2 × 50/40. */
+    /** The new weight is weight × target load / measured load: 1 × 25/40 for b, 1 × 25/20 for c, 2 × 50/40 for a. */
     @Test
     void proposedWeightsFollowTheLoad() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=2", "b", "c", "z=0").load("a=20", "b=20", "c=10");
-        assertThat(proposed(inputs)).containsExactly("a=2.5", "b=0.625", "c=1.25");
+        assertThat(proposedWeights(inputs)).containsExactly("a=2.5", "b=0.625", "c=1.25");
         LoadReport proposal = report(inputs.input());
         Placement before = inputs.input().placement();
         Placement after = before.with(Node.of("a").withWeight("2.5"))
@@ -64,13 +64,15 @@ class LoadCheckTest {
         assertThat(moved.moved()).isEqualTo(Movement.between(before, after).moved());
     }
 
-    /** Known sizes are what load is compared with, so that a second step does not undo the first. */
+    /**
+     * The target load follows the sizes rather than the weights, so that a second adjustment does not undo the first.
+     */
     @Test
     void sizesAreTheTargetWhereTheyAreKnown() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=0.5", "b=1.5").sizes("a=1", "b=1");
-        assertThat(proposed(inputs.load("a=10", "b=10"))).containsExactly("a=0.5", "b=1.5");
+        assertThat(proposedWeights(inputs.load("a=10", "b=10"))).containsExactly("a=0.5", "b=1.5");
         assertThat(inputs.names(CHECK)).isEmpty();
-        assertThat(proposed(inputs.load("a=15", "b=10"))).containsExactly("a=0.417", "b=1.88");
+        assertThat(proposedWeights(inputs.load("a=15", "b=10"))).containsExactly("a=0.417", "b=1.88");
     }
 
     @Test
@@ -81,7 +83,7 @@ class LoadCheckTest {
     }
 
     @Test
-    void aTinyLoadNeitherDrainsNorPassesTheLimits() {
+    void tinyLoadKeepsWeightsPositiveAndWithinLimits() {
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, "a=0.000000001", "b").load("a=1000000", "b=0.000001");
         for (LoadReport.NodeLoad each : report(inputs.input()).nodes()) {
             assertThat(each.weight()).isPositive().isLessThanOrEqualTo(Node.MAX_WEIGHT);
@@ -100,7 +102,7 @@ class LoadCheckTest {
         assertThat(report(input).proposal()).isNull();
     }
 
-    /** Where a planner turns weights into points, what it would move is reported. */
+    /** If a planner converts weights to points, the reported movement is that of its plan. */
     @Test
     void plannedPlacementsMoveWhatTheirPlannerMoves() {
         Planner planner = Planner.of(RingRule.TOKENS).orElseThrow();
@@ -128,14 +130,14 @@ class LoadCheckTest {
 
     @Test
     void aWeightChangesFourfoldAtMostInOneStep() {
-        assertThat(proposed(Inputs.of(RingRule.NATIVE, "a", "b", "c").load("a=1", "b=1000000", "c=1")))
+        assertThat(proposedWeights(Inputs.of(RingRule.NATIVE, "a", "b", "c").load("a=1", "b=1000000", "c=1")))
                 .containsExactly("a=4", "b=0.333", "c=4");
     }
 
     @Test
     void weightsThatCannotBePlacedAreNotProposed() {
         Inputs inputs = Inputs.of(RingRule.NATIVE.withMaxPoints(400), "a", "b").load("a=1", "b=9");
-        assertThat(proposed(inputs)).containsExactly("a=1", "b=1");
+        assertThat(proposedWeights(inputs)).containsExactly("a=1", "b=1");
         assertThat(remedy(inputs)).endsWith("this placement does not support the required weights");
     }
 
@@ -143,12 +145,12 @@ class LoadCheckTest {
         return Objects.requireNonNull(input.load());
     }
 
-    /** The limit holds for what is proposed, after rounding. */
+    /** A weight may change by at most a factor of 4, even after rounding. */
     @Test
-    void noWeightPassesTheLimitWhateverTheLoad() {
-        assertThat(proposed(Inputs.of(RingRule.NATIVE, "a", "b").load("a=0.000001", "b=1000000")))
+    void weightChangeNeverExceedsTheLimit() {
+        assertThat(proposedWeights(Inputs.of(RingRule.NATIVE, "a", "b").load("a=0.000001", "b=1000000")))
                 .containsExactly("a=4", "b=0.5");
-        assertThat(proposed(
+        assertThat(proposedWeights(
                         Inputs.of(RendezvousRule.NATIVE, "a", "b=1000000000").load("a=1", "b=1")))
                 .containsExactly("a=0.25", "b=1000000000");
         SplittableRandom random = new SplittableRandom(5);
@@ -194,7 +196,7 @@ class LoadCheckTest {
         assertThat(report(inputs.input()).proposal()).isNull();
     }
 
-    /** Within noise no weights are proposed, so that none are to be set. */
+    /** No weights are proposed for an imbalance within noise, so the remedy must not refer to them. */
     @Test
     void imbalanceWithinNoiseSuggestsRaisingLimit() {
         Inputs inputs =

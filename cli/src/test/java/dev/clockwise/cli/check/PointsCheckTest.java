@@ -21,7 +21,7 @@ class PointsCheckTest {
 
     private static final PointsCheck CHECK = new PointsCheck();
 
-    /** The rule of ketama: of these two nodes one point is shared. */
+    /** The ketama rule, under which 10.0.0.225:11211 and 10.0.3.105:11211 have one colliding point. */
     private static final RingRule KETAMA = RingRule.of(
                     PositionHash.of(HashFunction.MD5, DigestCut.first(4).littleEndian(), Space.bits(32)))
             .withPointsPerLabel(4)
@@ -39,7 +39,7 @@ class PointsCheckTest {
                 .isEmpty();
     }
 
-    /** A wider hash ends collisions by chance, and not those of labels that two nodes share: a1 is a's and a1's. */
+    /** A wider hash fixes random collisions, but not equal labels: "a" + "10" is the same as "a1" + "0". */
     @Test
     void theRemedyIsAWiderHashOrOtherLabels() {
         assertThat(Inputs.of(KETAMA, "10.0.0.225:11211", "10.0.3.105:11211")
@@ -47,13 +47,13 @@ class PointsCheckTest {
                         .get(0)
                         .remedy())
                 .startsWith("use hash: xxh3_64 with space: 2^64, or fewer points; a few collisions are harmless");
-        RingRule alike = RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64))
+        RingRule ambiguousLabels = RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64))
                 .withLabel("{id}{i}");
-        assertThat(Inputs.of(alike, "a", "a1").findings(CHECK).get(0).remedy())
+        assertThat(Inputs.of(ambiguousLabels, "a", "a1").findings(CHECK).get(0).remedy())
                 .startsWith("use labels that no two nodes share, such as {id}-{i}");
-        RingRule apart = RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64))
+        RingRule distinctLabels = RingRule.of(PositionHash.of(HashFunction.XXH3_64, Space.BITS_64))
                 .withLabel("{id}-{i}");
-        assertThat(Inputs.of(apart, "a", "a1").names(CHECK)).isEmpty();
+        assertThat(Inputs.of(distinctLabels, "a", "a1").names(CHECK)).isEmpty();
     }
 
     @Test

@@ -62,7 +62,7 @@ class RedundancyCheckTest {
         assertThat(nodes.limit()).isEqualTo("at least 3 active nodes");
     }
 
-    /** The figure is what the lists themselves hold: the most copies of a key that lie in one zone. */
+    /** The reported value must equal the maximum number of copies in one zone in the actual preference lists. */
     @ParameterizedTest
     @CsvSource(textBlock = """
             5, a@z0 b@z1 c@z0 d@z1 e@z0 f@z1, 5, 3

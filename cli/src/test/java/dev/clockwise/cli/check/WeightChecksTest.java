@@ -74,7 +74,7 @@ class WeightChecksTest {
         assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0").names(VANISHING)).isEmpty();
     }
 
-    /** Weights report a part of all points, or nothing, so that they may all be small. */
+    /** SHARE uses only the ratios of the weights, and FIXED ignores them, so a small value alone is not a problem. */
     @Test
     void reportsSmallWeightOnRingWithSharedPointCount() {
         RingRule shared = RingRule.NATIVE.withCount(WeightCount.SHARE);
@@ -84,7 +84,7 @@ class WeightChecksTest {
         assertThat(Inputs.of(fixed, "a", "b=0.001").names(VANISHING)).isEmpty();
     }
 
-    /** Of 600 points in 100 positions node3's are all lost: its weight is the same as the others', and not at fault. */
+    /** With 600 points in 100 positions, node3 loses all its points to collisions, although the weights are equal. */
     @Test
     void collidingPointsAreNotBlamedOnWeight() {
         RingRule narrow = RingRule.of(PositionHash.of(HashFunction.MD5, Space.modulus(100)))

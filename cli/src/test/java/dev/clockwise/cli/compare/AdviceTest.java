@@ -29,7 +29,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Advice follows the figures of its own comparison: a threshold on either side of a figure turns it. */
+/** Tests the advice of {@code compare} by setting thresholds just above and below the computed values. */
 @Tag("cpu-bound")
 class AdviceTest {
 

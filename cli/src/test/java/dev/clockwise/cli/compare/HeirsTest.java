@@ -25,7 +25,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What one pass over the cells reports each loss is what rebuilding without the node reports. */
+/** Checks the single-pass computation of each node's removal against a placement that is rebuilt without the node. */
 class HeirsTest {
 
     private static final Space HUNDRED = Space.modulus(100);

@@ -15,7 +15,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The shortcuts for many nodes give the same figures as the long ways, and the work has a bound. */
+/** Checks that the optimizations for large topologies match the full computation, and that the work is bounded. */
 class ManyNodesTest {
 
     private static List<Node> nodes(int count, IntUnaryOperator weight) {

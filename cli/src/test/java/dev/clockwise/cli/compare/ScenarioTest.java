@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ScenarioTest {
 
-    private static Topology weighing(String weights) {
+    private static Topology topologyWithWeights(String weights) {
         List<String> each = List.of(weights.split(" ", -1));
         Node[] nodes = new Node[each.size()];
         for (int i = 0; i < nodes.length; i++) {
@@ -38,12 +38,12 @@ class ScenarioTest {
         "0.000000001, 0.000000001",
         "0.000000001 0.000000002 0.000000001, 0.000000001",
     })
-    void theJoinerHasTheMeanWeightOrTheNearestThereIs(String weights, String mean) {
-        assertThat(Scenario.of(weighing(weights)).addedNode().weight()).isEqualByComparingTo(mean);
+    void addedNodeHasWeightClosestToTheMean(String weights, String mean) {
+        assertThat(Scenario.of(topologyWithWeights(weights)).addedNode().weight()).isEqualByComparingTo(mean);
     }
 
     @Test
-    void theJoinerGoesToTheZoneOfTheFewestActiveNodes() {
+    void addedNodeJoinsZoneWithFewestActiveNodes() {
         Node[] nodes = Stream.of("a1@a", "a2@a", "b1@b", "b2@b", "c1@c", "free@")
                 .map(text -> text.split("@", -1))
                 .map(parts -> Node.of(parts[0]).withZone(parts[1].isEmpty() ? null : parts[1]))
@@ -55,23 +55,23 @@ class ScenarioTest {
         assertThat(Scenario.of(drained).addedNode().zone()).isEqualTo("b");
         Node named = Node.of("new").withWeight(3);
         assertThat(Scenario.of(topology, named, Optional.of("a1")).addedNode()).isEqualTo(named.withZone("c"));
-        assertThat(Scenario.of(weighing("1 1")).addedNode().zone()).isNull();
+        assertThat(Scenario.of(topologyWithWeights("1 1")).addedNode().zone()).isNull();
     }
 
     @Test
-    void theJoinersIdIsFree() {
+    void addedNodeGetsUnusedId() {
         Topology topology = Topology.of(Node.of("new-node"), Node.of("new-node-2"));
         assertThat(Scenario.of(topology).addedNode().id()).isEqualTo("new-node-3");
-        assertThat(Scenario.of(weighing("1")).addedNode().id()).isEqualTo("new-node");
+        assertThat(Scenario.of(topologyWithWeights("1")).addedNode().id()).isEqualTo("new-node");
     }
 
     @Test
     void worksAtMaximumEpoch() {
-        Topology last = weighing("1 0").withEpoch(Long.MAX_VALUE);
+        Topology last = topologyWithWeights("1 0").withEpoch(Long.MAX_VALUE);
         Scenario scenario = Scenario.of(last);
         assertThat(scenario.topology().plus(scenario.addedNode()).nodes()).hasSize(3);
         assertThat(scenario.activeNodeCount()).isEqualTo(1);
         assertThat(scenario.hasEqualWeights()).isTrue();
-        assertThat(Scenario.of(weighing("1 2")).hasEqualWeights()).isFalse();
+        assertThat(Scenario.of(topologyWithWeights("1 2")).hasEqualWeights()).isFalse();
     }
 }

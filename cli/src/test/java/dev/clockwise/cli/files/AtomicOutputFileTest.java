@@ -48,7 +48,6 @@ class AtomicOutputFileTest {
                 .isEqualTo("rw-rw-r--");
     }
 
-    /** A file that has passwords has a mode that hides them. */
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void onlyItsOwnerMayReadANewSecretFile() throws IOException {

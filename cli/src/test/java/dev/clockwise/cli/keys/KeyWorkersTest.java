@@ -23,10 +23,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyWorkersTest {
 
-    private static final int MOST = 64;
+    private static final int MAX_KEY_BYTES = 64;
 
-    /** Keeps the keys that it is given, with the numbers of their blocks. */
-    private static final class Kept implements KeyReader.Sink {
+    /** Records each key with its block number. */
+    private static final class RecordingSink implements KeyReader.Sink {
         private record Key(long block, String text) {}
 
         private final List<Key> keys = new ArrayList<>();
@@ -45,13 +45,13 @@ class KeyWorkersTest {
         }
     }
 
-    /** Gives bytes in reads of random lengths. */
-    private static final class Trickle extends InputStream {
+    /** Returns a random number of bytes from each read. */
+    private static final class ShortReadStream extends InputStream {
         private final byte[] bytes;
         private final SplittableRandom random;
         private int at;
 
-        Trickle(byte[] bytes, SplittableRandom random) {
+        ShortReadStream(byte[] bytes, SplittableRandom random) {
             this.bytes = bytes;
             this.random = random;
         }
@@ -74,17 +74,17 @@ class KeyWorkersTest {
     }
 
     private static KeyWorkers workers(InputStream in, int blockSize) {
-        return new KeyWorkers(new BlockReader(in), blockSize, MOST + 1);
+        return new KeyWorkers(new BlockReader(in), blockSize, MAX_KEY_BYTES + 1);
     }
 
-    private static List<Kept> sinks(int count) {
-        return IntStream.range(0, count).mapToObj(i -> new Kept()).toList();
+    private static List<RecordingSink> sinks(int count) {
+        return IntStream.range(0, count).mapToObj(i -> new RecordingSink()).toList();
     }
 
     private static List<String> linesOf(String text) {
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         if (lines.get(lines.size() - 1).isEmpty()) {
-            lines.remove(lines.size() - 1); // nothing is behind the last newline
+            lines.remove(lines.size() - 1); // nothing follows the last newline
         }
         return lines;
     }
@@ -92,7 +92,7 @@ class KeyWorkersTest {
     private static String randomText(SplittableRandom random) {
         StringBuilder text = new StringBuilder();
         for (int lines = random.nextInt(60); lines > 0; lines--) {
-            int length = random.nextInt(4) == 0 ? 0 : random.nextInt(random.nextBoolean() ? 8 : MOST + 1);
+            int length = random.nextInt(4) == 0 ? 0 : random.nextInt(random.nextBoolean() ? 8 : MAX_KEY_BYTES + 1);
             for (int i = 0; i < length; i++) {
                 text.append((char) (11 + random.nextInt(245)));
             }
@@ -112,17 +112,17 @@ class KeyWorkersTest {
     void deliversEveryLineOnceForAnyBlockSize() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 3000; round++) {
-            String text = randomText(random).replaceAll("[^\n]{" + MOST + "}\r\n", "\n");
+            String text = randomText(random).replaceAll("[^\n]{" + MAX_KEY_BYTES + "}\r\n", "\n");
             byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
             InputStream in =
-                    random.nextBoolean() ? new ByteArrayInputStream(bytes) : new Trickle(bytes, random.split());
-            List<Kept> sinks = sinks(1 + round % 4);
+                    random.nextBoolean() ? new ByteArrayInputStream(bytes) : new ShortReadStream(bytes, random.split());
+            List<RecordingSink> sinks = sinks(1 + round % 4);
             KeyWorkers workers = workers(in, 1 + random.nextInt(100));
             workers.run(sinks);
             List<String> keys = sinks.stream()
                     .flatMap(sink -> sink.keys.stream())
                     .sorted((one, other) -> Long.compare(one.block, other.block))
-                    .map(Kept.Key::text)
+                    .map(RecordingSink.Key::text)
                     .toList();
             assertThat(keys).isEqualTo(linesOf(text));
             assertThat(workers.lines()).isEqualTo(keys.size());
@@ -132,10 +132,10 @@ class KeyWorkersTest {
     @Test
     void aBlockMayHoldMoreLinesThanABatch() throws IOException {
         String text = "\n".repeat(3 * KeyBatch.MAX_KEYS) + "k\n".repeat(KeyBatch.MAX_KEYS) + "last";
-        List<Kept> sinks = sinks(1);
+        List<RecordingSink> sinks = sinks(1);
         workers(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 1 << 16)
                 .run(sinks);
-        assertThat(sinks.get(0).keys).extracting(Kept.Key::text).isEqualTo(linesOf(text));
+        assertThat(sinks.get(0).keys).extracting(RecordingSink.Key::text).isEqualTo(linesOf(text));
     }
 
     @ParameterizedTest
@@ -143,7 +143,7 @@ class KeyWorkersTest {
     void overlongLineFailsAfterAllEarlierLines(int threads) {
         for (int before = 0; before < 50; before += 7) {
             for (String end : List.of("", "\n", "\nmore\n")) {
-                String longest = "l".repeat(MOST);
+                String longest = "l".repeat(MAX_KEY_BYTES);
                 String text = (longest + "\nx\n").repeat(before) + longest + "l" + end;
                 KeyWorkers workers =
                         workers(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 10 + before);

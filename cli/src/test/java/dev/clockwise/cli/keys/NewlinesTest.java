@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class NewlinesTest {
 
-    /** Bytes that a wrong carry or sign would take for newlines, and newlines. */
-    private static final byte[] LIKELY = {'\n', '\n', 0, 9, 11, 13, (byte) 0x8a, (byte) 0x80, (byte) 0xff, 'k'};
+    /** Newlines, and bytes that a carry or sign-extension bug would mistake for newlines. */
+    private static final byte[] EDGE_CASE_BYTES = {'\n', '\n', 0, 9, 11, 13, (byte) 0x8a, (byte) 0x80, (byte) 0xff, 'k'};
 
     @Test
     void findsEveryNewlineOfAnyRange() {
@@ -17,7 +17,7 @@ class NewlinesTest {
         for (int round = 0; round < 20_000; round++) {
             byte[] bytes = new byte[random.nextInt(40)];
             for (int i = 0; i < bytes.length; i++) {
-                bytes[i] = LIKELY[random.nextInt(LIKELY.length)];
+                bytes[i] = EDGE_CASE_BYTES[random.nextInt(EDGE_CASE_BYTES.length)];
             }
             int from = random.nextInt(bytes.length + 1);
             int to = from + random.nextInt(bytes.length - from + 1);

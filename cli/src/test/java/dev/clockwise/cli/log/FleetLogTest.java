@@ -11,11 +11,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
 
-/** Topologies that are served, but are seldom meant. */
+/** Tests the warnings about topologies that are valid but probably mistaken. */
 class FleetLogTest {
 
     @Test
-    void anAddressIsTheSameWithOrWithoutTheUsualPort() {
+    void addressesWithAndWithoutDefaultPortAreDuplicates() {
         assertThat(logOf(
                         Node.of("a").withAddress("redis://:secret@Host"),
                         Node.of("b").withAddress("host:6379")))

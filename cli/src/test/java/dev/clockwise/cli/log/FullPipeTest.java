@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log goes to a pipe of the system that nobody reads. */
+/** Tests logging to an OS pipe that is full because nothing reads from it. */
 @Timeout(20)
 class FullPipeTest {
 

@@ -16,8 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 @SuppressWarnings("try") // the logs are only opened and closed
 class LogsTest {
 
-    private static final Logger OURS = LoggerFactory.getLogger("dev.clockwise.test");
-    private static final Logger THEIRS = LoggerFactory.getLogger("org.example.library");
+    private static final Logger CLOCKWISE_LOGGER = LoggerFactory.getLogger("dev.clockwise.test");
+    private static final Logger LIBRARY_LOGGER = LoggerFactory.getLogger("org.example.library");
     private static final String TIME = "[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z";
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -35,11 +35,11 @@ class LogsTest {
     void textFormatWritesOneLinePerEvent() {
         try (Logs logs = logs(LogFormat.TEXT)) {
 
-            OURS.info("{} is back", "node \"a\"");
-            OURS.debug("not told");
-            THEIRS.info("nor this");
-            THEIRS.warn("a warning\nof\u001b[31m two lines");
-            OURS.error("a fault", new IllegalStateException("first", new IllegalArgumentException("cause")));
+            CLOCKWISE_LOGGER.info("{} is back", "node \"a\"");
+            CLOCKWISE_LOGGER.debug("not told");
+            LIBRARY_LOGGER.info("nor this");
+            LIBRARY_LOGGER.warn("a warning\nof\u001b[31m two lines");
+            CLOCKWISE_LOGGER.error("a fault", new IllegalStateException("first", new IllegalArgumentException("cause")));
         }
         assertThat(lines()).hasSize(3);
         assertThat(lines().get(0)).matches(TIME + " INFO node \"a\" is back");
@@ -52,8 +52,8 @@ class LogsTest {
     void jsonFormatWritesOneObjectPerEvent() {
         try (Logs logs = logs(LogFormat.JSON)) {
 
-            OURS.warn("{} is lost: {}", "node \"a\"", "a\nreason");
-            OURS.error("a fault", new IllegalStateException("first", new IllegalArgumentException("the cause")));
+            CLOCKWISE_LOGGER.warn("{} is lost: {}", "node \"a\"", "a\nreason");
+            CLOCKWISE_LOGGER.error("a fault", new IllegalStateException("first", new IllegalArgumentException("the cause")));
         }
         JsonMapper mapper = JsonMapper.builder().build();
         JsonNode lost = mapper.readTree(lines().get(0));
@@ -72,28 +72,28 @@ class LogsTest {
         try (Logs logs = logs(LogFormat.TEXT)) {
 
             for (int i = 0; i < 25; i++) {
-                OURS.warn("node {} is lost", i);
+                CLOCKWISE_LOGGER.warn("node {} is lost", i);
             }
-            OURS.warn("something else");
+            CLOCKWISE_LOGGER.warn("something else");
             logs.flush();
             assertThat(lines()).hasSize(11);
             assertThat(lines().get(10)).endsWith("something else");
 
             clock.addAndGet(LogRateLimiter.WINDOW.toNanos() - 1);
-            OURS.warn("node {} is lost", 25);
+            CLOCKWISE_LOGGER.warn("node {} is lost", 25);
             logs.flush();
             assertThat(lines()).hasSize(11);
 
             clock.addAndGet(1);
-            OURS.warn("another");
+            CLOCKWISE_LOGGER.warn("another");
             logs.flush();
             assertThat(lines()).hasSize(13);
             assertThat(lines().get(11)).endsWith("Z WARN suppressed 16 similar messages in 10 s: node 25 is lost");
-            OURS.warn("node {} is lost", 26);
+            CLOCKWISE_LOGGER.warn("node {} is lost", 26);
             logs.flush();
             assertThat(lines().get(13)).endsWith("node 26 is lost");
             for (int i = 0; i < 12; i++) {
-                OURS.warn("node {} is lost", i);
+                CLOCKWISE_LOGGER.warn("node {} is lost", i);
             }
         }
         assertThat(lines()).hasSize(24);
@@ -103,7 +103,7 @@ class LogsTest {
     @Test
     void nothingIsLoggedAfterClose() {
         logs(LogFormat.TEXT).close();
-        OURS.error("too late");
+        CLOCKWISE_LOGGER.error("too late");
         assertThat(lines()).isEmpty();
     }
 }

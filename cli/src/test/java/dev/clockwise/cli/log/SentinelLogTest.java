@@ -17,11 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A router that may miss the start of a failover says so. */
+/** Tests that a router logs a warning if it could miss the start of a Sentinel failover. */
 class SentinelLogTest {
 
     @Test
-    void aSentinelThatIsDownOrNotNamedIsWarnedOf() throws Exception {
+    void warnsIfASentinelIsDownOrNotConfigured() throws Exception {
         List<Integer> ports = FreePorts.take(3);
         int alive = ports.get(0);
         int dead = ports.get(1);

@@ -13,7 +13,7 @@ import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the log reports files of TLS that are looked at again and again: each thing once. */
+/** Tests that repeated polling of the TLS files logs each event only once. */
 class TlsFilesLogTest {
 
     private static final Path FILES = Path.of("..", "redis", "server", "src", "test", "resources", "tls");

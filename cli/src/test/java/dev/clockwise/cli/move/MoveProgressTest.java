@@ -20,24 +20,24 @@ import org.junit.jupiter.api.Test;
 
 class MoveProgressTest {
 
-    /** Six seconds of a copy. Standard error is blocked until the move has ended. */
-    private static String told(boolean screen, BigKey... met) {
+    /** Simulates six seconds of copying while standard error is blocked, and returns the eventual output. */
+    private static String progressOutput(boolean isTerminal, BigKey... bigKeysFound) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         AtomicLong clock = new AtomicLong();
         Terminal terminal = new Terminal(
                 new StandardInput(InputStream.nullInputStream()),
                 new Output(OutputStream.nullOutputStream()),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
-                screen,
-                screen,
-                screen,
+                isTerminal,
+                isTerminal,
+                isTerminal,
                 80,
                 clock::get,
                 (nanos, task) -> () -> {});
         try (MoveProgress progress = new MoveProgress(terminal, List.of(big("named")))) {
             synchronized (err) {
                 progress.onStep(Step.COPY);
-                List.of(met).forEach(progress::onBigKey);
+                List.of(bigKeysFound).forEach(progress::onBigKey);
                 for (long second = 1; second <= 6; second++) {
                     clock.set(second * 1_000_000_000);
                     progress.onCopyProgress(new CopyProgress(
@@ -64,14 +64,14 @@ class MoveProgressTest {
 
     @Test
     void bigKeyMissedByPreflightIsReportedOnce() {
-        assertThat(told(false, big("named"), big("missed"), big("missed")))
+        assertThat(progressOutput(false, big("named"), big("missed"), big("missed")))
                 .containsOnlyOnce("big key")
                 .contains("big key missed", "about 3.0 s");
     }
 
     @Test
     void aPipeGetsFewWholeLines() {
-        assertThat(told(false).lines())
+        assertThat(progressOutput(false).lines())
                 .containsExactly(
                         "copying keys while the old owners keep serving",
                         "  5,000,000 of 10,000,000 keys, 5 GiB, 10 min to 25 min left",
@@ -80,7 +80,7 @@ class MoveProgressTest {
 
     @Test
     void aTerminalRewritesOneLineThatFits() {
-        assertThat(told(true))
+        assertThat(progressOutput(true))
                 .contains(
                         "\r\u001b[K  ██████···· 6,000,000 of 10,000,000 keys, 6 GiB, 10 min to 25 min left\r\u001b[Kswitching");
     }

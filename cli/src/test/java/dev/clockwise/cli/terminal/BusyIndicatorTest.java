@@ -15,49 +15,49 @@ import org.junit.jupiter.api.Test;
 class BusyIndicatorTest {
 
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final List<Runnable> waiting = new ArrayList<>();
+    private final List<Runnable> scheduledTasks = new ArrayList<>();
 
-    private Terminal terminal(boolean person) {
+    private Terminal terminal(boolean isTerminal) {
         return new Terminal(
                 new StandardInput(InputStream.nullInputStream()),
                 new Output(OutputStream.nullOutputStream()),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 false,
                 false,
-                person,
+                isTerminal,
                 100,
                 () -> 0,
                 (nanoseconds, task) -> {
                     assertThat(nanoseconds).isEqualTo(1_000_000_000L);
-                    waiting.add(task);
+                    scheduledTasks.add(task);
                     return () -> {};
                 });
     }
 
-    private String said() {
+    private String stderrText() {
         return err.toString(StandardCharsets.UTF_8);
     }
 
     @Test
     void labelAppearsAfterASecondAndIsErased() {
         int result = BusyIndicator.run(terminal(true), "building", () -> {
-            assertThat(said()).isEmpty();
-            waiting.forEach(Runnable::run);
-            assertThat(said()).isEqualTo("building…");
+            assertThat(stderrText()).isEmpty();
+            scheduledTasks.forEach(Runnable::run);
+            assertThat(stderrText()).isEqualTo("building…");
             return 7;
         });
         assertThat(result).isEqualTo(7);
-        assertThat(said()).isEqualTo("building…\r\u001b[K");
+        assertThat(stderrText()).isEqualTo("building…\r\u001b[K");
     }
 
     @Test
     void printsNothingWithoutATerminal() {
         int result = BusyIndicator.run(terminal(false), "building", () -> {
-            waiting.forEach(Runnable::run);
+            scheduledTasks.forEach(Runnable::run);
             return 7;
         });
         assertThat(result).isEqualTo(7);
-        assertThat(said()).isEmpty();
+        assertThat(stderrText()).isEmpty();
     }
 
     @Test
@@ -66,7 +66,7 @@ class BusyIndicatorTest {
                     throw new CliException("no");
                 }))
                 .hasMessage("no");
-        waiting.forEach(Runnable::run);
-        assertThat(said()).isEmpty();
+        scheduledTasks.forEach(Runnable::run);
+        assertThat(stderrText()).isEmpty();
     }
 }

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 
 class ByteProgressTest {
 
-    private static final long SECOND = 1_000_000_000L;
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    private long now = 1;
+    private long nowNanos = 1;
 
-    /** What is said of six blocks of 10 MB, read {@code seconds} apart, of 60 MB in all. */
-    private String said(boolean person, double seconds) {
+    /** Simulates reading 60 MB in six equal blocks, and returns what was written to standard error. */
+    private String progressOutput(boolean stderrIsTerminal, double secondsPerBlock) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream error = new PrintStream(err, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
@@ -25,13 +25,13 @@ class ByteProgressTest {
                 error,
                 false,
                 false,
-                person,
+                stderrIsTerminal,
                 100,
-                () -> now,
+                () -> nowNanos,
                 (nanoseconds, task) -> () -> {});
         try (ByteProgress progress = new ByteProgress(terminal, "reading keys", 60_000_000)) {
             for (int i = 0; i < 6; i++) {
-                now += (long) (seconds * SECOND);
+                nowNanos += (long) (secondsPerBlock * NANOS_PER_SECOND);
                 progress.advance(10_000_000);
             }
         }
@@ -40,13 +40,13 @@ class ByteProgressTest {
 
     @Test
     void printsNothingInTheFirstSecond() {
-        assertThat(said(true, 0.15)).isEmpty();
-        assertThat(said(false, 0.15)).isEmpty();
+        assertThat(progressOutput(true, 0.15)).isEmpty();
+        assertThat(progressOutput(false, 0.15)).isEmpty();
     }
 
     @Test
     void terminalLineIsUpdatedAndErased() {
-        assertThat(said(true, 0.5))
+        assertThat(progressOutput(true, 0.5))
                 .isEqualTo("\rreading keys: 33 % of 60 MB\u001b[K\rreading keys: 50 % of 60 MB\u001b[K"
                         + "\rreading keys: 66 % of 60 MB\u001b[K\rreading keys: 83 % of 60 MB\u001b[K"
                         + "\rreading keys: 100 % of 60 MB\u001b[K\r\u001b[K");
@@ -54,6 +54,6 @@ class ByteProgressTest {
 
     @Test
     void printsNothingWithoutATerminal() {
-        assertThat(said(false, 4)).isEmpty();
+        assertThat(progressOutput(false, 4)).isEmpty();
     }
 }

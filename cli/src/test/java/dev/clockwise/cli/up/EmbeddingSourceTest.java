@@ -31,12 +31,12 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     @TempDir
     private Path folder = Path.of("");
 
-    private final BlockingQueue<Topology> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Topology> receivedTopologies = new LinkedBlockingQueue<>();
     private final BlockingQueue<RuntimeException> problems = new LinkedBlockingQueue<>();
 
     @Override
     public void onRevision(Revision revision) {
-        told.add(revision.topology());
+        receivedTopologies.add(revision.topology());
     }
 
     @Override
@@ -44,7 +44,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         problems.add(problem);
     }
 
-    /** The embedded nodes n1, n2 and so on. */
+    /** Writes a topology with the embedded nodes n1, n2 and so on. */
     private Path write(int epoch, int nodes) throws IOException {
         return Files.writeString(
                 folder.resolve("t.yaml"),
@@ -54,14 +54,14 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     private static String ask(Topology topology, String id, String command) throws IOException {
-        try (TestClient talk = new TestClient(
+        try (TestClient client = new TestClient(
                 URI.create(String.valueOf(topology.node(id).orElseThrow().address()))
                         .getPort())) {
-            return talk.call(command).strip();
+            return client.call(command).strip();
         }
     }
 
-    /** A router that takes its file for a store would lower the fence of a mover. */
+    /** A router that treated its file as a remote store would lower a fence that a mover has set. */
     @Test
     void sourceIsNotRemote() throws Exception {
         try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
@@ -134,7 +134,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         }
     }
 
-    /** That node's server may have keys, which the new ones lack. */
+    /** The external server may have keys that the newly started embedded servers lack. */
     @Test
     void externalNodePreventsReplicationReset() throws Exception {
         Path file = write(1, 2);
@@ -169,20 +169,20 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     void aNodeKeepsItsServerUntilItLeavesOrTheServerDies() throws Exception {
         try (EmbeddingSource source = EmbeddingSource.open(write(1, 3))) {
             var unused = source.watch(this);
-            Topology first = told.take();
+            Topology first = receivedTopologies.take();
             assertThat(ask(first, "n1", "INCR k")).isEqualTo(":1");
             assertThat(ask(first, "n2", "INCR k")).isEqualTo(":1");
             source.propose(source.current().version(), source.current().then(first.minus("n2")), "test")
                     .toCompletableFuture()
                     .get();
-            assertThat(told.take().nodes()).hasSize(2);
+            assertThat(receivedTopologies.take().nodes()).hasSize(2);
             String pid = ask(first, "n3", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
             ProcessHandle third = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
             third.destroyForcibly();
             third.onExit().get();
 
             write(10, 3);
-            Topology next = told.take();
+            Topology next = receivedTopologies.take();
             assertThat(next.epoch()).isEqualTo(10);
             assertThat(source.current().version()).isEqualTo(11);
             assertThat(ask(next, "n1", "INCR k")).isEqualTo(":2");
@@ -204,9 +204,9 @@ class EmbeddingSourceTest implements TopologySource.Listener {
                     .hasMessageContaining("at most 64 embedded nodes are supported, but the topology has 65");
             write(1, 1);
             assertThat(problems.take()).hasMessageContaining("epoch must not decrease");
-            assertThat(source.current().topology()).isEqualTo(told.take());
+            assertThat(source.current().topology()).isEqualTo(receivedTopologies.take());
             write(6, 2);
-            assertThat(ask(told.take(), "n2", "PING")).isEqualTo("+PONG");
+            assertThat(ask(receivedTopologies.take(), "n2", "PING")).isEqualTo("+PONG");
         }
     }
 

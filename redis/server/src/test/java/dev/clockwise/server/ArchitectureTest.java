@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of the server. */
+/** Enforces the dependency rules of the server module. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fields of a cluster that say how its nodes are served: each does what the document says. */
+/** Tests that the per-cluster settings in the server document take effect. */
 class ClusterFieldsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Path FILES = Path.of("src", "test", "resources", "tls").toAbsolutePath();
-    private static final String QUICK = ", checks: { period: 100ms, good: 2, bad: 2 }";
+    private static final String FAST_CHECKS = ", checks: { period: 100ms, good: 2, bad: 2 }";
 
     @TempDir
     private Path folder;
@@ -64,7 +64,7 @@ class ClusterFieldsTest {
     }
 
     private static void awaitDown(TestServer site) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> site.server().clusters().stream()
                         .allMatch(each ->
                                 each.listener().fleet().statuses().get(0).state() == NodeState.DOWN));
@@ -88,9 +88,9 @@ class ClusterFieldsTest {
                 TestServer site = TestServer.ofDocument(
                         folder,
                         document(
-                                "topology.yaml, policy: reroute, reroute: { ttl: 2s }" + QUICK,
-                                "topology.yaml, policy: fail-fast" + QUICK,
-                                "topology.yaml, policy: reroute" + QUICK),
+                                "topology.yaml, policy: reroute, reroute: { ttl: 2s }" + FAST_CHECKS,
+                                "topology.yaml, policy: fail-fast" + FAST_CHECKS,
+                                "topology.yaml, policy: reroute" + FAST_CHECKS),
                         List.of(one.port(), two.port()));
                 TestClient rerouted = new TestClient(port(site, 0));
                 TestClient failed = new TestClient(port(site, 1));
@@ -101,18 +101,18 @@ class ClusterFieldsTest {
             awaitDown(site);
             assertThat(failed.call("GET " + key)).startsWith("-NODEDOWN ").contains("\"a\"");
             assertThat(longer.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
-            assertThat(life(longer, key)).as("the default").isBetween(2_001L, 30_000L);
+            assertThat(ttlMillis(longer, key)).as("the default").isBetween(2_001L, 30_000L);
             assertThat(rerouted.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
-            assertThat(life(rerouted, key)).isBetween(0L, 2_000L);
+            assertThat(ttlMillis(rerouted, key)).isBetween(0L, 2_000L);
             assertThat(options(site, 1).policy()).isEqualTo(FailurePolicy.FAIL_FAST);
         }
     }
 
-    private static long life(TestClient talk, String key) throws IOException {
-        return Long.parseLong(talk.call("PTTL " + key).substring(1).trim());
+    private static long ttlMillis(TestClient connection, String key) throws IOException {
+        return Long.parseLong(connection.call("PTTL " + key).substring(1).trim());
     }
 
-    /** While one node gets as many checks as the default would send another in two seconds, the other gets none. */
+    /** Waiting for 25 checks of one node takes long enough to show that the other node gets none. */
     @Test
     @Tag("long")
     void healthChecksUseConfiguredPeriodOrAreDisabled() throws Exception {
@@ -128,22 +128,22 @@ class ClusterFieldsTest {
                     TestClient first = new TestClient(port(site, 0));
                     TestClient second = new TestClient(port(site, 1))) {
                 assertThat(first.call("SET k v") + second.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
-                await().atMost(PATIENCE).until(() -> checks(checked) >= 25);
-                assertThat(checks(unchecked)).isZero();
+                await().atMost(TIMEOUT).until(() -> healthCheckCount(checked) >= 25);
+                assertThat(healthCheckCount(unchecked)).isZero();
                 assertThat(options(site, 0).checks()).isEqualTo(new Checks(Duration.ofMillis(100), 5, 4));
                 assertThat(options(site, 1).checks().period()).isNull();
             }
         }
     }
 
-    private static int checks(RedisServer server) throws IOException {
+    private static int healthCheckCount(RedisServer server) throws IOException {
         try (TestClient direct = new TestClient(server.port())) {
             Matcher calls = Pattern.compile("cmdstat_ping:calls=([0-9]+)").matcher(direct.call("INFO commandstats"));
             return calls.find() ? Integer.parseInt(calls.group(1)) : 0;
         }
     }
 
-    /** Of two clients of one node that hangs, by two clusters, only the one gets its error in reasonable time. */
+    /** Two clusters share a hung node. Only the client of the cluster with the short reply timeout gets an error. */
     @Test
     void nodeTimeoutsAreConfigurable() throws Exception {
         try (RedisServer redis = RedisServer.start();
@@ -153,13 +153,13 @@ class ClusterFieldsTest {
                                 "topology.yaml, checks: { period: off }, timeouts: { connect: 400ms, reply: 300ms }",
                                 "topology.yaml, checks: { period: off }, timeouts: { reply: 10m }"),
                         List.of(redis.port()));
-                TestClient hasty = new TestClient(port(site, 0));
-                TestClient patient = new TestClient(port(site, 1))) {
-            assertThat(hasty.call("SET k v") + patient.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
+                TestClient shortTimeoutClient = new TestClient(port(site, 0));
+                TestClient longTimeoutClient = new TestClient(port(site, 1))) {
+            assertThat(shortTimeoutClient.call("SET k v") + longTimeoutClient.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
             redis.signal("STOP");
             try {
-                patient.send(TestClient.request(TestClient.splitArguments("GET k")));
-                assertThat(hasty.call("GET k")).startsWith("-");
+                longTimeoutClient.send(TestClient.request(TestClient.splitArguments("GET k")));
+                assertThat(shortTimeoutClient.call("GET k")).startsWith("-");
                 assertThat(site.server().clusters().get(1).listener().clients().all())
                         .singleElement()
                         .satisfies(client ->
@@ -167,7 +167,7 @@ class ClusterFieldsTest {
             } finally {
                 redis.signal("CONT");
             }
-            assertThat(patient.read()).asString().isEqualTo("$1\r\nv\r\n");
+            assertThat(longTimeoutClient.read()).asString().isEqualTo("$1\r\nv\r\n");
             assertThat(options(site, 0).nodes().connectTimeout()).isEqualTo(Duration.ofMillis(400));
             assertThat(options(site, 1).nodes().connectTimeout()).isEqualTo(Duration.ofSeconds(1));
         }
@@ -206,8 +206,8 @@ class ClusterFieldsTest {
                             "tls.yaml"),
                     List.of(redis.port()))) {
                 for (int i = 0; i < 2; i++) {
-                    try (TestClient talk = new TestClient(port(site, i))) {
-                        assertThat(talk.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
+                    try (TestClient connection = new TestClient(port(site, i))) {
+                        assertThat(connection.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
                     }
                 }
                 assertRefused(site, 2, "127.0.0.2");
@@ -219,9 +219,9 @@ class ClusterFieldsTest {
     }
 
     private static void assertRefused(TestServer site, int cluster, String why) throws IOException {
-        try (TestClient talk = new TestClient(port(site, cluster))) {
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(talk.call("GET k"))
+        try (TestClient connection = new TestClient(port(site, cluster))) {
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(connection.call("GET k"))
                             .startsWith("-NODEDOWN node \"a\" ")
                             .contains("TLS connection failed", why));
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a listener does with clients that are too many, too fast, too slow, or from elsewhere. */
+/** Tests a listener's client limits: allowed networks, connection count, request rate and size, and timeouts. */
 class FrontTest {
 
     @TempDir
@@ -27,15 +27,15 @@ class FrontTest {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static String text(TestClient talk) throws IOException {
-        return new String(talk.read(), StandardCharsets.ISO_8859_1);
+    private static String text(TestClient client) throws IOException {
+        return new String(client.read(), StandardCharsets.ISO_8859_1);
     }
 
     @Test
     void onlyAllowedNetworksAreServed() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", allow: [10.0.0.0/8, 127.0.0.2]")) {
-            try (TestClient talk = site.talk()) {
-                assertThat(talk.isClosed()).isTrue();
+            try (TestClient client = site.talk()) {
+                assertThat(client.isClosed()).isTrue();
             }
             assertThat(site.count(RejectionReason.NETWORK)).isEqualTo(1);
             try (Socket socket = new Socket()) {
@@ -70,14 +70,14 @@ class FrontTest {
     @Test
     void rateLimitedClientIsDelayedWithoutLosingCommands() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { rate: 1000 }");
-                TestClient talk = site.talk()) {
+                TestClient client = site.talk()) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             for (int i = 0; i < 500; i++) {
                 all.writeBytes(TestClient.request(TestClient.splitArguments("ECHO " + i)));
             }
-            talk.send(all.toByteArray());
+            client.send(all.toByteArray());
             for (int i = 0; i < 500; i++) {
-                assertThat(text(talk)).endsWith("\r\n" + i + "\r\n");
+                assertThat(text(client)).endsWith("\r\n" + i + "\r\n");
             }
         }
     }
@@ -127,10 +127,10 @@ class FrontTest {
     @Tag("long")
     void aClientThatLeavesRepliesUnreadIsClosed() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { output: 1MB, unread: 200ms }");
-                TestClient talk = site.talk();
+                TestClient client = site.talk();
                 TestClient lazy = site.talk()) {
-            talk.send(TestClient.request(bytes("SET"), bytes("large"), new byte[4 << 20]));
-            assertThat(text(talk)).isEqualTo("+OK\r\n");
+            client.send(TestClient.request(bytes("SET"), bytes("large"), new byte[4 << 20]));
+            assertThat(text(client)).isEqualTo("+OK\r\n");
             ByteArrayOutputStream many = new ByteArrayOutputStream();
             for (int i = 0; i < 20; i++) {
                 many.writeBytes(TestClient.request(TestClient.splitArguments("GET large")));
@@ -138,19 +138,19 @@ class FrontTest {
             lazy.send(many.toByteArray());
             await().until(() -> site.count(RejectionReason.OUTPUT) == 1);
             await().until(() -> site.listener().clients().all().size() == 1);
-            assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
+            assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 
     @Test
     void aRequestOverTheLimitIsRefused() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { request: 100KB }");
-                TestClient talk = site.talk()) {
-            talk.send(TestClient.request(bytes("SET"), bytes("k"), new byte[100 << 10]));
-            assertThat(text(talk)).isEqualTo("+OK\r\n");
-            talk.send(bytes("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$200000\r\n"));
-            assertThat(text(talk)).startsWith("-ERR Protocol error: ");
-            assertThat(talk.isClosed()).isTrue();
+                TestClient client = site.talk()) {
+            client.send(TestClient.request(bytes("SET"), bytes("k"), new byte[100 << 10]));
+            assertThat(text(client)).isEqualTo("+OK\r\n");
+            client.send(bytes("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$200000\r\n"));
+            assertThat(text(client)).startsWith("-ERR Protocol error: ");
+            assertThat(client.isClosed()).isTrue();
         }
     }
 }

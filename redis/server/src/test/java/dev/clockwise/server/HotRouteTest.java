@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What the admin says of hot keys, under each setting of the server document. */
+/** Tests the admin API's hot key report under each setting of the server document. */
 class HotRouteTest {
 
     private static final String KEY = "mailbox:ada@example.org";
@@ -31,7 +31,7 @@ class HotRouteTest {
         }
     }
 
-    /** Reads the key until this field of it is set, and returns its entry. */
+    /** Reads the key until the given field of its report entry has the value, and returns that entry. */
     private static JsonNode readUntil(TestServer site, String field, String value) throws IOException {
         try (TestClient client = site.talk()) {
             return await().atMost(Duration.ofSeconds(60))

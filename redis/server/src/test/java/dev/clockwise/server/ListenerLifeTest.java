@@ -34,46 +34,46 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the listener and its admin do during a move, in which b joins a, and at their end. */
+/** Tests the listener and its admin server during a move that adds node b to node a, and during shutdown. */
 class ListenerLifeTest extends OnTwoServers {
 
     private TestServer server;
     private TestClient client;
-    private String moves;
+    private String movingKey;
 
     @BeforeEach
-    void start(@TempDir Path own) throws Exception {
-        server = closedLater(TestServer.of(own, List.of(firstPort)));
+    void start(@TempDir Path directory) throws Exception {
+        server = closedLater(TestServer.of(directory, List.of(firstPort)));
         fleet = server;
         client = client();
-        moves = keyOf("b");
+        movingKey = keyOf("b");
     }
 
     private Revision copying() {
         return fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort)));
     }
 
-    private Revision overdue() {
+    private Revision expiredHold() {
         return copying().thenHolding(Instant.EPOCH);
     }
 
-    private void switchOver() throws Exception {
+    private void cutOver() throws Exception {
         fleet.serve(fleet.revision().then(fleet.revision().next().orElseThrow()));
     }
 
     @Test
     void aHeldCommandIsCounted() throws Exception {
         fleet.serve(copying().thenHolding(Instant.MAX));
-        send(client, "INCR " + moves);
+        send(client, "INCR " + movingKey);
         eventually(() -> assertThat(fleet.requests()).isOne());
-        switchOver();
+        cutOver();
         assertThat(reply(client)).isEqualTo(":1\r\n");
         assertThat(server.get("/metrics").body()).contains("clockwise_move_waits_total{cluster=\"redis\"} 1.0");
     }
 
     @Test
-    void routerStartedDuringHoldItCannotEndRepliesTryAgain(@TempDir Path own) throws Exception {
-        Path file = Files.writeString(own.resolve("t.yaml"), TopologyDocument.write(overdue(), DocumentFormat.YAML));
+    void routerStartedDuringHoldItCannotEndRepliesTryAgain(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("t.yaml"), TopologyDocument.write(expiredHold(), DocumentFormat.YAML));
         StoreSource readOnly = closedLater(StoreSource.builder(new FileStore(file))
                 .check(revision -> {
                     if (revision.next().isEmpty()) {
@@ -87,10 +87,10 @@ class ListenerLifeTest extends OnTwoServers {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         1,
                         FleetOptions.of(NodeOptions.of("late").withReplyTimeout(Duration.ofMillis(200))))));
-        TestClient talk = closedLater(new TestClient(late.address().getPort()));
+        TestClient connection = closedLater(new TestClient(late.address().getPort()));
 
-        assertThat(talk.call("INCR " + moves)).startsWith("-TRYAGAIN");
-        assertThat(talk.call("FLUSHALL")).startsWith("-TRYAGAIN");
+        assertThat(connection.call("INCR " + movingKey)).startsWith("-TRYAGAIN");
+        assertThat(connection.call("FLUSHALL")).startsWith("-TRYAGAIN");
         AdminServer admin =
                 closedLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(late), "1"), false));
         HttpResponse<String> ready = HttpClient.newHttpClient()
@@ -100,24 +100,24 @@ class ListenerLifeTest extends OnTwoServers {
                         HttpResponse.BodyHandlers.ofString());
         assertThat(ready.statusCode()).as("the other keys are served").isEqualTo(200);
         assertThat(ready.body()).contains("degraded", "move-stuck", "past its deadline", "move --cancel");
-        assertThat(first.call("GET " + moves)).isEqualTo(NULL);
+        assertThat(first.call("GET " + movingKey)).isEqualTo(NULL);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keysCopiedByAMoveAreNotReportedAsStale(boolean skipped) throws Exception {
-        second.call("SET " + moves + " copy");
+        second.call("SET " + movingKey + " copy");
         if (skipped) {
-            fleet.serve(overdue().then(overdue().next().orElseThrow()));
+            fleet.serve(expiredHold().then(expiredHold().next().orElseThrow()));
         } else {
             fleet.serve(copying());
-            switchOver();
+            cutOver();
         }
         assertThat(count(second, "cmdstat_scan")).isZero();
         assertThat(server.json("/topology").get("oldValues").toString()).doesNotContain("\"b\"");
     }
 
-    /** Whoever drains it also closes it: the command did, and ended with a fault. */
+    /** Regression test: the CLI closes the listener after draining it, which used to fail. */
     @Test
     void closeAndDrainAreIdempotent() throws IOException {
         client.call("SET k v");

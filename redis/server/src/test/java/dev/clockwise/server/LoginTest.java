@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users with passwords, with the replies of Redis. */
+/** Tests password authentication, whose replies must match those of Redis. */
 class LoginTest {
 
     private static final String USERS = ", users: [ { name: default, password: \"" + TestServer.RIGHT
             + "\" }, { name: ada, password: \"" + TestServer.RIGHT + "\" } ]";
-    private static final String WRONG = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
-    private static final String REQUIRED = "-NOAUTH Authentication required.\r\n";
+    private static final String WRONGPASS_REPLY = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
+    private static final String NOAUTH_REPLY = "-NOAUTH Authentication required.\r\n";
 
     @TempDir
     private Path folder;
@@ -29,40 +29,40 @@ class LoginTest {
     @Test
     void nothingIsServedBeforeALogin() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient talk = site.talk()) {
-            assertThat(talk.call("GET k")).isEqualTo(REQUIRED);
-            assertThat(talk.call("PING")).isEqualTo(REQUIRED);
-            assertThat(talk.call("CLIENT LIST")).isEqualTo(REQUIRED);
-            assertThat(talk.call("SELECT 1")).isEqualTo(REQUIRED);
-            assertThat(talk.call("MULTI")).isEqualTo(REQUIRED);
-            assertThat(talk.call("BLPOP k 1")).isEqualTo(REQUIRED);
-            assertThat(talk.call("SAVE")).isEqualTo(REQUIRED);
-            assertThat(talk.call("HELLO 3")).startsWith("-NOAUTH HELLO must be called with the client already auth");
-            assertThat(talk.call("RESET")).isEqualTo("+RESET\r\n");
-            assertThat(talk.call("AUTH right")).isEqualTo("+OK\r\n");
-            assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
-            assertThat(talk.call("RESET")).isEqualTo("+RESET\r\n");
-            assertThat(talk.call("GET k")).isEqualTo(REQUIRED);
-            assertThat(talk.call("QUIT")).isEqualTo("+OK\r\n");
-            assertThat(talk.isClosed()).isTrue();
+                TestClient client = site.talk()) {
+            assertThat(client.call("GET k")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("PING")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("CLIENT LIST")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("SELECT 1")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("MULTI")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("BLPOP k 1")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("SAVE")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("HELLO 3")).startsWith("-NOAUTH HELLO must be called with the client already auth");
+            assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
+            assertThat(client.call("AUTH right")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
+            assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
+            assertThat(client.call("GET k")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
+            assertThat(client.isClosed()).isTrue();
         }
     }
 
     @Test
     void usersLogInByTheirPassword() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient talk = site.talk()) {
-            assertThat(talk.call("AUTH wrong")).isEqualTo(WRONG);
-            assertThat(talk.call("AUTH ada wrong")).isEqualTo(WRONG);
-            assertThat(talk.call("AUTH nobody right")).isEqualTo(WRONG);
-            assertThat(talk.call("AUTH ada \u00ff")).isEqualTo(WRONG);
-            assertThat(talk.call("HELLO 3 AUTH ada wrong")).isEqualTo(WRONG);
-            assertThat(talk.call("AUTH a b c")).isEqualTo("-ERR syntax error\r\n");
-            assertThat(talk.call("GET k")).isEqualTo(REQUIRED);
-            assertThat(talk.call("HELLO 3 AUTH ada right SETNAME me")).startsWith("%7\r\n$6\r\nserver\r\n");
-            assertThat(talk.call("CLIENT GETNAME")).isEqualTo("$2\r\nme\r\n");
-            assertThat(talk.call("AUTH wrong")).isEqualTo(WRONG);
-            assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
+                TestClient client = site.talk()) {
+            assertThat(client.call("AUTH wrong")).isEqualTo(WRONGPASS_REPLY);
+            assertThat(client.call("AUTH ada wrong")).isEqualTo(WRONGPASS_REPLY);
+            assertThat(client.call("AUTH nobody right")).isEqualTo(WRONGPASS_REPLY);
+            assertThat(client.call("AUTH ada \u00ff")).isEqualTo(WRONGPASS_REPLY);
+            assertThat(client.call("HELLO 3 AUTH ada wrong")).isEqualTo(WRONGPASS_REPLY);
+            assertThat(client.call("AUTH a b c")).isEqualTo("-ERR syntax error\r\n");
+            assertThat(client.call("GET k")).isEqualTo(NOAUTH_REPLY);
+            assertThat(client.call("HELLO 3 AUTH ada right SETNAME me")).startsWith("%7\r\n$6\r\nserver\r\n");
+            assertThat(client.call("CLIENT GETNAME")).isEqualTo("$2\r\nme\r\n");
+            assertThat(client.call("AUTH wrong")).isEqualTo(WRONGPASS_REPLY);
+            assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
             assertThat(site.count(RejectionReason.PASSWORD)).isEqualTo(6);
         }
     }
@@ -70,16 +70,16 @@ class LoginTest {
     @Test
     void commandsPipelinedAfterAuthWaitForIt() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient talk = site.talk()) {
+                TestClient client = site.talk()) {
             StringBuilder large = new StringBuilder("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$40000\r\n");
             large.append("x".repeat(40_000)).append("\r\n");
-            talk.send(("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*3\r\n$4\r\nAUTH\r\n$3\r\nada\r\n$5\r\nright\r\n" + large
+            client.send(("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*3\r\n$4\r\nAUTH\r\n$3\r\nada\r\n$5\r\nright\r\n" + large
                             + "*2\r\n$6\r\nSTRLEN\r\n$1\r\nk\r\n")
                     .getBytes(StandardCharsets.US_ASCII));
-            assertThat(text(talk)).isEqualTo(REQUIRED);
-            assertThat(text(talk)).isEqualTo("+OK\r\n");
-            assertThat(text(talk)).isEqualTo("+OK\r\n");
-            assertThat(text(talk)).isEqualTo(":40000\r\n");
+            assertThat(text(client)).isEqualTo(NOAUTH_REPLY);
+            assertThat(text(client)).isEqualTo("+OK\r\n");
+            assertThat(text(client)).isEqualTo("+OK\r\n");
+            assertThat(text(client)).isEqualTo(":40000\r\n");
         }
     }
 
@@ -98,12 +98,12 @@ class LoginTest {
     }
 
     @Test
-    void aClientWithAWrongPasswordDoesNotShutOutItsAddress() throws Exception {
+    void wrongPasswordDoesNotLockOutTheClientAddress() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
                 TestClient wrong = site.talk();
                 TestClient right = site.talk()) {
             for (int i = 0; i < 100; i++) {
-                assertThat(wrong.call("AUTH old")).isEqualTo(WRONG);
+                assertThat(wrong.call("AUTH old")).isEqualTo(WRONGPASS_REPLY);
             }
             assertThat(right.call("AUTH right")).isEqualTo("+OK\r\n");
             assertThat(site.count(RejectionReason.PASSWORD)).isEqualTo(100);
@@ -112,7 +112,7 @@ class LoginTest {
 
     @Test
     @Tag("long")
-    void theRightPasswordGetsInWhileManyConnectionsGuess() throws Exception {
+    void correctPasswordIsAcceptedDuringConcurrentGuessing() throws Exception {
         List<TestClient> guessers = new ArrayList<>();
         try (TestServer site = TestServer.ofFields(folder, USERS);
                 TestClient first = site.talk()) {
@@ -125,10 +125,10 @@ class LoginTest {
             }
             for (String user : List.of("default", "ada")) {
                 try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port());
-                        TestClient talk = new TestClient(socket)) {
+                        TestClient client = new TestClient(socket)) {
                     // A first login waits behind twenty slow hashes, which take long on a busy machine.
                     socket.setSoTimeout(300_000);
-                    assertThat(talk.call("AUTH " + user + " right")).isEqualTo("+OK\r\n");
+                    assertThat(client.call("AUTH " + user + " right")).isEqualTo("+OK\r\n");
                 }
             }
         } finally {
@@ -142,9 +142,9 @@ class LoginTest {
     void previouslyVerifiedPasswordIsAcceptedAgain() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS)) {
             for (int i = 0; i < 200; i++) {
-                try (TestClient talk = site.talk()) {
-                    assertThat(talk.call("AUTH ada right")).isEqualTo("+OK\r\n");
-                    assertThat(talk.call("GET k")).isEqualTo("$-1\r\n");
+                try (TestClient client = site.talk()) {
+                    assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
+                    assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
                 }
             }
         }
@@ -153,13 +153,13 @@ class LoginTest {
     @Test
     void defaultUserNeedsNoPasswordIfNoUsersAreConfigured() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, "");
-                TestClient talk = site.talk()) {
-            assertThat(talk.call("AUTH any"))
+                TestClient client = site.talk()) {
+            assertThat(client.call("AUTH any"))
                     .isEqualTo("-ERR AUTH <password> called without any password configured for the default user."
                             + " Are you sure your configuration is correct?\r\n");
-            assertThat(talk.call("AUTH default any")).isEqualTo("+OK\r\n");
-            assertThat(talk.call("AUTH ada any")).isEqualTo(WRONG);
-            assertThat(talk.call("HELLO 2 AUTH default any")).startsWith("*14\r\n");
+            assertThat(client.call("AUTH default any")).isEqualTo("+OK\r\n");
+            assertThat(client.call("AUTH ada any")).isEqualTo(WRONGPASS_REPLY);
+            assertThat(client.call("HELLO 2 AUTH default any")).startsWith("*14\r\n");
         }
     }
 
@@ -168,14 +168,14 @@ class LoginTest {
         try (TestServer site = TestServer.ofFields(folder, USERS + ", limits: { handshake: 200ms }");
                 TestClient silent = site.talk();
                 TestClient busy = site.talk()) {
-            assertThat(busy.call("GET k")).isEqualTo(REQUIRED);
+            assertThat(busy.call("GET k")).isEqualTo(NOAUTH_REPLY);
             assertThat(silent.isClosed()).isTrue();
             assertThat(busy.isClosed()).isTrue();
             assertThat(site.count(RejectionReason.HANDSHAKE)).isEqualTo(2);
         }
     }
 
-    private static String text(TestClient talk) throws IOException {
-        return new String(talk.read(), StandardCharsets.ISO_8859_1);
+    private static String text(TestClient client) throws IOException {
+        return new String(client.read(), StandardCharsets.ISO_8859_1);
     }
 }

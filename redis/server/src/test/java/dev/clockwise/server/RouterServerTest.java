@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server of several clusters, its start and its end. */
+/** Tests the startup and shutdown of a server with several clusters. */
 class RouterServerTest {
 
     @TempDir
@@ -50,8 +50,8 @@ class RouterServerTest {
                     .hasMessage("cannot listen on 127.0.0.1:" + port
                             + " (Address already in use): stop the process that is using the port, or"
                             + " choose another port, or 0 for any free one");
-            try (TestClient talk = site.talk()) {
-                assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
+            try (TestClient connection = site.talk()) {
+                assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
             }
         }
     }

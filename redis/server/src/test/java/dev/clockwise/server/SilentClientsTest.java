@@ -18,10 +18,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients whose machine is gone say nothing any more: the system asks them, and in minutes, not in hours. */
+/** Tests that TCP keepalive probes idle clients within minutes rather than hours, so that dead hosts are detected. */
 class SilentClientsTest {
 
-    private static final long MOST_SECONDS = 300;
+    private static final long MAX_KEEPALIVE_SECONDS = 300;
 
     @TempDir
     private Path folder;
@@ -35,19 +35,19 @@ class SilentClientsTest {
             client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(client.getInputStream().read()).isEqualTo('+');
             String ends = String.format(Locale.ROOT, "0100007F:%04X 0100007F:%04X", site.port(), client.getLocalPort());
-            // The table is no snapshot: while other sockets come and go, a line may be missing or repeated.
-            // And until the PONG is acknowledged, the line shows another timer.
+            // The kernel's socket table is not read atomically, so a line may be missing or repeated. It also shows a
+            // different timer until the PONG is acknowledged.
             await().untilAsserted(() -> assertThat(sockets())
                     .filteredOn(line -> line.contains(ends))
                     .isNotEmpty()
-                    .allSatisfy(SilentClientsTest::assertAskedInTime));
+                    .allSatisfy(SilentClientsTest::assertKeepaliveTimer));
         }
     }
 
-    private static void assertAskedInTime(String line) {
-        String timer = line.strip().split(" +", -1)[5]; // its kind, 02 for this, and hundredths of seconds
+    private static void assertKeepaliveTimer(String line) {
+        String timer = line.strip().split(" +", -1)[5]; // type (02 is keepalive):time left in centiseconds
         assertThat(timer).startsWith("02:");
-        assertThat(Long.parseLong(timer.substring(3), 16)).isLessThanOrEqualTo(100 * MOST_SECONDS);
+        assertThat(Long.parseLong(timer.substring(3), 16)).isLessThanOrEqualTo(100 * MAX_KEEPALIVE_SECONDS);
     }
 
     private static List<String> sockets() throws IOException {

@@ -62,17 +62,17 @@ public final class TestServer extends TestFleet {
         attach(listener.router(), listener.address().getPort());
     }
 
-    /** In front of servers at these ports, named a, b, c and so on. */
+    /** Starts a router for the servers at these ports, as nodes a, b, c and so on. */
     public static TestServer of(Path folder, List<Integer> ports) throws IOException {
         return new TestServer(folder, ring(nodes(ports)), Duration.ofSeconds(5), UnaryOperator.identity());
     }
 
-    /** In front of new servers. */
+    /** Starts new Redis servers and a router for them. */
     public static TestServer ofServers(Path folder, int count) throws IOException, InterruptedException {
         return onNewServers(count, ports -> of(folder, ports));
     }
 
-    /** In front of these nodes, at epoch 7. */
+    /** Starts a router for these nodes, at epoch 7. */
     public static TestServer ofNodes(Path folder, List<Node> nodes) throws IOException {
         return ofNodes(folder, nodes, UnaryOperator.identity());
     }
@@ -82,7 +82,7 @@ public final class TestServer extends TestFleet {
         return new TestServer(folder, ring(nodes).withEpoch(7), Duration.ofSeconds(1), options);
     }
 
-    /** One cluster of two new servers. Its document has these fields beside name, listen and topology. */
+    /** Starts one cluster of two new servers, with these extra fields in its server document entry. */
     static TestServer ofFields(Path folder, String fields) throws IOException, InterruptedException {
         return ofDocument(
                 folder,
@@ -90,7 +90,7 @@ public final class TestServer extends TestFleet {
                         + "  - { name: site, listen: 127.0.0.1:0, topology: topology.yaml" + fields + " }\n");
     }
 
-    /** The clusters of a document. The file topology.yaml names two new servers. */
+    /** Starts the clusters of a server document, which can refer to two new servers as topology.yaml. */
     static TestServer ofDocument(Path folder, String document) throws IOException, InterruptedException {
         return onNewServers(2, ports -> ofDocument(folder, document, ports));
     }
@@ -112,7 +112,7 @@ public final class TestServer extends TestFleet {
         return listener.rejections().count(refusal);
     }
 
-    /** The admin starts at its first use. */
+    /** Returns the admin server, starting it on first use. */
     public AdminServer admin() {
         if (admin == null) {
             try {

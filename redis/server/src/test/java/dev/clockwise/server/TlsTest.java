@@ -35,7 +35,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A listener that speaks TLS, and what happens to those that do not. */
+/** Tests a TLS listener, including certificate reloading and clients that do not use TLS. */
 class TlsTest {
 
     private static final Path FILES = Path.of("src", "test", "resources", "tls").toAbsolutePath();
@@ -45,7 +45,7 @@ class TlsTest {
     @TempDir
     private Path folder;
 
-    /** A client that trusts this certificate only, and looks at the name in it. */
+    /** Connects with host name verification, trusting only the given certificate. */
     private static SSLSocket connect(int port, String certificate, String... protocols) throws Exception {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null);
@@ -69,13 +69,13 @@ class TlsTest {
     void supportsTls12And13() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS)) {
             for (String protocol : new String[] {"TLSv1.2", "TLSv1.3"}) {
-                try (TestClient talk = new TestClient(connect(site.port(), "server.crt", protocol))) {
-                    assertThat(talk.call("SET k v")).isEqualTo("+OK\r\n");
+                try (TestClient client = new TestClient(connect(site.port(), "server.crt", protocol))) {
+                    assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
                     byte[] large = new byte[3 << 20];
-                    assertThat(talk.call(bytes("SET"), bytes("large"), large)).isEqualTo(bytes("+OK\r\n"));
-                    assertThat(talk.call("GET large")).hasSize(large.length + 12);
-                    assertThat(talk.call("QUIT")).isEqualTo("+OK\r\n");
-                    assertThat(talk.isClosed()).isTrue();
+                    assertThat(client.call(bytes("SET"), bytes("large"), large)).isEqualTo(bytes("+OK\r\n"));
+                    assertThat(client.call("GET large")).hasSize(large.length + 12);
+                    assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
+                    assertThat(client.isClosed()).isTrue();
                 }
             }
         }
@@ -85,14 +85,14 @@ class TlsTest {
     void allCommandsRunIfClientClosesWithoutReading() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, TLS)) {
             try (SSLSocket socket = connect(site.port(), "server.crt")) {
-                // The reply proves that the router has finished the handshake. A reset before that ends it, as at
+                // The reply proves that the router has finished the handshake. An earlier reset would abort it, as in
                 // Redis.
                 assertThat(new TestClient(socket).call("PING")).isEqualTo("+PONG\r\n");
                 socket.setSoLinger(true, 0);
                 socket.getOutputStream().write(bytes("INCR n\r\n".repeat(1000)));
             }
-            try (TestClient talk = new TestClient(connect(site.port(), "server.crt"))) {
-                OnTwoServers.eventually(() -> assertThat(talk.call("GET n")).contains("1000"));
+            try (TestClient client = new TestClient(connect(site.port(), "server.crt"))) {
+                OnTwoServers.eventually(() -> assertThat(client.call("GET n")).contains("1000"));
             }
             OnTwoServers.eventually(
                     () -> assertThat(site.listener().clients().all()).isEmpty());
@@ -107,10 +107,10 @@ class TlsTest {
     void loginWorksOverTls() throws Exception {
         try (TestServer site = TestServer.ofFields(
                         folder, TLS + ", users: [ { name: ada, password: \"" + TestServer.RIGHT + "\" } ]");
-                TestClient talk = new TestClient(connect(site.port(), "server.crt"))) {
-            assertThat(talk.call("GET k")).startsWith("-NOAUTH");
-            assertThat(talk.call("AUTH ada right")).isEqualTo("+OK\r\n");
-            assertThat(talk.call("GET k")).isEqualTo("$-1\r\n");
+                TestClient client = new TestClient(connect(site.port(), "server.crt"))) {
+            assertThat(client.call("GET k")).startsWith("-NOAUTH");
+            assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
+            assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
         }
     }
 
@@ -123,8 +123,8 @@ class TlsTest {
                 // An alert may come first.
             }
             await().until(() -> site.count(RejectionReason.HANDSHAKE) == 1);
-            try (TestClient talk = new TestClient(connect(site.port(), "server.crt"))) {
-                assertThat(talk.call("PING")).isEqualTo("+PONG\r\n");
+            try (TestClient client = new TestClient(connect(site.port(), "server.crt"))) {
+                assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             }
         }
     }

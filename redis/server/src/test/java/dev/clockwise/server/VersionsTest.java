@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A router goes by the version. The epoch stays the same in all these tests. */
+/** Tests that a router applies new topology versions even if the epoch does not change. */
 class VersionsTest {
 
     @TempDir
@@ -56,7 +56,7 @@ class VersionsTest {
     }
 
     @Test
-    void copyingIsServedAndAMoveToNoAddressStaysRefusedThroughAnOutage() throws Exception {
+    void moveToInvalidAddressStaysRejectedAfterStoreOutage() throws Exception {
         try (TestServer fleet = TestServer.ofServers(folder, 1);
                 TestClient client = fleet.talk()) {
             Revision copying = Revision.of(fleet.topology())

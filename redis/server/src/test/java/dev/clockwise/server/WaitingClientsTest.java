@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients that wait in a command that blocks, at a real Redis. */
+/** Tests idle timeouts and draining for blocked and subscribed clients, against a real Redis. */
 @Tag("long")
 class WaitingClientsTest {
 
@@ -33,8 +33,8 @@ class WaitingClientsTest {
                 List.of(redis.port()));
     }
 
-    private static String text(TestClient talk) throws Exception {
-        return new String(talk.read(), StandardCharsets.ISO_8859_1);
+    private static String text(TestClient client) throws Exception {
+        return new String(client.read(), StandardCharsets.ISO_8859_1);
     }
 
     private static void awaitBlocked(TestClient direct, int clients) {
@@ -59,7 +59,7 @@ class WaitingClientsTest {
         }
     }
 
-    /** Messages may come at any time, to whom listens to channels, patterns, or channels of a shard. */
+    /** A subscriber to channels, patterns or shard channels may receive a message at any time. */
     @ParameterizedTest
     @CsvSource({
         "SUBSCRIBE, UNSUBSCRIBE, PUBLISH",

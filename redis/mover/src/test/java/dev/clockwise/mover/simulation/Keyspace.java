@@ -31,6 +31,7 @@ final class Keyspace {
     /** The RDB version and checksum at the end of a DUMP payload. */
     private static final String DUMP_FOOTER = "\13\0checksum";
 
+    /** A key's entry. The expiry is as in PEXPIRETIME: an absolute time in milliseconds, -1 if none, -2 if absent. */
     record StoredValue(String type, String value, long expiry, Map<String, String> fields) {
         StoredValue(String type, String value, long expiry) {
             this(type, value, expiry, Map.of());
@@ -75,6 +76,7 @@ final class Keyspace {
                 Resp.integer(command.argsFrom(1).stream().filter(this::remove).count());
             case "FLUSHALL" -> flush();
             case "DBSIZE" -> Resp.integer(entries.size());
+            // SCAN has no key: its first argument, held in "key", is the cursor.
             case "SCAN" -> scan(entries.navigableKeySet(), key);
             case "SSCAN" -> scan(new TreeSet<>(fields(key).keySet()), command.arg(2));
             case "DUMP" -> exists(key) ? Resp.bulkString(valueOf(key) + DUMP_FOOTER) : null;
@@ -154,6 +156,8 @@ final class Keyspace {
     void setFields(String key, Map<String, String> updates) {
         Map<String, String> fields = new TreeMap<>(fields(key));
         fields.putAll(updates);
+        // A hash's data is in its fields. The second "hash" is a placeholder value, because exists() treats an empty
+        // value as an absent key.
         entries.put(key, new StoredValue("hash", "hash", NO_EXPIRY, Collections.unmodifiableMap(fields)));
     }
 
@@ -197,7 +201,10 @@ final class Keyspace {
                         Resp.bulkString(entry.value()));
     }
 
-    /** Stores a value read by {@link #take}, or deletes the key if the TTL shows that it was absent or expired. */
+    /**
+     * Stores a value read by {@link #take}, or deletes the key if the TTL shows that it was absent or expired. The TTL
+     * is relative to the current time, as in PTTL.
+     */
     void put(String key, boolean isString, long ttlMillis, String value) {
         if (ttlMillis == 0 || ttlMillis == ABSENT.expiry()) {
             remove(key);
@@ -219,6 +226,7 @@ final class Keyspace {
         entries.putAll(snapshot);
     }
 
+    /** Stores a value with an absolute expiry time in milliseconds, not a TTL. An empty value deletes the key. */
     private String put(String key, String type, String value, long expiry) {
         entries.compute(key, (unused, old) -> value.isEmpty() ? null : new StoredValue(type, value, expiry));
         onKeyChanged.accept(key);

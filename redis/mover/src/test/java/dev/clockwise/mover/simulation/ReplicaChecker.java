@@ -107,7 +107,16 @@ final class ReplicaChecker {
                 .isPresent();
     }
 
-    /** Returns whether automatic recovery has finished but left keys whose last holders have all restarted. */
+    /**
+     * Returns whether the fleet needs an operator to run {@code recover}. A cache never does. Otherwise, there are two
+     * cases, which are the two branches of the conditional below.
+     *
+     * <p>In the first, every node is intact again, but an outage remains, and no key in an outage has a last holder
+     * that kept its data. Automatic recovery therefore has no source to copy from.
+     *
+     * <p>In the second, every node has lost data but is still published as in sync, so there is no intact node to fail
+     * over to.
+     */
     boolean needsManualRecovery() {
         return !isCache()
                 && replication()
@@ -128,6 +137,9 @@ final class ReplicaChecker {
     /**
      * Records the value of every intact copy in its key's history, which later verifies that the value included all
      * writes acknowledged so far. If a key has lost its last intact copy, its history is not checked past this point.
+     *
+     * <p>Also clears {@link ModelServer#lostData} on every server that is intact again, so that a loss that has been
+     * repaired does not count in later calls.
      */
     void recordReplicaValues() {
         long now = deployment.simulator.nanoTime();

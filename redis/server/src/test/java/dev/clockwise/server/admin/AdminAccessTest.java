@@ -47,13 +47,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who is let in to an admin: tokens, TLS, hosts, and requests that never end. */
+/** Tests the admin server's access control: tokens, TLS, Host header validation and incomplete requests. */
 @Tag("long")
 class AdminAccessTest {
 
     private static final String TOKEN = "0123456789abcdef-token";
     private static final Path TLS = Path.of("src", "test", "resources", "tls").toAbsolutePath();
-    private static final InetSocketAddress HERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final InetSocketAddress LOCAL_ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @TempDir
     private Path folder = Path.of("");
@@ -92,7 +92,7 @@ class AdminAccessTest {
     @Test
     void requestWithoutValidTokenRevealsNothing() throws Exception {
         HttpClient client = HttpClient.newHttpClient();
-        try (AdminServer admin = admin(new AdminOptions(HERE, TOKEN, null))) {
+        try (AdminServer admin = admin(new AdminOptions(LOCAL_ADDRESS, TOKEN, null))) {
             assertThat(status(client, admin)).isEqualTo(401);
             assertThat(status(client, admin, "Authorization", TOKEN)).isEqualTo(401);
             assertThat(status(client, admin, "Authorization", "Bearer ")).isEqualTo(401);
@@ -130,27 +130,27 @@ class AdminAccessTest {
         }
     }
 
-    /** Whoever comes after both files are new is shown the new certificate; one that does not fit its key is not taken. */
+    /** New connections get the new certificate only after both the certificate and the key have been replaced. */
     @Test
     void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
         Path certificate = Files.copy(TLS.resolve("server.crt"), folder.resolve("admin.crt"));
         Path key = Files.copy(TLS.resolve("server.key"), folder.resolve("admin.key"));
         TlsFiles tls = TlsFiles.open(certificate, key);
-        try (AdminServer admin = admin(new AdminOptions(HERE, TOKEN, tls))) {
-            assertThat(shown(admin)).contains("CN=localhost");
+        try (AdminServer admin = admin(new AdminOptions(LOCAL_ADDRESS, TOKEN, tls))) {
+            assertThat(presentedCertificateName(admin)).contains("CN=localhost");
             Files.copy(TLS.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
             tls.files().poll();
             tls.files().poll();
-            assertThat(shown(admin)).contains("CN=localhost");
+            assertThat(presentedCertificateName(admin)).contains("CN=localhost");
             Files.copy(TLS.resolve("other.key"), key, StandardCopyOption.REPLACE_EXISTING);
             tls.files().poll();
             tls.files().poll();
-            assertThat(shown(admin)).contains("CN=other");
+            assertThat(presentedCertificateName(admin)).contains("CN=other");
         }
     }
 
-    /** The name in the certificate that an admin shows, to somebody who trusts both of the tests. */
-    private static String shown(AdminServer admin) throws Exception {
+    /** Returns the name in the admin server's certificate, using a client that trusts both test certificates. */
+    private static String presentedCertificateName(AdminServer admin) throws Exception {
         KeyStore both = KeyStore.getInstance("PKCS12");
         both.load(null, null);
         for (String name : List.of("server.crt", "other.crt")) {
@@ -177,7 +177,7 @@ class AdminAccessTest {
                 .getName();
     }
 
-    /** A certificate of localhost, by the JDK's own tool; its files in PEM lie in the folder. */
+    /** Generates a certificate for localhost with keytool, and writes its PEM files to the temporary directory. */
     private KeyStore certificate() throws Exception {
         Path file = folder.resolve("admin.p12");
         Process tool = new ProcessBuilder(
@@ -208,15 +208,15 @@ class AdminAccessTest {
         }
         Key key = store.getKey("admin", "password".toCharArray());
         Certificate certificate = store.getCertificate("admin");
-        pem("admin.key", "PRIVATE KEY", key.getEncoded());
-        pem("admin.crt", "CERTIFICATE", certificate.getEncoded());
+        writePem("admin.key", "PRIVATE KEY", key.getEncoded());
+        writePem("admin.crt", "CERTIFICATE", certificate.getEncoded());
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         trusted.setCertificateEntry("admin", certificate);
         return trusted;
     }
 
-    private void pem(String name, String kind, byte[] bytes) throws IOException {
+    private void writePem(String name, String kind, byte[] bytes) throws IOException {
         String body = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII))
                 .encodeToString(bytes);
         Files.writeString(
@@ -226,17 +226,17 @@ class AdminAccessTest {
     @Test
     void invalidCertificateFilesAreRejected() throws IOException {
         Path text = Files.writeString(folder.resolve("text.pem"), "no certificate");
-        assertThatThrownBy(() -> AdminOptions.of(told(text)))
+        assertThatThrownBy(() -> AdminOptions.of(settingsWithPemFile(text)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("the certificate is invalid")
                 .hasMessageNotContaining("\n");
-        assertThatThrownBy(() -> AdminOptions.of(told(folder.resolve("none.pem"))))
+        assertThatThrownBy(() -> AdminOptions.of(settingsWithPemFile(folder.resolve("none.pem"))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.pem cannot be read");
     }
 
-    private static AdminSettings told(Path file) {
-        return new AdminSettings(HERE, List.of(TOKEN), new PemFiles(file, file));
+    private static AdminSettings settingsWithPemFile(Path file) {
+        return new AdminSettings(LOCAL_ADDRESS, List.of(TOKEN), new PemFiles(file, file));
     }
 
     @Test
@@ -257,7 +257,7 @@ class AdminAccessTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "short", "with a blank in it and long", "0123456789abcde\n0"})
     void weakTokenIsRejectedWithoutBeingShown(String token) {
-        assertThatThrownBy(() -> new AdminOptions(HERE, token, null))
+        assertThatThrownBy(() -> new AdminOptions(LOCAL_ADDRESS, token, null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("at least 16 visible ASCII characters")
                 .hasMessageContaining("(had " + token.length() + " characters)");
@@ -270,22 +270,21 @@ class AdminAccessTest {
                 .hasMessageContaining("no.such.host");
     }
 
-    /** A page in a browser on this machine, at a name that leads here, reads nothing. */
+    /** Protects against DNS rebinding, in which a web page's host name resolves to this machine. */
     @Test
-    void aHostThatIsANameIsRefusedWithoutAToken() throws IOException {
-        assertThat(raw(fleet.admin(), "GET /health HTTP/1.1\r\nHost: evil.example:7070\r\nConnection: close\r\n\r\n"))
+    void dnsNameInHostHeaderIsRejectedWithoutAToken() throws IOException {
+        assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.1\r\nHost: evil.example:7070\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 421 ");
         for (String host : List.of("localhost", "localhost:7070", "127.0.0.1", "10.0.0.1:80", "[::1]:7070")) {
-            assertThat(raw(fleet.admin(), "GET /health HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
+            assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
                     .as(host)
                     .startsWith("HTTP/1.1 200 ");
         }
     }
 
-    /** A body is never read: the connection ends instead. */
     @Test
     void requestWithBodyClosesTheConnection() throws IOException {
-        String answer = raw(
+        String answer = sendRawRequest(
                 fleet.admin(),
                 "GET /health HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000\r\n\r\nand so on");
         assertThat(answer).startsWith("HTTP/1.1 200 ").containsIgnoringCase("Connection: close");
@@ -294,11 +293,11 @@ class AdminAccessTest {
     @Test
     void aRequestThatIsTooLongIsRefused() throws IOException {
         String path = "/explain?key=" + "a".repeat(300_000);
-        assertThat(raw(fleet.admin(), "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
+        assertThat(sendRawRequest(fleet.admin(), "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 414 ");
     }
 
-    /** They are cut off in the end, and others get their answers before. */
+    /** Other clients must get their responses before the incomplete requests time out. */
     @ParameterizedTest
     @ValueSource(strings = "GET /health HTTP/1.1\r\nHost: localhost\r\nX")
     void incompleteRequestsDoNotDelayOtherClients(String beginning) throws Exception {
@@ -336,10 +335,10 @@ class AdminAccessTest {
         List<Socket> crowd = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
-                crowd.add(new Socket(HERE.getAddress(), fleet.admin().address().getPort()));
+                crowd.add(new Socket(LOCAL_ADDRESS.getAddress(), fleet.admin().address().getPort()));
                 crowd.get(i).getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
             }
-            assertThat(raw(fleet.admin(), "GET /health HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+            assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
         } finally {
             for (Socket each : crowd) {
                 each.close();
@@ -349,14 +348,14 @@ class AdminAccessTest {
 
     @Test
     void malformedRequestIsRejected() throws IOException {
-        assertThat(raw(fleet.admin(), "PING\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-        assertThat(raw(fleet.admin(), "GET /%zz HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(sendRawRequest(fleet.admin(), "PING\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(sendRawRequest(fleet.admin(), "GET /%zz HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 400 ");
     }
 
     @Test
     void halfClosedClientStillGetsResponse() throws IOException {
         try (Socket socket =
-                new Socket(HERE.getAddress(), fleet.admin().address().getPort())) {
+                new Socket(LOCAL_ADDRESS.getAddress(), fleet.admin().address().getPort())) {
             socket.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             socket.shutdownOutput();
             assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 200 ");
@@ -371,7 +370,7 @@ class AdminAccessTest {
         }
     }
 
-    private static String raw(AdminServer admin, String request) throws IOException {
+    private static String sendRawRequest(AdminServer admin, String request) throws IOException {
         try (Socket socket =
                 new Socket(admin.address().getAddress(), admin.address().getPort())) {
             socket.setSoTimeout(30_000);
@@ -384,7 +383,7 @@ class AdminAccessTest {
 
     @Test
     void closeReleasesThePort() throws IOException {
-        InetSocketAddress address = new InetSocketAddress(HERE.getAddress(), FreePorts.take());
+        InetSocketAddress address = new InetSocketAddress(LOCAL_ADDRESS.getAddress(), FreePorts.take());
         for (int i = 0; i < 100; i++) {
             try (AdminServer admin = admin(new AdminOptions(address, null, null))) {
                 new Socket(address.getAddress(), admin.address().getPort()).close();

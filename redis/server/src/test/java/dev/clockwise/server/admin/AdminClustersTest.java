@@ -28,10 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One admin of two clusters, each in front of an embedded node, by the same event loops. */
+/** Tests one admin server for two clusters that share event loops and have one node each. */
 class AdminClustersTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final String DOCUMENT = """
             clockwise: 1
@@ -73,7 +73,7 @@ class AdminClustersTest {
                                 .toList(),
                         "1"),
                 false);
-        await().atMost(PATIENCE).until(() -> json("/ready").get("up").asInt() == 2);
+        await().atMost(TIMEOUT).until(() -> json("/ready").get("up").asInt() == 2);
     }
 
     private void topology(String cluster, int epoch, String node, RedisServer at) throws IOException {
@@ -131,10 +131,10 @@ class AdminClustersTest {
         assertThat(ready.get("nodes").asInt()).isEqualTo(2);
         assertThat(ready.get("missing")).isEmpty();
         second.close();
-        await().atMost(PATIENCE).until(() -> get("/readyz?cluster=cache").statusCode() == 503);
+        await().atMost(TIMEOUT).until(() -> get("/readyz?cluster=cache").statusCode() == 503);
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
         assertThat(get("/readyz?cluster=none").body()).doesNotContain("sessions");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> json("/ready")
                         .get("health")
                         .findValuesAsString("state")
@@ -148,7 +148,7 @@ class AdminClustersTest {
         assertThat(get("/ready?cluster=cache").statusCode()).isEqualTo(503);
         assertThat(get("/ready?cluster=none").statusCode()).isEqualTo(400);
         first.close();
-        await().atMost(PATIENCE).until(() -> get("/ready").statusCode() == 503);
+        await().atMost(TIMEOUT).until(() -> get("/ready").statusCode() == 503);
         assertThat(json("/ready").get("reason").asString()).startsWith("cluster sessions");
         assertThat(json("/ready").get("reason").asString()).contains("; cluster cache: none of 1");
     }
@@ -200,7 +200,7 @@ class AdminClustersTest {
             try (TestClient more = new TestClient(port(1))) {
                 assertThat(new String(more.read(), StandardCharsets.US_ASCII)).startsWith("-ERR max number of clients");
             }
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(get("/metrics").body())
                             .contains(
                                     "clockwise_clients_refused_total{cluster=\"cache\",reason=\"clients\"} 1.0",

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the admin answers to the page, and what the page cannot do to the router. */
+/** Tests the endpoints of the web page, and that requests to them cannot disturb the router. */
 class AdminPageTest {
 
-    private static final List<String> FACTS = List.of(
+    private static final List<String> DATA_ENDPOINTS = List.of(
             "/page/keys",
             "/page/frame",
             "/page/count",
@@ -46,12 +46,12 @@ class AdminPageTest {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private TestServer fleet;
-    private AdminContext served;
+    private AdminContext adminContext;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
         fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("redis://:s3cret@127.0.0.1:1")));
-        served = AdminContext.of(List.of(fleet.listener()), "1");
+        adminContext = AdminContext.of(List.of(fleet.listener()), "1");
     }
 
     @AfterEach
@@ -69,19 +69,19 @@ class AdminPageTest {
     @Test
     void dataEndpointsNeedTokenButStaticFilesDoNot() throws IOException {
         try (AdminServer admin = AdminServer.start(
-                new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), served, false)) {
+                new AdminOptions(AdminOptions.loopback(0).address(), "0123456789abcdef", null), adminContext, false)) {
             assertThat(List.of("/", "/lesson", "/fleet"))
                     .allMatch(path -> status(admin, path).join() == 200);
             assertThat(PageFiles.names())
                     .allMatch(name -> status(admin, "/page/" + name).join() == 200);
-            assertThat(FACTS).allMatch(path -> status(admin, path).join() == 401);
+            assertThat(DATA_ENDPOINTS).allMatch(path -> status(admin, path).join() == 401);
             assertThat(status(admin, "/page/ring.js/../../topology").join()).isEqualTo(401);
         }
     }
 
     @Test
     void pageIsReadOnlyWithStrictContentSecurityPolicy() throws Exception {
-        for (String path : Stream.concat(FACTS.stream(), Stream.of("/")).toList()) {
+        for (String path : Stream.concat(DATA_ENDPOINTS.stream(), Stream.of("/")).toList()) {
             assertThat(fleet.send("POST", path).statusCode()).isEqualTo(405);
             assertThat(fleet.get(path).body()).doesNotContain("s3cret");
         }
@@ -96,9 +96,9 @@ class AdminPageTest {
 
     @Test
     void healthIsAnsweredWhileThePageIsStuckAndFlooded() throws IOException {
-        try (AdminServer admin = AdminServer.start(AdminOptions.loopback(0), served, false)) {
+        try (AdminServer admin = AdminServer.start(AdminOptions.loopback(0), adminContext, false)) {
             List<CompletableFuture<Integer>> asked;
-            synchronized (served.clusters().get(0)) {
+            synchronized (adminContext.clusters().get(0)) {
                 asked = Stream.generate(() -> status(admin, "/page/load"))
                         .limit(20)
                         .toList();
@@ -129,7 +129,7 @@ class AdminPageTest {
             held.await();
             int tasks = loops.get(0).pendingTasks();
             for (int i = 0; i < 10; i++) {
-                assertThat(FACTS).allMatch(path -> status(fleet.admin(), path).join() == 200);
+                assertThat(DATA_ENDPOINTS).allMatch(path -> status(fleet.admin(), path).join() == 200);
             }
             assertThat(loops.get(0).pendingTasks() - tasks)
                     .as("fewer than one task a round; the router has a few of its own")
@@ -189,7 +189,7 @@ class AdminPageTest {
         }
     }
 
-    /** A hash function needs bit operations, or the browser's own. */
+    /** Hashing in JavaScript would require bitwise operators or the browser's crypto API. */
     @Test
     void scriptsDoNotComputeHashes() {
         for (String name :

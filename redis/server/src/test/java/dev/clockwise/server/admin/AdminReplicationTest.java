@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What an admin reports of four nodes with two replicas. Each key has one in each zone. */
+/** Tests the admin API on four nodes with a replication factor of 2. Each key has one copy in each zone. */
 @Tag("long")
 class AdminReplicationTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PASSWORD = "s3cret";
 
     private final Map<String, RedisServer> servers = new HashMap<>();
@@ -51,7 +51,7 @@ class AdminReplicationTest {
         assertThat(fleet.json("/topology").get("replication").isNull()).isTrue();
         fleet.serve(ReplicationBootstrap.initialize(
                 fleet.revision().then(fleet.topology().withReplicas(2))));
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 4);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 4);
     }
 
     @AfterEach
@@ -69,7 +69,7 @@ class AdminReplicationTest {
     }
 
     private void awaitMetric(String sample) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(fleet.get("/metrics").body()).contains("\nclockwise_" + sample));
     }
 
@@ -98,7 +98,7 @@ class AdminReplicationTest {
 
         server(owner).signal("CONT");
         awaitMetric("replication_refills_total{cluster=\"redis\"} 1.0");
-        await().atMost(PATIENCE).until(() -> router().at("/replication/inSync").asInt() == 2);
+        await().atMost(TIMEOUT).until(() -> router().at("/replication/inSync").asInt() == 2);
         assertThat(router().get("servedBy").asString()).isEqualTo(owner);
     }
 
@@ -107,7 +107,7 @@ class AdminReplicationTest {
         server("a1").close();
         server("a2").close();
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 2.0");
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 2);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 2);
         assertThat(fleet.get("/ready").statusCode()).as("zone b has every key").isEqualTo(200);
         assertThat(fleet.json("/topology").at("/replication/problem").isNull()).isTrue();
         assertThat(fleet.json("/page/fleet").at("/headlines/0").toString())
@@ -116,7 +116,7 @@ class AdminReplicationTest {
 
         server("b1").close();
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 3.0");
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 1);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 1);
         assertThat(fleet.get("/readyz").statusCode())
                 .as("no other router could serve more")
                 .isEqualTo(200);

@@ -33,12 +33,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** The admin over real HTTP, of a router in front of three embedded nodes, one of which asks for a password. */
+/** Tests the admin API over HTTP. The router has three nodes, one of which requires a password. */
 @Tag("long")
 class AdminServerTest {
 
     private static final String SECRET = "s3cretW0rd";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final List<RedisServer> nodes = new ArrayList<>();
 
@@ -59,7 +59,7 @@ class AdminServerTest {
         }
         named.add(Node.of("d").withAddress("redis://127.0.0.1:1").withWeight(0));
         fleet = TestServer.ofNodes(folder, named);
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 3);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 3);
     }
 
     @AfterEach
@@ -105,13 +105,13 @@ class AdminServerTest {
         assertThat(ready.get("missing")).isEmpty();
 
         nodes.get(0).close();
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 2);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 2);
         assertThat(fleet.get("/ready").statusCode()).as("two are left").isEqualTo(200);
         JsonNode missing = fleet.json("/ready").get("missing").get(0);
         assertThat(missing.get("node").asString()).isEqualTo("a");
 
         nodes.forEach(RedisServer::close);
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 0);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 0);
         assertThat(fleet.get("/ready").statusCode()).isEqualTo(503);
         assertThat(fleet.json("/ready").get("reason").asString())
                 .startsWith("none of 3 active nodes can be reached: \"a\" is ");
@@ -121,7 +121,7 @@ class AdminServerTest {
     @Test
     void drainingRouterIsNotReady() throws Exception {
         assertThat(fleet.get("/metrics").body()).contains("clockwise_draining{cluster=\"redis\"} 0.0");
-        fleet.listener().drain(PATIENCE);
+        fleet.listener().drain(TIMEOUT);
         assertThat(fleet.get("/ready").statusCode()).isEqualTo(503);
         assertThat(fleet.json("/ready").get("reason").asString()).contains("draining");
         assertThat(fleet.get("/metrics").body()).contains("clockwise_draining{cluster=\"redis\"} 1.0");
@@ -219,25 +219,25 @@ class AdminServerTest {
         String good = TopologyDocument.write(fleet.topology(), DocumentFormat.YAML);
 
         fleet.replace("nonsense");
-        await().atMost(PATIENCE).until(() -> !refused().isEmpty());
-        assertThat(refused()).contains("topology.yaml");
+        await().atMost(TIMEOUT).until(() -> !topologyRejectionReason().isEmpty());
+        assertThat(topologyRejectionReason()).contains("topology.yaml");
         assertThat(fleet.get("/metrics").body()).contains("clockwise_topology_refused{cluster=\"redis\"} 1.0");
 
         fleet.replace(good);
-        await().atMost(PATIENCE).until(() -> refused().isEmpty());
+        await().atMost(TIMEOUT).until(() -> topologyRejectionReason().isEmpty());
 
         fleet.replace(TopologyDocument.write(
                 Topology.of(Node.of("a").withAddress("redis://host:6379/5")).withEpoch(9), DocumentFormat.YAML));
-        await().atMost(PATIENCE).until(() -> refused().contains("node \"a\""));
+        await().atMost(TIMEOUT).until(() -> topologyRejectionReason().contains("node \"a\""));
         assertThat(fleet.json("/topology").get("epoch").asLong()).isEqualTo(7);
 
         fleet.replace(TopologyDocument.write(fleet.topology().withEpoch(10), DocumentFormat.YAML));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> fleet.json("/topology").get("epoch").asLong() == 10);
-        assertThat(refused()).isEmpty();
+        assertThat(topologyRejectionReason()).isEmpty();
     }
 
-    private String refused() throws Exception {
+    private String topologyRejectionReason() throws Exception {
         JsonNode refused = fleet.json("/topology").get("refused");
         return refused.isNull() ? "" : refused.asString();
     }
@@ -247,7 +247,7 @@ class AdminServerTest {
         String owner =
                 fleet.json("/explain?key=k").get("router").get("servedBy").asString();
         nodes.get(owner.charAt(0) - 'a').close();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> fleet.json("/explain?key=k")
                         .get("router")
                         .get("servedBy")
@@ -262,7 +262,7 @@ class AdminServerTest {
                 assertThat(fleet.get(target).body()).as(target).doesNotContain(SECRET);
             }
             nodes.forEach(RedisServer::close);
-            await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 0);
+            await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 0);
         }
     }
 

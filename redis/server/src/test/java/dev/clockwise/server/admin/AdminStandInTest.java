@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What an admin reports while a node is down and another stands in for it. */
+/** Tests the admin API while a fallback node serves the keys of a node that is down. */
 @Tag("long")
 class AdminStandInTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Map<String, RedisServer> servers = new HashMap<>();
 
@@ -50,7 +50,7 @@ class AdminStandInTest {
                         .toList(),
                 options ->
                         options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 3);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 3);
     }
 
     @AfterEach
@@ -74,8 +74,8 @@ class AdminStandInTest {
         return router().get("servedBy").asString();
     }
 
-    /** How {@code /topology} reports that a node stands. */
-    private JsonNode told(String id) throws Exception {
+    /** Returns the node's state from {@code /topology}. */
+    private JsonNode reportedNodeState(String id) throws Exception {
         for (JsonNode node : fleet.json("/topology").get("nodes")) {
             if (node.get("id").asString().equals(id)) {
                 return node;
@@ -99,19 +99,19 @@ class AdminStandInTest {
         assertThat(servedBy()).isEqualTo(owner);
 
         server(owner).signal("STOP");
-        await().atMost(PATIENCE).until(() -> servedBy().equals(next));
+        await().atMost(TIMEOUT).until(() -> servedBy().equals(next));
         assertThat(router().get("owners").get(0).get("state").asString()).isEqualTo("down");
-        assertThat(told(owner).get("state").asString()).isEqualTo("down");
-        assertThat(told(owner).get("cause").asString()).isNotEmpty();
-        assertThat(told(next).get("state").asString()).isEqualTo("up");
+        assertThat(reportedNodeState(owner).get("state").asString()).isEqualTo("down");
+        assertThat(reportedNodeState(owner).get("cause").asString()).isNotEmpty();
+        assertThat(reportedNodeState(next).get("state").asString()).isEqualTo("up");
         try (TestClient client = fleet.talk()) {
             assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
         assertThat(holds(server(next))).as("what serves the key has it").isTrue();
 
         server(owner).signal("CONT");
-        await().atMost(PATIENCE).until(() -> owner.equals(servedBy()));
-        assertThat(told(owner).get("state").asString()).isEqualTo("up");
+        await().atMost(TIMEOUT).until(() -> owner.equals(servedBy()));
+        assertThat(reportedNodeState(owner).get("state").asString()).isEqualTo("up");
     }
 
     @Test
@@ -119,7 +119,7 @@ class AdminStandInTest {
         JsonNode list = router().get("owners");
         server(list.get(0).get("node").asString()).signal("STOP");
         server(list.get(1).get("node").asString()).signal("STOP");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> servedBy().equals(list.get(2).get("node").asString()));
     }
 }

@@ -176,7 +176,7 @@ class HealthContractTest {
     }
 
     @Test
-    void reroutedKeysAreAvailableUnlessTheirStandInRefusesWrites() throws Exception {
+    void reroutedKeysAreAvailableUnlessTheFallbackNodeRefusesWrites() throws Exception {
         MonitoredRouter router = start(Backend.STANDALONE, ", policy: reroute");
         servers.get(2).close();
         router.awaitFault("node-down", NOTHING, "NodeDown");

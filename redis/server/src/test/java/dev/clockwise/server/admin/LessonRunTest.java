@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The one POST: the lesson's real commands. */
+/** Tests {@code POST /page/run}, which runs the lesson's commands on a real Redis server. */
 class LessonRunTest {
 
     private static final String TOKEN = "0123456789abcdef";
@@ -37,14 +37,14 @@ class LessonRunTest {
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private List<ProcessHandle> earlier;
+    private List<ProcessHandle> preexistingProcesses;
     private TestServer fleet;
     private AdminServer admin;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         var unused = RedisBinary.selected(); // the bundled one has a process that lasts as long as this JVM
-        earlier = ProcessHandle.current().descendants().toList();
+        preexistingProcesses = ProcessHandle.current().descendants().toList();
         fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("127.0.0.1:1")));
         admin = AdminServer.start(
                 new AdminOptions(AdminOptions.loopback(0).address(), TOKEN, null),
@@ -63,7 +63,7 @@ class LessonRunTest {
     private List<ProcessHandle> started() {
         return ProcessHandle.current()
                 .descendants()
-                .filter(each -> !earlier.contains(each))
+                .filter(each -> !preexistingProcesses.contains(each))
                 .toList();
     }
 

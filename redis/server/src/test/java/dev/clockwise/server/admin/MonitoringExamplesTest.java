@@ -31,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 class MonitoringExamplesTest {
 
     private static final Path EXAMPLES = Path.of("..", "..", "examples", "monitoring");
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder = Path.of("");
@@ -68,7 +68,7 @@ class MonitoringExamplesTest {
                                 options.events()))) {
             fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(2))));
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 try (TestClient client = fleet.talk()) {
                     assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
                 }
@@ -93,7 +93,7 @@ class MonitoringExamplesTest {
     }
 
     private static void awaitRunning(TestServer fleet, int value) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(fleet.get("/metrics").body())
                         .contains("\nclockwise_move_running{cluster=\"redis\"} " + value));
     }

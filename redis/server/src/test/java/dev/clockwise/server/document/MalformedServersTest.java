@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every way of getting a server document wrong has its own message: exact, on one line, at the right place. */
+/** Checks the exact one-line error message and location for each kind of malformed server document. */
 class MalformedServersTest {
 
     private record Malformed(String title, String document, String message) {

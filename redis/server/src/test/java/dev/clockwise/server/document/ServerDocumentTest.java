@@ -31,7 +31,7 @@ class ServerDocumentTest {
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "configuration.md");
     private static final Path FILE = Path.of("/etc/clockwise/server.yaml");
 
-    /** The example of the page, which has every field. */
+    /** Returns the example from the configuration reference, which uses every field. */
     private static String example() throws IOException {
         String page = Files.readString(PAGE);
         int start = page.lastIndexOf("```yaml\n") + "```yaml\n".length();

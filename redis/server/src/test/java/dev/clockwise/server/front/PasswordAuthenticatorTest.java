@@ -12,25 +12,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Logins while somebody guesses, on a clock that the test moves. A hash takes a second. */
+/** Tests logins during password guessing, on a simulated clock on which each hash takes one second. */
 class PasswordAuthenticatorTest {
 
-    private static final String SHARED = "10.0.0.1:1";
+    private static final String SHARED_ADDRESS = "10.0.0.1:1";
 
-    private final Queue<Runnable> hashes = new ArrayDeque<>();
+    private final Queue<Runnable> pendingHashes = new ArrayDeque<>();
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private long now;
     private int guesses;
-    private final PasswordAuthenticator users = new PasswordAuthenticator(
+    private final PasswordAuthenticator authenticator = new PasswordAuthenticator(
             List.of(new User("ada", List.of(PasswordHash.of("right".toCharArray(), 1)))),
-            hashes::add,
+            pendingHashes::add,
             new RejectionCounters(),
             () -> now,
             timers::add);
 
     private CompletableFuture<Result> login(String password, String address) {
         CompletableFuture<Result> verdict = new CompletableFuture<>();
-        users.authenticate("ada", password.getBytes(UTF_8), address, verdict::complete);
+        authenticator.authenticate("ada", password.getBytes(UTF_8), address, verdict::complete);
         return verdict;
     }
 
@@ -42,26 +42,26 @@ class PasswordAuthenticatorTest {
         return verdicts;
     }
 
-    private void pass(int seconds) {
+    private void advanceSeconds(int seconds) {
         for (int i = 0; i < seconds; i++) {
             now += 1_000_000_000L;
             for (int left = timers.size(); left > 0; left--) {
                 timers.remove().run();
             }
-            if (!hashes.isEmpty()) {
-                hashes.remove().run();
+            if (!pendingHashes.isEmpty()) {
+                pendingHashes.remove().run();
             }
         }
     }
 
-    private void assertGetsIn(String address, int seconds) {
+    private void assertLoginSucceedsWithin(String address, int seconds) {
         var verdict = login("right", address);
-        pass(seconds);
+        advanceSeconds(seconds);
         assertThat(verdict).isCompletedWithValue(Result.ACCEPTED);
     }
 
     private void setPasswords(String... passwords) {
-        users.setUsers(List.of(new User(
+        authenticator.setUsers(List.of(new User(
                 "ada",
                 Stream.of(passwords)
                         .map(password -> PasswordHash.of(password.toCharArray(), 1))
@@ -70,76 +70,76 @@ class PasswordAuthenticatorTest {
 
     @Test
     void addedPasswordIsAcceptedDespiteEarlierFailureAndThrottling() {
-        var early = login("next", SHARED);
-        guess(30, SHARED);
-        pass(35);
+        var early = login("next", SHARED_ADDRESS);
+        guess(30, SHARED_ADDRESS);
+        advanceSeconds(35);
         assertThat(early).isCompletedWithValue(Result.REJECTED);
         setPasswords("right", "next");
-        assertGetsIn(SHARED, 2);
-        guess(30, SHARED);
-        var second = login("next", SHARED);
-        pass(35);
+        assertLoginSucceedsWithin(SHARED_ADDRESS, 2);
+        guess(30, SHARED_ADDRESS);
+        var second = login("next", SHARED_ADDRESS);
+        advanceSeconds(35);
         assertThat(second).isCompletedWithValue(Result.ACCEPTED);
     }
 
     @Test
     void removedPasswordIsRejectedDespiteTheCache() {
-        assertGetsIn(SHARED, 1);
+        assertLoginSucceedsWithin(SHARED_ADDRESS, 1);
         setPasswords("next");
-        var old = login("right", SHARED);
-        pass(1);
+        var old = login("right", SHARED_ADDRESS);
+        advanceSeconds(1);
         assertThat(old).isCompletedWithValue(Result.REJECTED);
     }
 
     @Test
     void cachedPasswordSucceedsDuringGuessing() {
-        assertGetsIn(SHARED, 1);
+        assertLoginSucceedsWithin(SHARED_ADDRESS, 1);
         for (int i = 0; i < 3; i++) {
-            guess(PasswordAuthenticator.MAX_QUEUED + 1, SHARED);
-            assertGetsIn("10.0.0.2:1", 0);
-            assertGetsIn(SHARED, 1);
+            guess(PasswordAuthenticator.MAX_QUEUED + 1, SHARED_ADDRESS);
+            assertLoginSucceedsWithin("10.0.0.2:1", 0);
+            assertLoginSucceedsWithin(SHARED_ADDRESS, 1);
         }
     }
 
     @Test
     void firstLoginSucceedsAfterQueuedGuesses() {
-        guess(300, SHARED);
-        var first = login("right", SHARED);
-        guess(300, SHARED);
-        pass(301);
+        guess(300, SHARED_ADDRESS);
+        var first = login("right", SHARED_ADDRESS);
+        guess(300, SHARED_ADDRESS);
+        advanceSeconds(301);
         assertThat(first).isCompletedWithValue(Result.ACCEPTED);
     }
 
     @Test
     void fullQueueDoesNotDelayOtherAddresses() {
-        var all = guess(PasswordAuthenticator.MAX_QUEUED + 5, SHARED);
-        assertGetsIn("10.0.0.2:1", 2);
+        var all = guess(PasswordAuthenticator.MAX_QUEUED + 5, SHARED_ADDRESS);
+        assertLoginSucceedsWithin("10.0.0.2:1", 2);
         assertThat(all).filteredOn(each -> each.getNow(null) == Result.BUSY).hasSize(5);
-        pass(PasswordAuthenticator.MAX_QUEUED);
+        advanceSeconds(PasswordAuthenticator.MAX_QUEUED);
         assertThat(all).allMatch(CompletableFuture::isDone);
     }
 
     @Test
     void throttledAddressGetsNoVerdictBeforeTheDelay() {
-        assertGetsIn(SHARED, 1);
-        guess(FailedLogins.MAX_FAILURES, SHARED);
-        var both = List.of(login("right", SHARED), login("wrong", SHARED));
+        assertLoginSucceedsWithin(SHARED_ADDRESS, 1);
+        guess(FailedLogins.MAX_FAILURES, SHARED_ADDRESS);
+        var both = List.of(login("right", SHARED_ADDRESS), login("wrong", SHARED_ADDRESS));
         assertThat(both).noneMatch(CompletableFuture::isDone);
-        pass(1);
+        advanceSeconds(1);
         assertThat(both).map(each -> each.getNow(Result.BUSY)).containsExactly(Result.ACCEPTED, Result.REJECTED);
-        pass(2);
-        assertGetsIn(SHARED, 0);
+        advanceSeconds(2);
+        assertLoginSucceedsWithin(SHARED_ADDRESS, 0);
     }
 
     @Test
     void clientsThatStartTogetherShareOneHash() {
         List<CompletableFuture<Result>> all = new ArrayList<>();
         for (int i = 0; i < PasswordAuthenticator.MAX_QUEUED; i++) {
-            all.add(login("right", SHARED));
+            all.add(login("right", SHARED_ADDRESS));
         }
-        assertThat(login("right", SHARED)).isCompletedWithValue(Result.BUSY);
-        assertThat(hashes).hasSize(1);
-        pass(1);
+        assertThat(login("right", SHARED_ADDRESS)).isCompletedWithValue(Result.BUSY);
+        assertThat(pendingHashes).hasSize(1);
+        advanceSeconds(1);
         assertThat(all).allMatch(each -> each.getNow(null) == Result.ACCEPTED);
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PasswordHashTest {
 
     /** Made by Python's {@code hashlib.pbkdf2_hmac}. */
-    private static final String FOREIGN =
+    private static final String PYTHON_HASH =
             "pbkdf2-sha256:100000:KsHW2VIcyj/mHJcHPIcgBQ==:BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/Q=";
 
     @Test
@@ -30,9 +30,9 @@ class PasswordHashTest {
 
     @Test
     void isCompatibleWithOtherPbkdf2Implementations() {
-        assertThat(PasswordHash.parse(FOREIGN).matches("right".toCharArray())).isTrue();
-        assertThat(PasswordHash.parse(FOREIGN).matches("wrong".toCharArray())).isFalse();
-        assertThat(PasswordHash.parse(FOREIGN).matches("x".repeat(2000).toCharArray()))
+        assertThat(PasswordHash.parse(PYTHON_HASH).matches("right".toCharArray())).isTrue();
+        assertThat(PasswordHash.parse(PYTHON_HASH).matches("wrong".toCharArray())).isFalse();
+        assertThat(PasswordHash.parse(PYTHON_HASH).matches("x".repeat(2000).toCharArray()))
                 .isFalse();
     }
 
@@ -45,7 +45,7 @@ class PasswordHashTest {
 
     @Test
     void isNotShownInLogs() {
-        assertThat(new User("ada", List.of(PasswordHash.parse(FOREIGN))).toString())
+        assertThat(new User("ada", List.of(PasswordHash.parse(PYTHON_HASH))).toString())
                 .doesNotContain("KsHW", "BxftUxp");
     }
 
@@ -68,7 +68,7 @@ class PasswordHashTest {
                 .hasMessageNotContainingAny("hunter2", "KsHW", "Bxft");
     }
 
-    /** HMAC pads with zeros what is shorter than a block. */
+    /** HMAC pads short keys with zero bytes, so a trailing NUL would not change the hash. */
     @Test
     @Tag("long")
     void passwordWithTrailingNulDoesNotMatch() {

@@ -17,31 +17,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Detection on a virtual clock, with the router's gaps between samples. */
+/** Tests hot key detection on a simulated clock, with the router's sampling intervals. */
 class HotKeyDetectorTest {
 
     private static final Node NODE = Node.of("a");
     private static final long SECOND = 1_000_000_000;
 
     private long now;
-    private int gap = 1;
+    private int commandsUntilSample = 1;
     private Set<SampledKey> cached = Set.of();
     private final SplittableRandom random = new SplittableRandom(1);
-    private final HotKeyDetector hot = new HotKeyDetector(() -> now);
+    private final HotKeyDetector detector = new HotKeyDetector(() -> now);
 
-    /** Sends commands at a rate for some quarters of a second, and reviews after each. */
+    /** Simulates {@code rate} commands per second, and updates the hot keys after each quarter of a second. */
     private void send(int rate, int quarters, Supplier<String> keys, Supplier<KeySampleSink.Access> access) {
         for (int quarter = 0; quarter < quarters; quarter++) {
             long start = now;
             for (int i = 0; i < rate / 4; i++) {
-                if (--gap == 0) {
-                    gap = random.nextInt(1, 2 * Sampler.MEAN_INTERVAL);
+                if (--commandsUntilSample == 0) {
+                    commandsUntilSample = random.nextInt(1, 2 * Sampler.MEAN_INTERVAL);
                     now = start + i * SECOND / rate;
-                    hot.add(keys.get().getBytes(UTF_8), access.get(), NODE, Sampler.MEAN_INTERVAL);
+                    detector.add(keys.get().getBytes(UTF_8), access.get(), NODE, Sampler.MEAN_INTERVAL);
                 }
             }
             now = start + SECOND / 4;
-            cached = hot.updateHotKeys(cached);
+            cached = detector.updateHotKeys(cached);
         }
     }
 
@@ -49,7 +49,7 @@ class HotKeyDetectorTest {
         send(rate, quarters, keys, () -> KeySampleSink.Access.CACHEABLE);
     }
 
-    private Supplier<String> star(double part) {
+    private Supplier<String> keysWithHotShare(double part) {
         return () -> random.nextDouble() < part ? "star" : "key:" + random.nextInt(1_000_000);
     }
 
@@ -58,28 +58,28 @@ class HotKeyDetectorTest {
     }
 
     @Test
-    void theTenHottestOfFiveMillionZipfCommandsAreTheTrueTen() {
+    void findsTopTenKeysInZipfWorkload() {
         double[] sums = new double[1_000_000];
         Arrays.setAll(sums, i -> 1.0 / (i + 1));
         Arrays.parallelPrefix(sums, Double::sum);
         read(500_000, 40, () -> "key:" + (-1 - Arrays.binarySearch(sums, random.nextDouble() * sums[sums.length - 1])));
 
-        List<KeyLoad> busiest = hot.busiest(10);
+        List<KeyLoad> busiest = detector.busiest(10);
         assertThat(busiest.stream().map(HotKeyDetectorTest::name))
                 .containsExactlyInAnyOrderElementsOf(
                         IntStream.range(0, 10).mapToObj(i -> "key:" + i).toList());
         assertThat(busiest.get(0).commandsPerSecond()).isCloseTo(500_000 / sums[sums.length - 1], withinPercentage(10));
-        assertThat(hot.nodeRates().get("a")).isCloseTo(500_000, withinPercentage(3));
+        assertThat(detector.nodeRates().get("a")).isCloseTo(500_000, withinPercentage(3));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {20_000, 500_000})
     void aKeyWithATenthOfTheLoadIsHotWithinTwoSeconds(int rate) {
-        read(rate, 60, star(0));
+        read(rate, 60, keysWithHotShare(0));
         assertThat(cached).isEmpty();
-        read(rate, 8, star(0.1));
+        read(rate, 8, keysWithHotShare(0.1));
 
-        KeyLoad first = hot.busiest(1).get(0);
+        KeyLoad first = detector.busiest(1).get(0);
         assertThat(name(first)).isEqualTo("star");
         assertThat(first.remedy()).isEqualTo(KeyLoad.Remedy.NEAR_CACHE);
         assertThat(first.shareOfNodeLoad()).isBetween(0.05, 0.15);
@@ -88,17 +88,17 @@ class HotKeyDetectorTest {
 
     @Test
     void aKeyCoolsOnlyWellBelowTheRateThatMadeItHot() {
-        read(100_000, 40, star(0.008));
-        read(100_000, 8, star(0.05));
+        read(100_000, 40, keysWithHotShare(0.008));
+        read(100_000, 8, keysWithHotShare(0.05));
         assertThat(cached).hasSize(1);
-        read(100_000, 80, star(0.008));
+        read(100_000, 80, keysWithHotShare(0.008));
         assertThat(cached).hasSize(1);
-        read(100_000, 12, star(0));
+        read(100_000, 12, keysWithHotShare(0));
         assertThat(cached).hasSize(1);
-        read(0, 24, star(0));
+        read(0, 24, keysWithHotShare(0));
         assertThat(cached).isEmpty();
-        read(0, 48, star(0));
-        assertThat(hot.busiest(10)).isEmpty();
+        read(0, 48, keysWithHotShare(0));
+        assertThat(detector.busiest(10)).isEmpty();
     }
 
     @Test
@@ -107,12 +107,12 @@ class HotKeyDetectorTest {
         send(
                 50_000,
                 8,
-                star(0.5),
+                keysWithHotShare(0.5),
                 () -> random.nextBoolean() ? KeySampleSink.Access.WRITE : KeySampleSink.Access.CACHEABLE);
         read(50_000, 4, () -> longKey);
 
-        assertThat(hot.busiest(2)).extracting(KeyLoad::remedy).containsOnly(KeyLoad.Remedy.SUB_KEYS);
-        assertThat(hot.busiest(2))
+        assertThat(detector.busiest(2)).extracting(KeyLoad::remedy).containsOnly(KeyLoad.Remedy.SUB_KEYS);
+        assertThat(detector.busiest(2))
                 .extracting(load -> load.key().leadingBytes().length)
                 .containsOnly(4, SampledKey.MAX_RETAINED_BYTES);
         assertThat(cached).isEmpty();

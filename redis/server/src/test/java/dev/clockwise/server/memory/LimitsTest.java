@@ -34,15 +34,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A tenth of what {@code bench/limits} does: a router in a process of its own, whose memory is bounded. */
+/** Checks that a router process uses bounded memory, under a tenth of the load of {@code bench/limits}. */
 @Timeout(120)
 @Tag("long")
 class LimitsTest {
 
     private static final int MEBIBYTE = 1 << 20;
 
-    /** What a router may have in this test: its heap and as much beside it, and what Java itself takes. */
-    private static final long BOUND = 400L * MEBIBYTE;
+    /** Allows for the heap, the same amount of off-heap memory, and the JVM's overhead. */
+    private static final long MAX_MEMORY_BYTES = 400L * MEBIBYTE;
 
     @TempDir
     private Path folder = Path.of("");
@@ -95,7 +95,7 @@ class LimitsTest {
                 folder.resolve("topology.yaml"),
                 "clockwise: 1\nepoch: 1\nplacement: { type: ring }\nnodes:\n"
                         + "  - { id: a, address: \"redis://127.0.0.1:" + server.port() + "\" }\n");
-        router = java(RouterProgram.class, "-Xmx128m", topology.toString());
+        router = startJvm(RouterProgram.class, "-Xmx128m", topology.toString());
         port = Integer.parseInt(line(router));
     }
 
@@ -112,8 +112,8 @@ class LimitsTest {
         }
     }
 
-    /** A program of this class path in a process of its own. */
-    private Process java(Class<?> program, String option, String... arguments) throws IOException {
+    /** Runs a main class in a separate JVM with the test class path. */
+    private Process startJvm(Class<?> program, String option, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(option, "-cp", Objects.requireNonNull(System.getProperty("java.class.path"))));
@@ -136,7 +136,7 @@ class LimitsTest {
     }
 
     private void assertBounded() throws IOException {
-        assertThat(ProcessMemory.of(router.toHandle()).peakBytes()).isLessThan(BOUND);
+        assertThat(ProcessMemory.of(router.toHandle()).peakBytes()).isLessThan(MAX_MEMORY_BYTES);
     }
 
     @Test
@@ -166,7 +166,7 @@ class LimitsTest {
                     folder.resolve("two.yaml"),
                     Files.readString(folder.resolve("topology.yaml")) + "  - { id: b, address: \"redis://127.0.0.1:"
                             + other.port() + "\" }\n");
-            Process program = java(ReadingProgram.class, "-Xmx128m", two.toString());
+            Process program = startJvm(ReadingProgram.class, "-Xmx128m", two.toString());
             assertThat(line(program)).isEqualTo("136");
             assertThat(line(program)).isEqualTo("" + MEBIBYTE / 4);
         }
@@ -174,7 +174,7 @@ class LimitsTest {
 
     @Test
     void handlesManyIdleClients() throws Exception {
-        Process idle = java(IdleClients.class, "-Xmx64m", "" + port, "1000");
+        Process idle = startJvm(IdleClients.class, "-Xmx64m", "" + port, "1000");
         assertThat(line(idle)).isEqualTo("open");
         try (TestClient client = new TestClient(port)) {
             for (int i = 0; i < 100; i++) {
@@ -188,16 +188,16 @@ class LimitsTest {
 
     @Test
     void handlesSlowReaders() throws Exception {
-        servedBesideSlowReaders(50);
+        assertServedDespiteSlowReaders(50);
     }
 
     @Test
     @Tag("exhaustive")
     void handlesSlowReadersWhoseRepliesExceedMemory() throws Exception {
-        servedBesideSlowReaders(500);
+        assertServedDespiteSlowReaders(500);
     }
 
-    private void servedBesideSlowReaders(int times) throws IOException {
+    private void assertServedDespiteSlowReaders(int times) throws IOException {
         try (TestClient client = new TestClient(port)) {
             byte[] value = new byte[16 << 10];
             assertThat(new String(client.call(bytes("SET"), bytes("big"), value), StandardCharsets.US_ASCII))

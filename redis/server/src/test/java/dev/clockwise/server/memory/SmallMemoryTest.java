@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients ask a router with 256 MiB for more than it has. They are refused, and the others are served. */
+/** Tests that a router with 256 MiB rejects clients that would exhaust its memory, and keeps serving the others. */
 @Tag("long")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SmallMemoryTest {
@@ -106,7 +106,7 @@ class SmallMemoryTest {
                 .isEqualTo(-1);
     }
 
-    private void othersAreServed() throws IOException {
+    private void assertOtherClientsAreServed() throws IOException {
         String key = "other{" + keyOf("a") + "}";
         for (int i = 0; i < 250; i++) {
             writeAndRead(client(), key, 100_000);
@@ -123,14 +123,14 @@ class SmallMemoryTest {
             client().send(begin);
         }
         List<TestClient> greedy = List.copyOf(clients);
-        othersAreServed();
+        assertOtherClientsAreServed();
         for (TestClient client : greedy) {
             client.send(new byte[] {'\r', '\n'});
             assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED this client");
         }
     }
 
-    /** Each is smaller than an ordinary request, and more keep coming while the others are served. */
+    /** Each partial request is smaller than a normal one, and more keep arriving while other clients are served. */
     @ParameterizedTest(name = "half-sent requests of {0} KB")
     @ValueSource(ints = {20, 60, 100})
     @Tag("exhaustive")
@@ -159,7 +159,7 @@ class SmallMemoryTest {
         }
     }
 
-    /** The router remembers what it writes at stand-ins. Here these keys have 300 MB. */
+    /** The router tracks the keys that it writes to fallback nodes. Here their names total 300 MB. */
     @Test
     @Tag("exhaustive")
     void survivesRequestsForManyDownNodes() throws Exception {
@@ -182,7 +182,7 @@ class SmallMemoryTest {
             }
         }
         assertThat(router.usedMebibytes()).isLessThan(128);
-        othersAreServed();
+        assertOtherClientsAreServed();
     }
 
     @Test
@@ -195,7 +195,7 @@ class SmallMemoryTest {
             assertThat(read(client)).isEqualTo("+QUEUED\r\n");
         }
         List<TestClient> greedy = List.copyOf(clients);
-        othersAreServed();
+        assertOtherClientsAreServed();
         for (TestClient client : greedy) {
             assertThat(client.call("DISCARD")).containsAnyOf(OK, "-OVERLOADED this client");
         }
@@ -210,7 +210,7 @@ class SmallMemoryTest {
         String both = one + " " + keyOf("b");
         int count = 0;
         for (String keys : List.of(one.repeat(150), both.repeat(75), both.repeat(25))) {
-            // The write is behind it on the shared connection. It would fail if that broke.
+            // The write follows the large reply on the shared connection, so it would fail if that were closed.
             client.send(("MGET" + keys + "\r\nINCR n{" + keyOf("a") + "}\r\n").getBytes(ISO_8859_1));
             assertThat(read(client)).startsWith("-TOOLARGE ");
             assertThat(client.readNumber()).isEqualTo(++count);
@@ -219,7 +219,7 @@ class SmallMemoryTest {
                 .isGreaterThan(30 * MIB);
         client.send("EVAL", "return {ok=string.rep('x',40000000)}", "1", keyOf("a"));
         assertThat(read(client)).startsWith("-TOOLARGE ");
-        othersAreServed();
+        assertOtherClientsAreServed();
     }
 
     @Test
@@ -291,7 +291,7 @@ class SmallMemoryTest {
         client.call("SETBIT " + key + " " + (16L * part - 1) + " 1");
         client.call("APPEND " + key + " " + new String(expected, ISO_8859_1));
         client.send("GET", key);
-        othersAreServed();
+        assertOtherClientsAreServed();
         assertThat(read(client)).startsWith("-TOOLARGE ").contains("GETRANGE");
         for (int from = 0; from < 3 * part; from += part) {
             client.send("GETRANGE", key, "" + from, "" + (from + part - 1));
@@ -306,7 +306,7 @@ class SmallMemoryTest {
         for (int i = 0; i < 50; i++) {
             client().send(request);
         }
-        othersAreServed();
+        assertOtherClientsAreServed();
     }
 
     @Test
@@ -315,7 +315,7 @@ class SmallMemoryTest {
         for (int i = 0; i < 40; i++) {
             client().send("GET", keyOf("a"));
         }
-        othersAreServed();
+        assertOtherClientsAreServed();
     }
 
     @Test
@@ -326,7 +326,7 @@ class SmallMemoryTest {
             client().send(request);
         }
         List<TestClient> greedy = List.copyOf(clients);
-        othersAreServed();
+        assertOtherClientsAreServed();
         b.signal("CONT");
         for (TestClient client : greedy) {
             assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED ", "-NODEDOWN ", "-OUTCOMEUNKNOWN ");

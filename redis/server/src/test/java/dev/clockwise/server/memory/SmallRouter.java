@@ -40,7 +40,7 @@ final class SmallRouter implements AutoCloseable {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
-                        // As the launcher starts a router.
+                        // Use the same JVM options as the launcher.
                         "-XX:+UseSerialGC",
                         "-Xms32m",
                         "-Xmn16m",
@@ -100,7 +100,7 @@ final class SmallRouter implements AutoCloseable {
         return new TestClient(port);
     }
 
-    /** In MiB: the heap after a collection, and all buffers. */
+    /** Memory use in MiB: the heap after garbage collection, and all buffers. */
     record Used(int heap, int buffers) {}
 
     int usedMebibytes() throws IOException {

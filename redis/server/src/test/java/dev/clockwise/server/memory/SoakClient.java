@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 
-/** One client of the soak. Only it writes its keys, so it knows what each reply must be. */
+/** A client of {@link SoakTest}. It is the only writer of its keys, so it can predict every reply. */
 final class SoakClient implements AutoCloseable {
     enum Kind {
         PIPELINE,
@@ -33,18 +33,18 @@ final class SoakClient implements AutoCloseable {
     final Kind kind;
     private final int port;
     private final String key;
-    private final String absent;
-    private TestClient talk;
+    private final String absentKey;
+    private TestClient client;
     private long turns;
     private long counter;
     private long replies;
 
-    SoakClient(Kind kind, int port, String key, String absent) throws IOException {
+    SoakClient(Kind kind, int port, String key, String absentKey) throws IOException {
         this.kind = kind;
         this.port = port;
         this.key = key;
-        this.absent = absent;
-        this.talk = new TestClient(port);
+        this.absentKey = absentKey;
+        this.client = new TestClient(port);
     }
 
     long turns() {
@@ -55,19 +55,19 @@ final class SoakClient implements AutoCloseable {
         return replies;
     }
 
-    /** Reads what the last turn left open, and asks for more. So the router has work for it between its turns. */
+    /** Checks the previous turn's replies and sends new requests, which stay pending until the next turn. */
     void turn(TestClient partner) throws IOException {
         if (turns > 0) {
             check(partner);
         }
         turns++;
         switch (kind) {
-            case PIPELINE -> send(("INCR " + key + "\r\nMGET " + key + " " + absent + "\r\n").repeat(25));
+            case PIPELINE -> send(("INCR " + key + "\r\nMGET " + key + " " + absentKey + "\r\n").repeat(25));
             case TRANSACTION -> send("WATCH " + key + "\r\nMULTI\r\nINCR " + key + "\r\n");
-            case BLOCKING -> talk.send("BLPOP", key, "0");
-            case CHANNEL -> talk.send("SUBSCRIBE", key);
+            case BLOCKING -> client.send("BLPOP", key, "0");
+            case CHANNEL -> client.send("SUBSCRIBE", key);
             case SLOW_READER -> {
-                talk.send("SET", key, value() + LARGE);
+                client.send("SET", key, value() + LARGE);
                 send(("GET " + key + "\r\n").repeat(100));
             }
             case HALF_CLOSER -> {
@@ -80,13 +80,13 @@ final class SoakClient implements AutoCloseable {
                 send(List.of("*x\r\n", "*1\r\n\0\1\2", "*1\r\n$-7\r\n", "GET \"open\r\n")
                         .get((int) (turns % 4)));
             }
-            case ON_DYING_NODE -> askDyingNode(key + turns);
+            case ON_DYING_NODE -> sendToFailingNode(key + turns);
             case HOARDER -> {
                 reconnect();
-                talk.send(HALF_SENT);
+                client.send(HALF_SENT);
             }
             case GLUTTON -> {
-                talk.send("SET", key, LARGE);
+                client.send("SET", key, LARGE);
                 send("MGET" + (" " + key).repeat(800) + "\r\n");
             }
         }
@@ -98,25 +98,25 @@ final class SoakClient implements AutoCloseable {
             case PIPELINE -> {
                 for (int i = 0; i < 25; i++) {
                     expect(":" + ++counter + "\r\n");
-                    expect("*2\r\n" + blob("" + counter) + "$-1\r\n");
+                    expect("*2\r\n" + bulkString("" + counter) + "$-1\r\n");
                 }
             }
             case TRANSACTION -> {
-                talk.send("EXEC");
+                client.send("EXEC");
                 expect(OK, OK, "+QUEUED\r\n", "*1\r\n:" + turns + "\r\n");
             }
             case BLOCKING -> {
                 assertThat(partner.call("RPUSH " + key + " " + value())).isEqualTo(":1\r\n");
-                expect("*2\r\n" + blob(key) + blob(value()));
+                expect("*2\r\n" + bulkString(key) + bulkString(value()));
             }
             case CHANNEL -> {
-                expect("*3\r\n" + blob("subscribe") + blob(key) + ":1\r\n");
+                expect("*3\r\n" + bulkString("subscribe") + bulkString(key) + ":1\r\n");
                 assertThat(partner.call("PUBLISH " + key + " " + value())).isEqualTo(":1\r\n");
-                expect("*3\r\n" + blob("message") + blob(key) + blob(value()));
+                expect("*3\r\n" + bulkString("message") + bulkString(key) + bulkString(value()));
             }
             case SLOW_READER -> {
                 expect(OK);
-                String reply = blob(value() + LARGE);
+                String reply = bulkString(value() + LARGE);
                 for (int i = 0; i < 100; i++) {
                     expect(reply);
                 }
@@ -125,14 +125,14 @@ final class SoakClient implements AutoCloseable {
                 for (int i = 0; i < 50; i++) {
                     expect(":" + ++counter + "\r\n");
                 }
-                assertThat(talk.isClosed()).isTrue();
+                assertThat(client.isClosed()).isTrue();
             }
             case GARBAGE -> {
                 assertThat(read()).startsWith("-ERR Protocol error");
-                assertThat(talk.isClosed()).isTrue();
+                assertThat(client.isClosed()).isTrue();
             }
-            case ON_DYING_NODE -> checkDyingNode(key + turns, partner);
-            case HOARDER -> {} // its request is never whole
+            case ON_DYING_NODE -> checkFailingNodeReplies(key + turns, partner);
+            case HOARDER -> {} // this client never completes its request
             case GLUTTON -> {
                 expect(OK);
                 assertThat(read()).startsWith("-TOOLARGE ");
@@ -140,30 +140,30 @@ final class SoakClient implements AutoCloseable {
         }
     }
 
-    /** Plain commands, a transaction and a blocking command take turns. */
-    private void askDyingNode(String fresh) throws IOException {
-        String writeAndRead = "SET " + fresh + " " + value() + " EX 60\r\nGET " + fresh + "\r\n";
+    /** Alternates between plain commands, a transaction and a blocking command. */
+    private void sendToFailingNode(String freshKey) throws IOException {
+        String writeAndRead = "SET " + freshKey + " " + value() + " EX 60\r\nGET " + freshKey + "\r\n";
         switch ((int) (turns % 3)) {
             case 0 -> send(writeAndRead);
             case 1 -> send("MULTI\r\n" + writeAndRead + "EXEC\r\n");
-            default -> talk.send("BLPOP", fresh, "2");
+            default -> client.send("BLPOP", freshKey, "2");
         }
     }
 
-    /** A value may be gone with its node. But each command is answered, and a transaction is whole. */
-    private void checkDyingNode(String fresh, TestClient partner) throws IOException {
+    /** A value may be lost with its node, but every command must get a reply and transactions must be atomic. */
+    private void checkFailingNodeReplies(String freshKey, TestClient partner) throws IOException {
         switch ((int) (turns % 3)) {
             case 0 -> {
                 expectOrNodeError(OK);
-                expectOrNodeError(blob(value()), "$-1\r\n");
+                expectOrNodeError(bulkString(value()), "$-1\r\n");
             }
             case 1 -> {
                 expect(OK, "+QUEUED\r\n", "+QUEUED\r\n");
-                requireOrNodeError(read().replace(ABORTED, "-"), "*2\r\n" + OK + blob(value()));
+                requireOrNodeError(read().replace(ABORTED, "-"), "*2\r\n" + OK + bulkString(value()));
             }
             default -> {
-                requireOrNodeError(partner.call("RPUSH " + fresh + " " + value()), ":1\r\n");
-                expectOrNodeError("*2\r\n" + blob(fresh) + blob(value()), "*-1\r\n");
+                requireOrNodeError(partner.call("RPUSH " + freshKey + " " + value()), ":1\r\n");
+                expectOrNodeError("*2\r\n" + bulkString(freshKey) + bulkString(value()), "*-1\r\n");
             }
         }
     }
@@ -186,7 +186,7 @@ final class SoakClient implements AutoCloseable {
 
     private String read() throws IOException {
         replies++;
-        return new String(talk.read(), ISO_8859_1);
+        return new String(client.read(), ISO_8859_1);
     }
 
     private String value() {
@@ -194,22 +194,22 @@ final class SoakClient implements AutoCloseable {
     }
 
     private Socket reconnect() throws IOException {
-        talk.close();
+        client.close();
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        talk = new TestClient(socket);
+        client = new TestClient(socket);
         return socket;
     }
 
     private void send(String text) throws IOException {
-        talk.send(text.getBytes(ISO_8859_1));
+        client.send(text.getBytes(ISO_8859_1));
     }
 
-    private static String blob(String text) {
+    private static String bulkString(String text) {
         return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
     @Override
     public void close() throws IOException {
-        talk.close();
+        client.close();
     }
 }

@@ -47,7 +47,7 @@ class SoakTest {
 
     private final List<RedisServer> servers = new ArrayList<>();
     private final List<SoakClient> clients = new ArrayList<>();
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch finished = new CountDownLatch(1);
     private long epoch;
 
     @Test
@@ -62,7 +62,7 @@ class SoakTest {
                 soak(router, threads);
             }
         } finally {
-            over.countDown();
+            finished.countDown();
             threads.shutdownNow();
             servers.forEach(RedisServer::close);
             for (SoakClient client : clients) {
@@ -91,13 +91,13 @@ class SoakTest {
         List<Integer> heap = new ArrayList<>();
         List<Integer> buffers = new ArrayList<>();
         int steps = Integer.getInteger("soak.minutes", 1) * 60 / STEP_SECONDS;
-        for (int step = 0; step < steps && !over.await(STEP_SECONDS, TimeUnit.SECONDS); step++) {
+        for (int step = 0; step < steps && !finished.await(STEP_SECONDS, TimeUnit.SECONDS); step++) {
             disturb(router, step);
             SmallRouter.Used used = router.used();
             heap.add(used.heap());
             buffers.add(used.buffers());
         }
-        over.countDown();
+        finished.countDown();
         for (Future<?> each : running) {
             each.get();
         }
@@ -105,15 +105,16 @@ class SoakTest {
                 + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most "
                 + router.peakResidentMebibytes() + " MiB resident, MiB of heap: " + heap + ", of buffers: " + buffers);
         assertThat(clients).allMatch(client -> client.turns() > 1);
-        // A leak raises the floor of the heap. Buffers come and go with the hoarders, so they are judged at the end.
+        // A leak raises the minimum heap usage. Buffer usage depends on the clients, so it is checked after they have
+        // disconnected.
         assertThat(Collections.min(heap.subList(steps * 3 / 4, steps)))
                 .as("the heap is flat: %s", heap)
                 .isLessThanOrEqualTo(Collections.min(heap.subList(steps / 4, steps / 2)) + 4);
         for (SoakClient client : clients) {
             client.close();
         }
-        try (TestClient talk = router.talk()) {
-            while (talk.call("CLIENT LIST")
+        try (TestClient connection = router.talk()) {
+            while (connection.call("CLIENT LIST")
                             .lines()
                             .filter(line -> line.startsWith("id="))
                             .count()
@@ -123,7 +124,7 @@ class SoakTest {
             int left = router.usedMebibytes();
             System.out.println("soak: " + left + " MiB in use after the clients have left");
             assertThat(left).isLessThan(40);
-            assertThat(talk.call("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20)))
+            assertThat(connection.call("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20)))
                     .as("the new node serves, and there is room")
                     .isEqualTo("+OK\r\n");
         }
@@ -144,7 +145,7 @@ class SoakTest {
     private void drive(SmallRouter router, List<SoakClient> some) {
         SoakClient current = some.get(0);
         try (TestClient partner = router.talk()) {
-            while (over.getCount() > 0) {
+            while (finished.getCount() > 0) {
                 for (SoakClient client : some) {
                     current = client;
                     client.turn(partner);
@@ -157,7 +158,7 @@ class SoakTest {
         } catch (IOException | AssertionError e) {
             throw new AssertionError(current.kind + " in turn " + current.turns(), e);
         } finally {
-            over.countDown();
+            finished.countDown();
         }
     }
 

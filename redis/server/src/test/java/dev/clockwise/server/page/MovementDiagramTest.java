@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What is drawn is true to scale, on a ring and on a wheel. */
+/** Checks that the arcs of a movement diagram are proportional to the shares that they represent. */
 class MovementDiagramTest {
 
     private static final List<Node> NODES =
@@ -40,10 +40,10 @@ class MovementDiagramTest {
                         Movement.of(each.minus("a"), each)));
     }
 
-    private static JsonNode frame(Movement movement, int mostArcs) {
+    private static JsonNode frame(Movement movement, int maxArcs) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Json json = new Json(out)) {
-            json.object(() -> new MovementDiagram(movement, mostArcs).write(json));
+            json.object(() -> new MovementDiagram(movement, maxArcs).write(json));
         }
         return JsonMapper.shared().readTree(out.toByteArray());
     }

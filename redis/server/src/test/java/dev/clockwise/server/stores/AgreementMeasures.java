@@ -19,27 +19,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What bench/agreement measures beside {@link ManyRoutersTest}. The build does not run it. */
+/** Measurements that bench/agreement runs in addition to {@link ManyRoutersTest}. The build does not run them. */
 class AgreementMeasures {
 
     private static final int STEP = 100;
 
     @Test
     void file(@TempDir Path folder) throws Exception {
-        propagation("file", folder.resolve("site.yaml").toString(), 0, 21);
+        measurePropagation("file", folder.resolve("site.yaml").toString(), 0, 21);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"zk", "etcd"})
     void ensemble(String scheme) throws Exception {
         try (Ensemble ensemble = Ensemble.start(scheme, 3)) {
-            propagation(scheme, ensemble.storeUri("/site"), 200, 101);
-            largest(scheme, ensemble.storeUri("/large"));
+            measurePropagation(scheme, ensemble.storeUri("/site"), 200, 101);
+            measureLargestTopology(scheme, ensemble.storeUri("/large"));
         }
     }
 
-    /** From the call of propose until the last router serves the version. */
-    private static void propagation(String store, String name, int warmUp, int changes) throws Exception {
+    /** Measures the time from proposing a version until the last router serves it. */
+    private static void measurePropagation(String store, String name, int warmUp, int changes) throws Exception {
         try (ManyRouters routers = new ManyRouters()) {
             routers.start(name, name);
             long[] millis = new long[changes];
@@ -62,7 +62,7 @@ class AgreementMeasures {
     }
 
     /** Searches for the most nodes that can be published and read again. */
-    private static void largest(String kind, String prefix) {
+    private static void measureLargestTopology(String kind, String prefix) {
         int fits = 0;
         int fails = 256;
         int bytes = 0;

@@ -44,12 +44,12 @@ final class ManyRouters implements AutoCloseable {
 
     private final List<RedisServer> nodes = new ArrayList<>();
     private final List<Router> routers = new ArrayList<>();
-    private final Queue<String> wrongs = new ConcurrentLinkedQueue<>();
+    private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final AtomicLong commands = new AtomicLong();
     private final ScheduledExecutorService clients = Executors.newSingleThreadScheduledExecutor();
 
     private final class Router implements FleetEvents {
-        /** When each version began to serve, in nanoseconds. */
+        /** The time at which this router started to serve each version, in nanoseconds. */
         private final NavigableMap<Long, Long> served = new ConcurrentSkipListMap<>();
 
         private final TopologySource source;
@@ -69,7 +69,7 @@ final class ManyRouters implements AutoCloseable {
         @Override
         public void onTopology(Revision revision) {
             if (served.higherKey(revision.version()) != null) {
-                wrongs.add("version " + revision.version() + " was served after " + served.lastKey());
+                violations.add("version " + revision.version() + " was served after " + served.lastKey());
             }
             served.putIfAbsent(revision.version(), System.nanoTime());
         }
@@ -83,7 +83,7 @@ final class ManyRouters implements AutoCloseable {
         }
     }
 
-    /** Publishes version 1 and starts the routers. Each half of them knows the store by its own name. */
+    /** Publishes version 1 and starts the routers. Each half connects to the store through its own URI. */
     void start(String firstHalf, String secondHalf) throws IOException, InterruptedException {
         nodes.add(RedisServer.start());
         nodes.add(RedisServer.start());
@@ -95,7 +95,7 @@ final class ManyRouters implements AutoCloseable {
         }
     }
 
-    /** From now on a client of each router writes keys. */
+    /** Starts one client per router, which writes keys in the background. */
     void startClients() {
         var unused = clients.scheduleWithFixedDelay(() -> routers.forEach(this::write), 0, 20, TimeUnit.MILLISECONDS);
     }
@@ -104,14 +104,14 @@ final class ManyRouters implements AutoCloseable {
         try {
             String reply = router.client.call("SET k" + commands.incrementAndGet() % 101 + " v");
             if (!reply.startsWith("+OK")) {
-                wrongs.add(reply);
+                violations.add(reply);
             }
         } catch (IOException | RuntimeException e) {
-            wrongs.add(e.toString());
+            violations.add(e.toString());
         }
     }
 
-    /** Each version moves keys. */
+    /** Returns the topology for a version. Consecutive versions place keys differently. */
     private Topology topology(long version) {
         return Topology.of(
                 TestFleet.node('a', nodes.get(0).port()),
@@ -133,12 +133,12 @@ final class ManyRouters implements AutoCloseable {
         }
     }
 
-    /** Waits until all serve a version and see their store. */
+    /** Waits until all routers serve the version and can reach the store. */
     void awaitAll(long version) {
         patiently().until(() -> routers.stream().allMatch(router -> router.serves(version)));
     }
 
-    /** Waits until so many routers say that their store is unreachable, and the others serve a version. */
+    /** Waits until the given number of routers report the store as unreachable, and the others serve the version. */
     void awaitAway(int count, long version) {
         patiently()
                 .until(() -> routers.stream().filter(Router::missesStore).count() == count
@@ -153,11 +153,11 @@ final class ManyRouters implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** All clients are being served, none has had an error, and no router went back. */
+    /** Asserts that clients are making progress without errors, and that no router has reverted to an older version. */
     void assertNothingWentWrong() {
         long before = commands.get();
         patiently().until(() -> commands.get() > before + COUNT);
-        assertThat(wrongs).isEmpty();
+        assertThat(violations).isEmpty();
     }
 
     long commands() {
@@ -168,7 +168,7 @@ final class ManyRouters implements AutoCloseable {
         return await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20));
     }
 
-    /** A row for bench/agreement. */
+    /** Prints a result row for bench/agreement. */
     static void print(String store, String what, String result) {
         System.out.println("| " + store + " | " + what + " | " + result + " |");
     }

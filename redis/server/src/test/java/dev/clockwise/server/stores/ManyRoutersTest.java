@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class ManyRoutersTest {
 
     private final ManyRouters routers = new ManyRouters();
-    /** One before each member. Half of the routers go through them. */
+    /** One proxy for each store member. Half of the routers connect through the proxies. */
     private final List<FaultProxy> proxies = new ArrayList<>();
 
     private String scheme = "";
@@ -79,13 +79,13 @@ class ManyRoutersTest {
     @Tag("exhaustive")
     void routersSurviveZooKeeperFailures() throws Exception {
         start("zk");
-        clientsSeeNoFaultOfTheStore();
+        assertStoreFailuresDoNotAffectClients();
     }
 
     @Test
     void routersSurviveEtcdFailures() throws Exception {
         start("etcd");
-        clientsSeeNoFaultOfTheStore();
+        assertStoreFailuresDoNotAffectClients();
     }
 
     private void fourWritersMakeTwoHundredChangesAndNoneIsLost() throws Exception {
@@ -128,7 +128,7 @@ class ManyRoutersTest {
         ManyRouters.print(scheme, "200 changes by four writers", conflicts + " conflicts");
     }
 
-    private void clientsSeeNoFaultOfTheStore() throws Exception {
+    private void assertStoreFailuresDoNotAffectClients() throws Exception {
         try (TopologySource writer = TopologySource.open(name)) {
             int leader = ensemble.awaitLeader();
             ensemble.kill(leader);

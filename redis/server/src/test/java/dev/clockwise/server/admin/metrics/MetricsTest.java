@@ -24,10 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Prometheus reads of a router in front of two embedded nodes. */
+/** Tests the Prometheus metrics of a router with two nodes. */
 class MetricsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern SAMPLE = Pattern.compile(
             "([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-zA-Z_][a-zA-Z0-9_]*=\"(?:[^\"\\\\\\n]|\\\\[\\\\\"n])*\",?)*})?"
                     + " ([0-9.eE+-]+|\\+Inf|-Inf|NaN)");
@@ -50,7 +50,7 @@ class MetricsTest {
             named.add(Node.of(id).withAddress("redis://127.0.0.1:" + node.port()));
         }
         fleet = TestServer.ofNodes(folder, named);
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 2);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 2);
     }
 
     @AfterEach
@@ -59,7 +59,7 @@ class MetricsTest {
         nodes.forEach(RedisServer::close);
     }
 
-    /** The samples by name and labels, each of a valid line and of a family that was announced. */
+    /** Returns the samples by name and labels, asserting that each is well-formed and in a declared metric family. */
     private Map<String, Double> scrape() throws Exception {
         HttpResponse<String> answer = fleet.get("/metrics");
         assertThat(answer.statusCode()).isEqualTo(200);
@@ -138,11 +138,11 @@ class MetricsTest {
             client.call("DEL k1");
             client.call("DBSIZE");
             Map<String, Double> after = scrape();
-            assertThat(grown(before, after, "overwrite", "answered")).isEqualTo(100);
-            assertThat(grown(before, after, "read", "answered")).isEqualTo(100);
-            assertThat(grown(before, after, "modify", "error")).isEqualTo(1);
-            assertThat(grown(before, after, "delete", "answered")).isEqualTo(1);
-            assertThat(grown(before, after, "keyless", "answered"))
+            assertThat(counterIncrease(before, after, "overwrite", "answered")).isEqualTo(100);
+            assertThat(counterIncrease(before, after, "read", "answered")).isEqualTo(100);
+            assertThat(counterIncrease(before, after, "modify", "error")).isEqualTo(1);
+            assertThat(counterIncrease(before, after, "delete", "answered")).isEqualTo(1);
+            assertThat(counterIncrease(before, after, "keyless", "answered"))
                     .as("DBSIZE of two")
                     .isEqualTo(2);
             String owner =
@@ -159,7 +159,7 @@ class MetricsTest {
             assertThat(sum(after, "clockwise_received_bytes_total") - sum(before, "clockwise_received_bytes_total"))
                     .isGreaterThan(100 * ("+OK\r\n".length() + "$5\r\nvalue\r\n".length()));
         }
-        await().atMost(PATIENCE).until(() -> scrape().getOrDefault("clockwise_clients{cluster=\"redis\"}", -1.0) == 0);
+        await().atMost(TIMEOUT).until(() -> scrape().getOrDefault("clockwise_clients{cluster=\"redis\"}", -1.0) == 0);
         assertThat(scrape().get("clockwise_clients_accepted_total{cluster=\"redis\"}"))
                 .isEqualTo(1);
     }
@@ -172,20 +172,20 @@ class MetricsTest {
             key += "k";
         }
         nodes.get(0).close();
-        await().atMost(PATIENCE).until(() -> fleet.json("/ready").get("up").asInt() == 1);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 1);
         try (TestClient client = fleet.talk()) {
             String asked = key;
-            await().atMost(PATIENCE).until(() -> client.call("GET " + asked).startsWith("-NODEDOWN"));
+            await().atMost(TIMEOUT).until(() -> client.call("GET " + asked).startsWith("-NODEDOWN"));
             Map<String, Double> before = scrape();
             assertThat(client.call("GET " + key)).startsWith("-NODEDOWN");
             Map<String, Double> after = scrape();
-            assertThat(grown(before, after, "read", "down")).isEqualTo(1);
+            assertThat(counterIncrease(before, after, "read", "down")).isEqualTo(1);
             assertThat(after.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))
                     .isZero();
         }
     }
 
-    private static double grown(Map<String, Double> before, Map<String, Double> after, String kind, String outcome) {
+    private static double counterIncrease(Map<String, Double> before, Map<String, Double> after, String kind, String outcome) {
         return calls(after, kind, outcome) - calls(before, kind, outcome);
     }
 

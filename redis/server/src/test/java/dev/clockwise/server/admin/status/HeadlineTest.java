@@ -28,16 +28,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The fleet view must not look better than the fleet is. */
+/** Tests that the headline of the fleet view never understates a problem. */
 @Tag("long")
 class HeadlineTest {
 
-    private static final Checks QUICK = new Checks(Checks.SHORTEST, 2, 2);
+    private static final Checks FAST_CHECKS = new Checks(Checks.SHORTEST, 2, 2);
 
     @TempDir
     private Path folder = Path.of("");
 
-    private static void soon(ThrowingRunnable assertion) {
+    private static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(assertion);
     }
 
@@ -50,7 +50,7 @@ class HeadlineTest {
         try (RedisServer full = RedisServer.start("--maxmemory", "1");
                 TestServer fleet = TestServer.of(folder, List.of(full.port()));
                 TestClient client = fleet.talk()) {
-            soon(() -> {
+            eventually(() -> {
                 for (int i = 0; i < 100; i++) {
                     assertThat(client.call("SET k" + i + " v")).startsWith("-OOM");
                 }
@@ -65,7 +65,7 @@ class HeadlineTest {
         try (TestServer fleet = TestServer.ofServers(folder, 1);
                 TestClient client = fleet.talk()) {
             client.call("SET text v");
-            soon(() -> {
+            eventually(() -> {
                 for (int i = 0; i < 100; i++) {
                     assertThat(client.call("INCR text")).startsWith("-ERR");
                 }
@@ -79,8 +79,8 @@ class HeadlineTest {
         try (TestServer fleet = TestServer.ofNodes(
                 folder,
                 List.of(Node.of("a").withAddress("127.0.0.1:1")),
-                options -> options.withChecks(QUICK).withPolicy(FailurePolicy.REROUTE))) {
-            soon(() -> assertThat(headline(fleet)).contains("failing", "100.0 % of keys fail."));
+                options -> options.withChecks(FAST_CHECKS).withPolicy(FailurePolicy.REROUTE))) {
+            eventually(() -> assertThat(headline(fleet)).contains("failing", "100.0 % of keys fail."));
         }
     }
 
@@ -95,16 +95,16 @@ class HeadlineTest {
                                 TestServer.node('a', a.port()),
                                 TestServer.node('b', b.port()),
                                 TestServer.node('c', c.port())),
-                        options -> options.withChecks(QUICK));
+                        options -> options.withChecks(FAST_CHECKS));
                 TestClient client = fleet.talk()) {
             fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(3))));
-            soon(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));
+            eventually(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));
             a.signal("KILL");
-            soon(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas are serving."));
+            eventually(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas are serving."));
             b.signal("KILL");
-            soon(() -> assertThat(client.call("SET k v")).startsWith("-NOREPLICAS"));
-            soon(() -> assertThat(headline(fleet))
+            eventually(() -> assertThat(client.call("SET k v")).startsWith("-NOREPLICAS"));
+            eventually(() -> assertThat(headline(fleet))
                     .contains("failing", "Too few copies are in sync. Writes fail for 100.0 % of keys."));
         }
     }
@@ -121,7 +121,7 @@ class HeadlineTest {
                         AdminContext.of(List.of(server.clusters().get(0).listener()), "1"),
                         false)) {
             cluster.primaries().get(0).close();
-            soon(() -> {
+            eventually(() -> {
                 try (InputStream page =
                         URI.create(admin.url() + "/page/fleet").toURL().openStream()) {
                     assertThat(page).asString(StandardCharsets.UTF_8).contains("is down. All keys fail.");
