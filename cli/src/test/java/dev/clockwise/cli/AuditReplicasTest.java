@@ -81,7 +81,8 @@ class AuditReplicasTest {
         assertThat(run.err()).contains("1 key exists only on replicas");
         assertThat(run.json().at("/copies/repaired").asInt()).isEqualTo(5);
         assertThat(run.json().at("/removed").asInt()).isEqualTo(1);
-        assertThat(callHolder(1, "GET k2") + callHolder(1, "TTL k3") + callHolder(1, "EXISTS k4")).isEqualTo("$1\r\nv\r\n:-1\r\n:0\r\n");
+        assertThat(callHolder(1, "GET k2") + callHolder(1, "TTL k3") + callHolder(1, "EXISTS k4"))
+                .isEqualTo("$1\r\nv\r\n:-1\r\n:0\r\n");
         site.run(0, "audit");
     }
 

@@ -114,7 +114,8 @@ record CommandRun(int code, byte[] out, String err) {
         return terminal(in, out, err, interactive, 100);
     }
 
-    private static Terminal terminal(InputStream in, OutputStream out, OutputStream err, boolean interactive, int columns) {
+    private static Terminal terminal(
+            InputStream in, OutputStream out, OutputStream err, boolean interactive, int columns) {
         PrintStream error = new PrintStream(err, true, StandardCharsets.UTF_8);
         return new Terminal(
                 new StandardInput(in),

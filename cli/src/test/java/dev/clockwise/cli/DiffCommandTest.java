@@ -74,14 +74,16 @@ class DiffCommandTest {
                 .collect(Collectors.joining())
                 .getBytes(StandardCharsets.UTF_8);
         Path file = folder.resolve("owners.tsv");
-        Files.write(file, CommandRun.withInput(keys, "owner", "-t", topologyFile).out());
+        Files.write(
+                file, CommandRun.withInput(keys, "owner", "-t", topologyFile).out());
         return file.toString();
     }
 
     @Test
     void diagnosesMissingServer() throws IOException {
         String left = writeTopology("left.yaml", "{ dialect: libmemcached-modula }", DiffCommandTest::orderedNode);
-        String right = writeTopology("right.yaml", "{ dialect: libmemcached-modula }", i -> i == 5 ? "" : orderedNode(i));
+        String right =
+                writeTopology("right.yaml", "{ dialect: libmemcached-modula }", i -> i == 5 ? "" : orderedNode(i));
         assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "only on the left: 10.0.0.5:11211",
@@ -93,10 +95,12 @@ class DiffCommandTest {
     @Test
     void diagnosesDifferentDialectParameter() throws IOException {
         String left = writeTopology("left.yaml", "{ dialect: twemproxy-ketama }", DiffCommandTest::orderedNode);
-        String right = writeTopology("right.yaml", "{ dialect: twemproxy-ketama, hash: md5 }", DiffCommandTest::orderedNode);
+        String right =
+                writeTopology("right.yaml", "{ dialect: twemproxy-ketama, hash: md5 }", DiffCommandTest::orderedNode);
         assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains("cause           hash: fnv1a_64 on the left, md5 on the right");
-        String tag = writeTopology("tag.yaml", "{ dialect: twemproxy-ketama, hashTag: \"{}\" }", DiffCommandTest::orderedNode);
+        String tag = writeTopology(
+                "tag.yaml", "{ dialect: twemproxy-ketama, hashTag: \"{}\" }", DiffCommandTest::orderedNode);
         List<String> lines = runExpectingDifference("diff", left, tag).lines();
         assertThat(lines)
                 .contains("cause           hashTag: none on the left, {} on the right")
@@ -107,7 +111,8 @@ class DiffCommandTest {
     @Test
     void tinyDifferenceIsReportedAsPositionCountInsteadOfPercentage() throws IOException {
         String left = writeTopology("left.yaml", UNCLOSED_RING_YAML + " }", DiffCommandTest::unorderedNode);
-        String right = writeTopology("right.yaml", UNCLOSED_RING_YAML + ", boundary: strictly-after }", DiffCommandTest::unorderedNode);
+        String right = writeTopology(
+                "right.yaml", UNCLOSED_RING_YAML + ", boundary: strictly-after }", DiffCommandTest::unorderedNode);
         assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "They differ: 1,767 of 4,294,967,296 positions (exact)",
@@ -144,7 +149,8 @@ class DiffCommandTest {
     @Test
     void suggestsWhichParameterToSet() throws IOException {
         String left = writeTopology("left.yaml", "{ dialect: spymemcached-ketama }", DiffCommandTest::orderedNode);
-        String right = writeTopology("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::orderedNode);
+        String right =
+                writeTopology("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::orderedNode);
         assertThat(runExpectingDifference("diff", left, right).lines())
                 .contains(
                         "cause           spelling: labels such as 10.0.0.10:11211-0 ({socket:bare}-{i}) on the left,"
@@ -180,13 +186,15 @@ class DiffCommandTest {
     void detectsDialectFromRecordedOwners() throws IOException {
         String left = writeTopology("left.yaml", "{ dialect: uhashring }", DiffCommandTest::orderedNode);
         String python = writeTopology("python.yaml", "{ dialect: pymemcache }", DiffCommandTest::unorderedNode);
-        assertThat(runExpectingDifference("diff", left, "--owners", writeOwnersFile(python)).lines())
+        assertThat(runExpectingDifference("diff", left, "--owners", writeOwnersFile(python))
+                        .lines())
                 .contains(
                         "cause           dialect: uhashring on the left, pymemcache on the right",
                         "                with that changed, all 3,000 sample keys have the same owner on both sides");
         Path tooFewKeys = folder.resolve("few.tsv");
         Files.writeString(tooFewKeys, "user:0\t10.0.0.1:11211\nuser:1\t10.0.0.1:11211\n");
-        assertThat(runExpectingDifference("diff", left, "--owners", tooFewKeys.toString()).lines())
+        assertThat(runExpectingDifference("diff", left, "--owners", tooFewKeys.toString())
+                        .lines())
                 .contains("cause           not diagnosed: at least 30 keys are required");
     }
 
@@ -194,7 +202,8 @@ class DiffCommandTest {
     void reportsIdenticalTopologies() throws IOException {
         String left = writeTopology(
                 "left.yaml", "{ dialect: spymemcached-ketama, format: LIBMEMCACHED }", DiffCommandTest::orderedNode);
-        String right = writeTopology("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::orderedNode);
+        String right =
+                writeTopology("right.yaml", "{ dialect: libmemcached-ketama-weighted }", DiffCommandTest::orderedNode);
         CommandRun run = CommandRun.of("diff", left, right);
         assertThat(run.code()).isZero();
         assertThat(run.lines()).contains("Identical: both sides agree on the owner of every key (exact)");

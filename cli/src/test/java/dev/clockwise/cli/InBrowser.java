@@ -85,7 +85,8 @@ abstract class InBrowser {
 
     void await(String selector, String expectedText) {
         try {
-            browser.waitUntil(selector + " has " + expectedText, () -> text(selector).contains(expectedText));
+            browser.waitUntil(
+                    selector + " has " + expectedText, () -> text(selector).contains(expectedText));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; it has " + text(selector), e);
         }
@@ -123,7 +124,8 @@ abstract class InBrowser {
         try (InputStream axe = Objects.requireNonNull(InBrowser.class.getResourceAsStream("/axe.min.js"))) {
             browser.eval(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + ";0");
         }
-        String pageAndWidth = browser.eval("location.href + ' at ' + innerWidth").asString();
+        String pageAndWidth =
+                browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(
                         browser.eval(
                                 "axe.run({ preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
@@ -137,7 +139,8 @@ abstract class InBrowser {
     }
 
     private void assertNothingOverlaps(String layoutSelector) {
-        String pageAndWidth = browser.eval("location.href + ' at ' + innerWidth").asString();
+        String pageAndWidth =
+                browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(browser.eval("document.documentElement.scrollWidth <= innerWidth")
                         .asBoolean())
                 .as(pageAndWidth)
@@ -148,6 +151,8 @@ abstract class InBrowser {
                     const p = a.getBoundingClientRect(), q = b.getBoundingClientRect();
                     return p.left < q.right - 1 && q.left < p.right - 1 && p.top < q.bottom - 1 && q.top < p.bottom - 1;
                   }).map(b => `${a.tagName}.${a.className} overlaps ${b.tagName}.${b.className}`))
-                """.replace("PARTS", layoutSelector))).as(pageAndWidth).isEmpty();
+                """.replace("PARTS", layoutSelector)))
+                .as(pageAndWidth)
+                .isEmpty();
     }
 }

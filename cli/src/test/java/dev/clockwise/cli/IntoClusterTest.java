@@ -217,8 +217,8 @@ class IntoClusterTest {
                 "clockwise: 1\nnodes: [{ id: c, address: 'cluster://127.0.0.1:" + FreePorts.take() + "' }]\n");
         RedisListener listener = startRouter(down);
         assertThat(connect(listener).call("GET k")).startsWith("-NODEDOWN");
-        AdminServer admin =
-                closeLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
+        AdminServer admin = closeLater(
+                AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
         assertThat(get(admin, "/status"))
                 .contains("The cluster topology cannot be read")
                 .doesNotContain("FAILOVER FORCE", "store is unreachable");
@@ -486,8 +486,8 @@ class IntoClusterTest {
         assertThat(run(2, "topology rollback " + versionBefore + " --yes" + topology))
                 .contains("would leave their Redis Cluster");
 
-        AdminServer admin =
-                closeLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(router), "test"), false));
+        AdminServer admin = closeLater(
+                AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(router), "test"), false));
         assertThat(run(0, "status --admin " + admin.url())).contains(primary);
         assertThat(get(admin, "/topology")).contains(cluster.name()).doesNotContain(PASSWORD);
         for (int i = 0; i < 2000; i++) {

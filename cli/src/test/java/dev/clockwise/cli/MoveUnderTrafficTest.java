@@ -125,7 +125,8 @@ class MoveUnderTrafficTest {
         for (int i = 1; i < lines.size(); i += 2) {
             assertThat(runAndConfirm(lines.get(i))).containsPattern("Moved [1-9][0-9]+ keys");
             assertThat(lines.get(i + 1)).endsWith(NO_FAILURES);
-            assertThat(awaitLine(up, lines.get(i + 1).replaceAll("^# *|:.*", ""))).endsWith(NO_FAILURES);
+            assertThat(awaitLine(up, lines.get(i + 1).replaceAll("^# *|:.*", "")))
+                    .endsWith(NO_FAILURES);
         }
 
         Topology before = TopologyDocument.read(Path.of(file));
@@ -135,7 +136,9 @@ class MoveUnderTrafficTest {
                         .start()
                         .waitFor())
                 .isZero();
-        assertThat(awaitExitAndReadOutput(slow, 130)).contains("The move was cancelled.").doesNotContain("warning");
+        assertThat(awaitExitAndReadOutput(slow, 130))
+                .contains("The move was cancelled.")
+                .doesNotContain("warning");
         assertThat(TopologyDocument.readRevision(Path.of(file)))
                 .returns(before, Revision::topology)
                 .returns(Revision.State.PLAIN, Revision::state);

@@ -89,7 +89,8 @@ class PlanApplyTest {
     @Test
     void commentsSurviveInAHiddenCopy() throws IOException {
         Path old = folder.resolve("t.yaml.version-4");
-        assertThat(apply("-t " + file("# call Ana first\n" + TWO_NODES) + " --add c").text())
+        assertThat(apply("-t " + file("# call Ana first\n" + TWO_NODES) + " --add c")
+                        .text())
                 .contains("the previous file is saved as " + old);
         assertThat(old).hasContent("# call Ana first\n" + TWO_NODES);
         assertThat(Files.getPosixFilePermissions(old)).isEqualTo(PosixFilePermissions.fromString("rw-------"));

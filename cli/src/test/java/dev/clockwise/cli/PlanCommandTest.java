@@ -278,12 +278,13 @@ class PlanCommandTest {
     }
 
     @Test
-void omitsTheCopiesTableIfNoCopyChanges() {
-CommandRun run = CommandRun.of("plan", "-t", ExampleFiles.path("three-zones.yaml"), "--address", "store-a1=redis://new.example");
-assertThat(run.text()).contains("Address change only").doesNotContain("CREATED");
-}
+    void omitsTheCopiesTableIfNoCopyChanges() {
+        CommandRun run = CommandRun.of(
+                "plan", "-t", ExampleFiles.path("three-zones.yaml"), "--address", "store-a1=redis://new.example");
+        assertThat(run.text()).contains("Address change only").doesNotContain("CREATED");
+    }
 
-@Test
+    @Test
     void reportsCopiesCreatedKeptAndDropped() {
         JsonNode copies = CommandRun.of(
                         "plan", "-t", ExampleFiles.path("three-zones.yaml"), "--remove", "store-a1", "--json")

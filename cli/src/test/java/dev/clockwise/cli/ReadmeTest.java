@@ -312,7 +312,8 @@ class ReadmeTest {
         List<String> commands = blocks(GETTING_STARTED, "sh").get(2).lines().toList();
         assertThat(commands).hasSize(4);
         for (String command : commands) {
-            String commandLine = command.replace("./clockwise ", "").replace("--html ", "--json --html " + folder + "/");
+            String commandLine =
+                    command.replace("./clockwise ", "").replace("--html ", "--json --html " + folder + "/");
             JsonNode plan = CommandRun.of(commandLine.split(" ", -1)).json();
             assertThat(text(GETTING_STARTED))
                     .contains(String.format(

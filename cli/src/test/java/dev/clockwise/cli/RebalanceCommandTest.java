@@ -71,7 +71,8 @@ class RebalanceCommandTest {
         List<Node> nodes = new ArrayList<>();
         for (String id : List.of("a", "b", "c", "d")) {
             nodes.add(Node.of(id)
-                    .withAddress("redis://127.0.0.1:" + closeLater(RedisServer.start()).port()));
+                    .withAddress("redis://127.0.0.1:"
+                            + closeLater(RedisServer.start()).port()));
         }
         initialPlacement = Placement.of(Topology.of(SlotsRule.NATIVE, nodes));
         file = Files.writeString(
@@ -129,7 +130,8 @@ class RebalanceCommandTest {
     private List<String> keys(int times) {
         return IntStream.range(0, KEYS)
                 .mapToObj(i -> "key:" + i)
-                .flatMap(key -> Collections.nCopies(initialPlacement.owner(key).id().equals("a") ? times : 1, key).stream())
+                .flatMap(key ->
+                        Collections.nCopies(initialPlacement.owner(key).id().equals("a") ? times : 1, key).stream())
                 .toList();
     }
 

@@ -42,7 +42,9 @@ class ReplicatedDocumentTest {
         file = folder.resolve("t.yaml");
         write("t.yaml", allInSync);
         try (TopologySource source = TopologySource.open(file)) {
-            source.propose(5, failedOver, "router: b is down").toCompletableFuture().join();
+            source.propose(5, failedOver, "router: b is down")
+                    .toCompletableFuture()
+                    .join();
         }
     }
 
@@ -74,7 +76,10 @@ class ReplicatedDocumentTest {
         run(0, "topology rollback 5 --yes");
         assertSectionKept(8);
         Topology moved = TOPOLOGY.with(Node.of("c").withAddress("redis://127.0.0.1:4"));
-        run(0, "topology apply " + write("old.yaml", allInSync.withTopology(moved).withVersion(9)));
+        run(
+                0,
+                "topology apply "
+                        + write("old.yaml", allInSync.withTopology(moved).withVersion(9)));
         assertSectionKept(9);
         run(0, "topology apply --over 9 " + write("bare.yaml", Revision.of(20, TOPOLOGY)));
         assertSectionKept(20);

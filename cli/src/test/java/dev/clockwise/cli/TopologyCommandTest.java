@@ -54,7 +54,7 @@ class TopologyCommandTest {
         try (Ensemble ensemble = Ensemble.start(scheme, 1);
                 RedisServer first = RedisServer.start();
                 RedisServer second = RedisServer.start();
-                TestClient talk = second.connect()) {
+                TestClient connection = second.connect()) {
             store = ensemble.storeUri("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
             write("embedded.yaml", EMBEDDED);
             assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a topology file");
@@ -80,7 +80,7 @@ class TopologyCommandTest {
                     0,
                     "plan -t STORE --apply --weight b=0 --address a=127.0.0.1:" + first.port()
                             + " --address b=127.0.0.1:" + second.port());
-            talk.call("SET stray 1");
+            connection.call("SET stray 1");
             assertThat(run(0, "audit -t STORE --remove --yes --trust-file").text())
                     .contains("Removed 1 key");
             assertThat(run(1, "topology routers -t STORE").text()).contains("2 nodes responded", "No router");
@@ -134,8 +134,9 @@ class TopologyCommandTest {
         assertThat(run(0, plan).text())
                 .contains(change, "No key moves.")
                 .doesNotContain(SECRET, "Address change", "clockwise move");
-        assertThat(run(0, plan + " --address a=redis://new.example").text()).contains(change, "Address change only", "clockwise move");
-run(0, plan + " --apply");
+        assertThat(run(0, plan + " --address a=redis://new.example").text())
+                .contains(change, "Address change only", "clockwise move");
+        run(0, plan + " --apply");
         assertThat(run(0, "topology history -t STORE").text()).contains(change).doesNotContain(SECRET);
     }
 

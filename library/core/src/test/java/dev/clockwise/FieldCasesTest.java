@@ -105,7 +105,8 @@ class FieldCasesTest {
     /** An implementation that uses only three of the four digest words agrees on only 80% of keys. */
     @Test
     void usingTwelveOfSixteenDigestBytesRemapsAFifthOfKeys() {
-        Share differ = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(ketama(3, 120), id -> id), UnaryOperator.identity());
+        Share differ = remappedShare(
+                eightNodes(KETAMA, id -> id), eightNodes(ketama(3, 120), id -> id), UnaryOperator.identity());
         assertThat(differ.toPercent(1)).isEqualTo("21.8 %");
     }
 

@@ -102,7 +102,8 @@ class NativeSpreadTest {
         double[] fractions = Arrays.stream(kind.positions())
                 .mapToDouble(NativeSpreadTest::fraction)
                 .toArray();
-        assertNotSignificant(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new UniformRealDistribution(0, 1), fractions));
+        assertNotSignificant(
+                new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new UniformRealDistribution(0, 1), fractions));
     }
 
     @ParameterizedTest
@@ -176,7 +177,8 @@ class NativeSpreadTest {
         int points = 200 * 160;
         double[] lengths = names.lengths();
         assertThat(lengths).hasSize(points - 1);
-        assertNotSignificant(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(1, points - 1), lengths));
+        assertNotSignificant(
+                new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(1, points - 1), lengths));
     }
 
     /** The share of a node with k of n random points is Beta(k, n - k) distributed. */
@@ -186,7 +188,8 @@ class NativeSpreadTest {
         double[] shares = Balance.of(names.ring()).nodes().stream()
                 .mapToDouble(each -> each.share().toDouble())
                 .toArray();
-        assertNotSignificant(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(160, 199 * 160), shares));
+        assertNotSignificant(
+                new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new BetaDistribution(160, 199 * 160), shares));
     }
 
     @ParameterizedTest

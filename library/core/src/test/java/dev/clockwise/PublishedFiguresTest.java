@@ -130,10 +130,12 @@ class PublishedFiguresTest {
         void aJoinMovesOneKey() {
             Placement joined = clockFace.plus(at("D", 60));
             assertThat(owners(joined)).containsExactly("A", "B", "D", "A", "A");
-            assertThat(Movement.between(clockFace, joined).flows()).singleElement().satisfies(flow -> {
-                assertThat(flow.from().id() + flow.to().id()).isEqualTo("CD");
-                assertThat(flow.share().toPercent(9)).isEqualTo("15.000000000 %");
-            });
+            assertThat(Movement.between(clockFace, joined).flows())
+                    .singleElement()
+                    .satisfies(flow -> {
+                        assertThat(flow.from().id() + flow.to().id()).isEqualTo("CD");
+                        assertThat(flow.share().toPercent(9)).isEqualTo("15.000000000 %");
+                    });
             assertThat(Movement.between(clockFace, joined).movedArcs())
                     .containsExactly(new Arc(Position.of(46), Position.of(60), at("C", 78), at("D", 60)));
         }
@@ -141,7 +143,8 @@ class PublishedFiguresTest {
         @Test
         void moduloMovesAllButOne() {
             ModuloRule modulo = new ModuloRule(clockFace.keyHash());
-            Placement three = Placement.of(Topology.of(modulo, clockFace.topology().nodes()));
+            Placement three =
+                    Placement.of(Topology.of(modulo, clockFace.topology().nodes()));
             Placement four = three.plus(at("D", 60));
             assertThat(LongStream.of(KEYS).filter(key -> three.ownerAt(key).equals(four.ownerAt(key))))
                     .containsExactly(50L);

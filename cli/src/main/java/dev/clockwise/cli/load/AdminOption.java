@@ -1,7 +1,5 @@
 package dev.clockwise.cli.load;
 
-import dev.clockwise.topology.tls.PemPair;
-import java.net.SocketTimeoutException;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.document.DocumentException;
@@ -9,10 +7,12 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.ForeignDocument;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.tls.PemPair;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -137,9 +136,10 @@ public final class AdminOption {
                             + "): check the URL, and specify the CA certificate with --admin-ca",
                     e);
         } catch (IOException e) {
-            String remedy = e instanceof SocketTimeoutException ? "the router may be overloaded, paused or unreachable, so check its machine and the network" : "start clockwise up, or specify a router with --admin";
-throw new CliException("could not query " + adminUrl + " (" + e.getMessage() + "): " + remedy,
-                    e);
+            String remedy = e instanceof SocketTimeoutException
+                    ? "the router may be overloaded, paused or unreachable, so check its machine and the network"
+                    : "start clockwise up, or specify a router with --admin";
+            throw new CliException("could not query " + adminUrl + " (" + e.getMessage() + "): " + remedy, e);
         }
     }
 
@@ -197,10 +197,10 @@ throw new CliException("could not query " + adminUrl + " (" + e.getMessage() + "
     }
 
     private static SSLSocketFactory socketFactoryTrusting(Path file) {
-        try { KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (Certificate certificate :
-                    PemPair.parseCertificates(Files.readAllBytes(file))) {
+            for (Certificate certificate : PemPair.parseCertificates(Files.readAllBytes(file))) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -60,8 +60,8 @@ final class FailoverCheck {
             } else if (after.outages().size() > before.outages().size()) {
                 // This failover left keys without an in-sync copy, which is allowed only if no other router objects.
                 testbed.routers.stream()
-                        .filter(other ->
-                                possibleInitiators.stream().allMatch(initiator -> couldHaveObjected(other, initiator, server, entry)))
+                        .filter(other -> possibleInitiators.stream()
+                                .allMatch(initiator -> couldHaveObjected(other, initiator, server, entry)))
                         .forEach(other -> violations.add("version " + entry.version()
                                 + " starts an outage without agreement: " + other + " reaches " + server));
             }

@@ -39,7 +39,8 @@ class ScenarioTest {
         "0.000000001 0.000000002 0.000000001, 0.000000001",
     })
     void addedNodeHasWeightClosestToTheMean(String weights, String mean) {
-        assertThat(Scenario.of(topologyWithWeights(weights)).addedNode().weight()).isEqualByComparingTo(mean);
+        assertThat(Scenario.of(topologyWithWeights(weights)).addedNode().weight())
+                .isEqualByComparingTo(mean);
     }
 
     @Test

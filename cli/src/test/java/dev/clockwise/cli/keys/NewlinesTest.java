@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class NewlinesTest {
 
     /** Newlines, and bytes that a carry or sign-extension bug would mistake for newlines. */
-    private static final byte[] EDGE_CASE_BYTES = {'\n', '\n', 0, 9, 11, 13, (byte) 0x8a, (byte) 0x80, (byte) 0xff, 'k'};
+    private static final byte[] EDGE_CASE_BYTES = {'\n', '\n', 0, 9, 11, 13, (byte) 0x8a, (byte) 0x80, (byte) 0xff, 'k'
+    };
 
     @Test
     void findsEveryNewlineOfAnyRange() {

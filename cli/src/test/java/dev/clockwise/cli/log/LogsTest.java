@@ -39,7 +39,8 @@ class LogsTest {
             CLOCKWISE_LOGGER.debug("not told");
             LIBRARY_LOGGER.info("nor this");
             LIBRARY_LOGGER.warn("a warning\nof\u001b[31m two lines");
-            CLOCKWISE_LOGGER.error("a fault", new IllegalStateException("first", new IllegalArgumentException("cause")));
+            CLOCKWISE_LOGGER.error(
+                    "a fault", new IllegalStateException("first", new IllegalArgumentException("cause")));
         }
         assertThat(lines()).hasSize(3);
         assertThat(lines().get(0)).matches(TIME + " INFO node \"a\" is back");
@@ -53,7 +54,8 @@ class LogsTest {
         try (Logs logs = logs(LogFormat.JSON)) {
 
             CLOCKWISE_LOGGER.warn("{} is lost: {}", "node \"a\"", "a\nreason");
-            CLOCKWISE_LOGGER.error("a fault", new IllegalStateException("first", new IllegalArgumentException("the cause")));
+            CLOCKWISE_LOGGER.error(
+                    "a fault", new IllegalStateException("first", new IllegalArgumentException("the cause")));
         }
         JsonMapper mapper = JsonMapper.builder().build();
         JsonNode lost = mapper.readTree(lines().get(0));

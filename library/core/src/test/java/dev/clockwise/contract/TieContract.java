@@ -50,7 +50,8 @@ public interface TieContract extends PlacementSubject {
                 Placement left = placement;
                 for (int gone = 0; gone < successors.size(); gone++) {
                     if (!left.ownerAt(position).equals(successors.get(gone))) {
-                        violations.add(position + " passed to " + left.ownerAt(position) + " instead of along " + successors);
+                        violations.add(
+                                position + " passed to " + left.ownerAt(position) + " instead of along " + successors);
                     }
                     left = left.minus(successors.get(gone).id());
                 }

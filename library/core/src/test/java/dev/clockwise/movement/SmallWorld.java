@@ -12,10 +12,10 @@ import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Boundary;
-import dev.clockwise.placement.DraftedTable;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.PlainRanking;
+import dev.clockwise.placement.ReferenceMaglevTable;
 import dev.clockwise.placement.RepeatedList;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.ScannedRing;
@@ -117,7 +117,7 @@ record SmallWorld(int size, int bytes) {
 
     /** Maglev over {@code nodes}, with {@code table} entries. */
     Side maglev(List<Node> nodes, int table) {
-        DraftedTable oracle = new DraftedTable(nodes, table);
+        ReferenceMaglevTable oracle = new ReferenceMaglevTable(nodes, table);
         PlacementRule rule = new MaglevRule(PositionHash.of(HashFunction.MD5, cut(), space()), table);
         return side(rule, nodes, oracle::owner, at -> {
             throw new AssertionError("maglev has no ring");

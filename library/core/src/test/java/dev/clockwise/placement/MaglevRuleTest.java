@@ -59,7 +59,7 @@ class MaglevRuleTest {
             int table = tables[random.nextInt(3)];
             Topology topology = Topologies.of(new MaglevRule(hash, table)).next(random);
             Placement maglev = Placement.of(topology);
-            DraftedTable oracle = new DraftedTable(topology.nodes(), table);
+            ReferenceMaglevTable oracle = new ReferenceMaglevTable(topology.nodes(), table);
             for (Position position : Topologies.probes(random, hash.space())) {
                 int copies = random.nextInt(8);
                 assertThat(maglev.ownerAt(position)).isEqualTo(oracle.owner(position.toBigInteger()));
@@ -74,7 +74,7 @@ class MaglevRuleTest {
                 Node.of("a"), Node.of("b").withWeight("2.5"), Node.of("c").withWeight("0.1"));
         ResidueTable table = (ResidueTable)
                 Placement.of(Topology.of(MaglevRule.NATIVE, nodes)).ownership();
-        DraftedTable oracle = new DraftedTable(nodes, 65_537);
+        ReferenceMaglevTable oracle = new ReferenceMaglevTable(nodes, 65_537);
         assertThat(IntStream.range(0, 65_537).mapToObj(table::owner))
                 .isEqualTo(IntStream.range(0, 65_537)
                         .mapToObj(i -> oracle.owner(Position.of(i).toBigInteger()))
@@ -209,7 +209,7 @@ class MaglevRuleTest {
     void aSpaceSmallerThanTheTableLeavesEntriesUnused() {
         MaglevRule rule = new MaglevRule(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.modulus(3)), 251);
         Placement maglev = Placement.of(Topology.of(rule, nodes(5)));
-        DraftedTable oracle = new DraftedTable(nodes(5), 251);
+        ReferenceMaglevTable oracle = new ReferenceMaglevTable(nodes(5), 251);
         Share sum = Share.ZERO;
         for (Balance.NodeShare each : Balance.of(maglev).nodes()) {
             long values = IntStream.range(0, 256)

@@ -84,7 +84,7 @@ class MaglevTableTest {
             List<BigInteger> exact =
                     Arrays.stream(weights).mapToObj(BigInteger::valueOf).toList();
             assertThat(MaglevTable.populate(offsets, skips, weights, entries))
-                    .isEqualTo(DraftedTable.draft(permutation, exact));
+                    .isEqualTo(ReferenceMaglevTable.draft(permutation, exact));
         });
     }
 

@@ -270,7 +270,12 @@ class RingRuleTest {
             Topology topology = Topology.of(
                     rule, List.of(Node.of("a"), Node.of("b"), Node.of("c").withWeight(0)));
             assertThat(Placement.of(topology).footprint())
-                    .isEqualTo(new Footprint(8, arrayFootprint(9 * 8) + arrayFootprint(9 * 4) + arrayFootprint(42 * 4) + arrayFootprint(2 * 4)));
+                    .isEqualTo(new Footprint(
+                            8,
+                            arrayFootprint(9 * 8)
+                                    + arrayFootprint(9 * 4)
+                                    + arrayFootprint(42 * 4)
+                                    + arrayFootprint(2 * 4)));
         }
 
         @Test
@@ -295,7 +300,8 @@ class RingRuleTest {
         assertThat(ring.owners("user:42", 2)).hasSize(2);
         assertThat(ring.ownersAt(Position.of(0), 2)).contains(tiny);
         assertThat(Placement.ring(Node.of("huge").withWeight(6_000)).footprint())
-                .isEqualTo(new Footprint(0, arrayFootprint(8) + arrayFootprint(4) + arrayFootprint(4) + arrayFootprint(2 * 4)));
+                .isEqualTo(new Footprint(
+                        0, arrayFootprint(8) + arrayFootprint(4) + arrayFootprint(4) + arrayFootprint(2 * 4)));
     }
 
     @Nested

@@ -176,7 +176,8 @@ class SharedPointsTest {
             Placement ring = ring(boundary, tie, crowd(random));
             Position position = Position.of(random.nextInt(100));
             List<Node> visited = ring.ownersAt(position, 50);
-            assertThat(visited).containsExactlyInAnyOrderElementsOf(ring.topology().nodes());
+            assertThat(visited)
+                    .containsExactlyInAnyOrderElementsOf(ring.topology().nodes());
             Explanation explanation = ring.explainAt(position, 50);
             assertThat(explanation.walk())
                     .extracting(step -> step.position() + " " + step.node().id())

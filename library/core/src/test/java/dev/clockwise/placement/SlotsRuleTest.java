@@ -122,7 +122,8 @@ class SlotsRuleTest {
                     boolean nodePrefersSlot = loads[node] < limit(rule, slots, node)
                             || Long.compareUnsigned(scores.draw(slot, node), leastDraw[node]) > 0;
                     if (slotPrefersNode && nodePrefersSlot) {
-                        blockingPairs.add("slot " + slot + " and " + slots.nodes().get(node));
+                        blockingPairs.add(
+                                "slot " + slot + " and " + slots.nodes().get(node));
                     }
                 }
             }

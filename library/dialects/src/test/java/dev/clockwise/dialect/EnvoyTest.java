@@ -57,7 +57,9 @@ class EnvoyTest {
         cases.put("MaglevBasic", maglev(7, six));
         cases.put("MaglevBasicWithHostName", maglev(7, named(six)));
         cases.put("MaglevWeighted", maglev(17, hosts(90, 1, 2)));
-        cases.put("MaglevLocalityWeightedSameLocalityWeights", maglev(17, inSeparateLocalities(inLocalities(hosts(90, 1, 1), 1, 1))));
+        cases.put(
+                "MaglevLocalityWeightedSameLocalityWeights",
+                maglev(17, inSeparateLocalities(inLocalities(hosts(90, 1, 1), 1, 1))));
         cases.put(
                 "MaglevLocalityWeightedDifferentLocalityWeights",
                 maglev(17, inLocalities(hosts(90, 1, 1, 0), 8, 2, 0)));

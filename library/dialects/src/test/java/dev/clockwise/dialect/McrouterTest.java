@@ -37,7 +37,8 @@ class McrouterTest {
      * @param weights the server weights
      * @param expected the expected result
      */
-    private record TestCase(String rule, String resultKind, String keys, long servers, List<String> weights, String expected) {
+    private record TestCase(
+            String rule, String resultKind, String keys, long servers, List<String> weights, String expected) {
 
         static TestCase parse(String line) {
             String[] cells = line.split("\t", -1);

@@ -65,7 +65,8 @@ class LocalRouterTest {
     }
 
     private LocalRouter start(String placement, int nodes, Option... options) throws IOException {
-        return closeAfterTest(LocalRouter.start(writeTopology(placement, nodes, 1).toString(), options));
+        return closeAfterTest(
+                LocalRouter.start(writeTopology(placement, nodes, 1).toString(), options));
     }
 
     private TestClient connect(LocalRouter router) throws IOException {
@@ -121,7 +122,9 @@ class LocalRouterTest {
         for (int i = 0; i < 20; i++) {
             assertThat(client.call("RENAME bull:" + i + " bull:" + (i + 1))).isEqualTo(OK);
         }
-        assertThat(client.call("RENAME bull:20 other")).startsWith("-CROSSNODE").contains("docs/reference/frameworks.md");
+        assertThat(client.call("RENAME bull:20 other"))
+                .startsWith("-CROSSNODE")
+                .contains("docs/reference/frameworks.md");
     }
 
     @Test
@@ -208,8 +211,8 @@ class LocalRouterTest {
             assertThat(subscriber.read()).asString(StandardCharsets.UTF_8).endsWith("hello\r\n");
         }
         subscribers.get(0).close();
-        await().untilAsserted(
-                        () -> assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":2\r\n"));
+        await().untilAsserted(() ->
+                assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":2\r\n"));
     }
 
     @Test
@@ -226,7 +229,9 @@ class LocalRouterTest {
                 .isEqualTo(OK + OK);
         assertThat(client.call("CONFIG GET masterauth") + client.call("CONFIG GET requirepas*"))
                 .isEqualTo("*0\r\n*0\r\n");
-        assertThat(client.call("CONFIG SET masterauth sesame")).startsWith("-ERR").contains("is unknown");
+        assertThat(client.call("CONFIG SET masterauth sesame"))
+                .startsWith("-ERR")
+                .contains("is unknown");
         client.call("HELLO 3");
         assertThat(client.call("CONFIG GET databases")).isEqualTo("%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
         assertThat(client.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);

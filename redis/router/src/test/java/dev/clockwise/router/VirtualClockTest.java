@@ -110,8 +110,8 @@ class VirtualClockTest implements Environment {
         try (TopologySource source = new FixedTopologySource(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))));
                 RedisRouter router = new RedisRouter(source, this, options, FailurePolicy.STAND_IN_LIFE)) {
             FleetLoop fleetLoop = router.fleet().controlLoop();
-            Connection client = new Connection(
-                    new InProcessClient(fleetLoop, router.newCommandHandler(fleetLoop, ClientPolicy.OPEN), Limits.DEFAULT));
+            Connection client = new Connection(new InProcessClient(
+                    fleetLoop, router.newCommandHandler(fleetLoop, ClientPolicy.OPEN), Limits.DEFAULT));
             CompletableFuture<Value> answered = client.send("GET", "user:42");
             CompletableFuture<String> unanswered =
                     client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));

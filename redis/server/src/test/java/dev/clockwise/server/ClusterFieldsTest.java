@@ -155,7 +155,8 @@ class ClusterFieldsTest {
                         List.of(redis.port()));
                 TestClient shortTimeoutClient = new TestClient(port(site, 0));
                 TestClient longTimeoutClient = new TestClient(port(site, 1))) {
-            assertThat(shortTimeoutClient.call("SET k v") + longTimeoutClient.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
+            assertThat(shortTimeoutClient.call("SET k v") + longTimeoutClient.call("SET k v"))
+                    .isEqualTo("+OK\r\n+OK\r\n");
             redis.signal("STOP");
             try {
                 longTimeoutClient.send(TestClient.request(TestClient.splitArguments("GET k")));

@@ -34,7 +34,7 @@ class FrontTest {
     @Test
     void onlyAllowedNetworksAreServed() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", allow: [10.0.0.0/8, 127.0.0.2]")) {
-            try (TestClient client = site.talk()) {
+            try (TestClient client = site.openClient()) {
                 assertThat(client.isClosed()).isTrue();
             }
             assertThat(site.count(RejectionReason.NETWORK)).isEqualTo(1);
@@ -49,17 +49,17 @@ class FrontTest {
     @Test
     void oneClientTooManyIsRefusedUntilAnotherLeaves() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { clients: 2 }");
-                TestClient one = site.talk()) {
-            try (TestClient two = site.talk()) {
+                TestClient one = site.openClient()) {
+            try (TestClient two = site.openClient()) {
                 assertThat(one.call("PING") + two.call("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
-                try (TestClient three = site.talk()) {
+                try (TestClient three = site.openClient()) {
                     assertThat(text(three)).isEqualTo("-ERR max number of clients reached\r\n");
                     assertThat(three.isClosed()).isTrue();
                 }
                 assertThat(site.count(RejectionReason.CLIENTS)).isEqualTo(1);
             }
             await().ignoreExceptions().until(() -> {
-                try (TestClient three = site.talk()) {
+                try (TestClient three = site.openClient()) {
                     return three.call("PING").equals("+PONG\r\n");
                 }
             });
@@ -70,7 +70,7 @@ class FrontTest {
     @Test
     void rateLimitedClientIsDelayedWithoutLosingCommands() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { rate: 1000 }");
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             for (int i = 0; i < 500; i++) {
                 all.writeBytes(TestClient.request(TestClient.splitArguments("ECHO " + i)));
@@ -85,7 +85,7 @@ class FrontTest {
     @Test
     void anIdleClientIsClosed() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { idle: 200ms }");
-                TestClient idle = site.talk()) {
+                TestClient idle = site.openClient()) {
             assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
             assertThat(idle.isClosed()).isTrue();
             assertThat(site.count(RejectionReason.IDLE)).isEqualTo(1);
@@ -95,8 +95,8 @@ class FrontTest {
     @Test
     void incompleteRequestTimesOut() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { frame: 300ms }");
-                TestClient slow = site.talk();
-                TestClient steady = site.talk()) {
+                TestClient slow = site.openClient();
+                TestClient steady = site.openClient()) {
             slow.send(bytes("*2\r\n$3\r\nGET\r\n$10\r\n"));
             assertThat(steady.call("PING")).isEqualTo("+PONG\r\n");
             assertThat(text(slow)).startsWith("-ERR Protocol error: a request must arrive completely within 300 ms");
@@ -127,8 +127,8 @@ class FrontTest {
     @Tag("long")
     void aClientThatLeavesRepliesUnreadIsClosed() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { output: 1MB, unread: 200ms }");
-                TestClient client = site.talk();
-                TestClient lazy = site.talk()) {
+                TestClient client = site.openClient();
+                TestClient lazy = site.openClient()) {
             client.send(TestClient.request(bytes("SET"), bytes("large"), new byte[4 << 20]));
             assertThat(text(client)).isEqualTo("+OK\r\n");
             ByteArrayOutputStream many = new ByteArrayOutputStream();
@@ -145,7 +145,7 @@ class FrontTest {
     @Test
     void aRequestOverTheLimitIsRefused() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", limits: { request: 100KB }");
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             client.send(TestClient.request(bytes("SET"), bytes("k"), new byte[100 << 10]));
             assertThat(text(client)).isEqualTo("+OK\r\n");
             client.send(bytes("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$200000\r\n"));

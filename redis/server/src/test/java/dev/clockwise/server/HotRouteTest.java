@@ -33,7 +33,7 @@ class HotRouteTest {
 
     /** Reads the key until the given field of its report entry has the value, and returns that entry. */
     private static JsonNode readUntil(TestServer site, String field, String value) throws IOException {
-        try (TestClient client = site.talk()) {
+        try (TestClient client = site.openClient()) {
             return await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(1))
                     .until(
@@ -90,7 +90,7 @@ class HotRouteTest {
     @Test
     void multiKeyCommandIsNotAttributedToOneKey() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, "");
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             for (int i = 0; i < 30_000; i += 100) {
                 client.call(IntStream.range(i, i + 100)
                         .mapToObj(key -> " k" + key)
@@ -106,7 +106,7 @@ class HotRouteTest {
     @Test
     void withoutDetectionNoKeyIsSampled() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", hotKeys: { detect: false }");
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             read(client);
             JsonNode hot = site.json("/hot");
             assertThat(hot.get("detect").asBoolean()).isFalse();

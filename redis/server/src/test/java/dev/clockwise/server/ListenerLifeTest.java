@@ -73,7 +73,8 @@ class ListenerLifeTest extends OnTwoServers {
 
     @Test
     void routerStartedDuringHoldItCannotEndRepliesTryAgain(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(directory.resolve("t.yaml"), TopologyDocument.write(expiredHold(), DocumentFormat.YAML));
+        Path file = Files.writeString(
+                directory.resolve("t.yaml"), TopologyDocument.write(expiredHold(), DocumentFormat.YAML));
         StoreSource readOnly = closedLater(StoreSource.builder(new FileStore(file))
                 .check(revision -> {
                     if (revision.next().isEmpty()) {

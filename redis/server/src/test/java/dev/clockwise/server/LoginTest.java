@@ -29,7 +29,7 @@ class LoginTest {
     @Test
     void nothingIsServedBeforeALogin() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             assertThat(client.call("GET k")).isEqualTo(NOAUTH_REPLY);
             assertThat(client.call("PING")).isEqualTo(NOAUTH_REPLY);
             assertThat(client.call("CLIENT LIST")).isEqualTo(NOAUTH_REPLY);
@@ -51,7 +51,7 @@ class LoginTest {
     @Test
     void usersLogInByTheirPassword() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             assertThat(client.call("AUTH wrong")).isEqualTo(WRONGPASS_REPLY);
             assertThat(client.call("AUTH ada wrong")).isEqualTo(WRONGPASS_REPLY);
             assertThat(client.call("AUTH nobody right")).isEqualTo(WRONGPASS_REPLY);
@@ -70,7 +70,7 @@ class LoginTest {
     @Test
     void commandsPipelinedAfterAuthWaitForIt() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             StringBuilder large = new StringBuilder("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$40000\r\n");
             large.append("x".repeat(40_000)).append("\r\n");
             client.send(("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*3\r\n$4\r\nAUTH\r\n$3\r\nada\r\n$5\r\nright\r\n" + large
@@ -86,8 +86,8 @@ class LoginTest {
     @Test
     void unauthenticatedRequestsAreLimitedInSize() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient large = site.talk();
-                TestClient many = site.talk()) {
+                TestClient large = site.openClient();
+                TestClient many = site.openClient()) {
             large.send("*2\r\n$4\r\nAUTH\r\n$16384\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(text(large)).startsWith("-ERR Protocol error: ");
             assertThat(large.isClosed()).isTrue();
@@ -100,8 +100,8 @@ class LoginTest {
     @Test
     void wrongPasswordDoesNotLockOutTheClientAddress() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient wrong = site.talk();
-                TestClient right = site.talk()) {
+                TestClient wrong = site.openClient();
+                TestClient right = site.openClient()) {
             for (int i = 0; i < 100; i++) {
                 assertThat(wrong.call("AUTH old")).isEqualTo(WRONGPASS_REPLY);
             }
@@ -115,10 +115,10 @@ class LoginTest {
     void correctPasswordIsAcceptedDuringConcurrentGuessing() throws Exception {
         List<TestClient> guessers = new ArrayList<>();
         try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient first = site.talk()) {
+                TestClient first = site.openClient()) {
             assertThat(first.call("AUTH right")).isEqualTo("+OK\r\n");
             for (int i = 0; i < 300; i++) {
-                guessers.add(site.talk());
+                guessers.add(site.openClient());
                 for (int guess = 0; guess < 10; guess++) {
                     guessers.get(i).send("AUTH", i + "." + guess);
                 }
@@ -142,7 +142,7 @@ class LoginTest {
     void previouslyVerifiedPasswordIsAcceptedAgain() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS)) {
             for (int i = 0; i < 200; i++) {
-                try (TestClient client = site.talk()) {
+                try (TestClient client = site.openClient()) {
                     assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
                     assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
                 }
@@ -153,7 +153,7 @@ class LoginTest {
     @Test
     void defaultUserNeedsNoPasswordIfNoUsersAreConfigured() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, "");
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             assertThat(client.call("AUTH any"))
                     .isEqualTo("-ERR AUTH <password> called without any password configured for the default user."
                             + " Are you sure your configuration is correct?\r\n");
@@ -166,8 +166,8 @@ class LoginTest {
     @Test
     void aClientThatDoesNotLogInIsClosed() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, USERS + ", limits: { handshake: 200ms }");
-                TestClient silent = site.talk();
-                TestClient busy = site.talk()) {
+                TestClient silent = site.openClient();
+                TestClient busy = site.openClient()) {
             assertThat(busy.call("GET k")).isEqualTo(NOAUTH_REPLY);
             assertThat(silent.isClosed()).isTrue();
             assertThat(busy.isClosed()).isTrue();

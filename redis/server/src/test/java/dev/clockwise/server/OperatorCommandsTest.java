@@ -103,7 +103,7 @@ class OperatorCommandsTest {
 
     @Test
     void slowlogIsDeniedByDefaultAndTheErrorNamesTheRemedy() throws Exception {
-        TestClient client = manage(manage(TestServer.ofFields(folder, "")).talk());
+        TestClient client = manage(manage(TestServer.ofFields(folder, "")).openClient());
         for (String command : List.of("SLOWLOG GET", "slowlog len", "SLOWLOG RESET")) {
             assertThat(client.call(command)).startsWith("-NOPERM ").contains("slowlogUsers", "--allow-slowlog");
         }
@@ -113,7 +113,7 @@ class OperatorCommandsTest {
     @Test
     void slowlogRightFollowsTheLastSuccessfulLogin() throws Exception {
         TestClient client = manage(manage(TestServer.ofFields(folder, USERS + ", slowlogUsers: [ops]"))
-                .talk());
+                .openClient());
         assertThat(client.call("ACL WHOAMI")).startsWith("-NOAUTH");
         client.call("HELLO 3 AUTH ops right");
         assertThat(value(client, "ACL WHOAMI")).hasToString("ops");
@@ -154,7 +154,7 @@ class OperatorCommandsTest {
         RedisServer valkey = manage(RedisServer.start(OtherServers.valkey()));
         assertThat(manage(first.connect()).call("ACL SETUSER default -module")).isEqualTo(OK);
         try (TestServer fleet = TestServer.of(folder, List.of(first.port(), second.port()));
-                TestClient client = fleet.talk();
+                TestClient client = fleet.openClient();
                 TestClient direct = second.connect()) {
             for (String hello : List.of("HELLO 2", "HELLO 3")) {
                 client.call(hello);

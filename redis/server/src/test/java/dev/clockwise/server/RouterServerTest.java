@@ -30,7 +30,7 @@ class RouterServerTest {
     void eachClusterHasAListenerOfItsOwn() throws Exception {
         try (TestServer site = TestServer.ofDocument(folder, document(0))) {
             int second = site.server().clusters().get(1).listener().address().getPort();
-            try (TestClient one = site.talk();
+            try (TestClient one = site.openClient();
                     TestClient two = new TestClient(second)) {
                 assertThat(one.call("SET k v")).isEqualTo("+OK\r\n");
                 assertThat(two.call("GET k")).isEqualTo("-NOAUTH Authentication required.\r\n");
@@ -50,7 +50,7 @@ class RouterServerTest {
                     .hasMessage("cannot listen on 127.0.0.1:" + port
                             + " (Address already in use): stop the process that is using the port, or"
                             + " choose another port, or 0 for any free one");
-            try (TestClient connection = site.talk()) {
+            try (TestClient connection = site.openClient()) {
                 assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
             }
         }
@@ -80,7 +80,7 @@ class RouterServerTest {
     @Test
     void untaggedKeysOnSameNodeAreAllowedIfConfigured() throws Exception {
         try (TestServer site = TestServer.ofFields(folder, ", together: same-node");
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             List<String> replies = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
                 replies.add(client.call("SINTER a b" + i)
@@ -100,7 +100,7 @@ class RouterServerTest {
                 """);
         String document = "clockwise: 1\nclusters: [{ name: a, listen: 127.0.0.1:0, topology: imported.yaml }]";
         try (TestServer site = TestServer.ofDocument(folder, document);
-                TestClient client = site.talk()) {
+                TestClient client = site.openClient()) {
             assertThat(client.call("RENAME a b"))
                     .startsWith("-CROSSNODE")
                     .doesNotContain("type: slots")

@@ -35,7 +35,7 @@ class VersionsTest {
         try (RedisServer one = RedisServer.start();
                 RedisServer two = RedisServer.start();
                 TestServer fleet = TestServer.of(folder, List.of(one.port()));
-                TestClient client = fleet.talk();
+                TestClient client = fleet.openClient();
                 TestClient direct = two.connect()) {
             fleet.listener().startAnnouncingPresence();
             OnTwoServers.setFence(direct, 2);
@@ -58,7 +58,7 @@ class VersionsTest {
     @Test
     void moveToInvalidAddressStaysRejectedAfterStoreOutage() throws Exception {
         try (TestServer fleet = TestServer.ofServers(folder, 1);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             Revision copying = Revision.of(fleet.topology())
                     .thenCopying(Topology.of(Node.of("z").withAddress("redis://:s3cret@h:1")));
             serve(fleet, copying);

@@ -47,8 +47,8 @@ class WaitingClientsTest {
         try (RedisServer redis = RedisServer.start();
                 TestServer site = site(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
-                TestClient waiting = site.talk();
-                TestClient idle = site.talk()) {
+                TestClient waiting = site.openClient();
+                TestClient idle = site.openClient()) {
             waiting.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
             awaitBlocked(direct, 1);
             assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
@@ -71,13 +71,13 @@ class WaitingClientsTest {
         try (RedisServer redis = RedisServer.start();
                 TestServer site = site(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
-                TestClient listening = site.talk()) {
+                TestClient listening = site.openClient()) {
             assertThat(listening.call(begin + " news")).contains("news");
-            try (TestClient idle = site.talk()) {
+            try (TestClient idle = site.openClient()) {
                 assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
                 assertThat(idle.isClosed()).isTrue();
             }
-            try (TestClient later = site.talk()) {
+            try (TestClient later = site.openClient()) {
                 assertThat(later.isClosed()).isTrue();
             }
             assertThat(site.count(RejectionReason.IDLE)).isEqualTo(2);
@@ -96,9 +96,9 @@ class WaitingClientsTest {
         try (RedisServer redis = RedisServer.start();
                 TestServer site = site(redis, "");
                 TestClient direct = new TestClient(redis.port());
-                TestClient served = site.talk();
-                TestClient waiting = site.talk();
-                TestClient idle = site.talk()) {
+                TestClient served = site.openClient();
+                TestClient waiting = site.openClient();
+                TestClient idle = site.openClient()) {
             assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
             served.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
             waiting.send(TestClient.request(TestClient.splitArguments("BLPOP none 0")));

@@ -110,7 +110,8 @@ class XmemcachedTest {
             Case testCase = new Case(random);
             String compatibility = testCase.draw.of("none", "none", "cwNginxUpstreamConsistent", "gwhalin");
             testCase.parameters.put("compatibility", compatibility);
-            testCase.addServers(compatibility.equals("none") ? testCase.draw.of(Resolution.values()) : Resolution.NAMED, 10);
+            testCase.addServers(
+                    compatibility.equals("none") ? testCase.draw.of(Resolution.values()) : Resolution.NAMED, 10);
             HashAlgorithm hash = testCase.hash();
             testCase.compare(
                     "xmemcached-ketama",

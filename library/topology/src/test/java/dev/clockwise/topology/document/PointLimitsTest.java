@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 @Tag("cpu-bound")
 class PointLimitsTest {
 
-    private static final String PER_NODE_LIMIT_ERROR = " of node \"0\" must have at most 1000000 entries (was 1000001): list fewer";
+    private static final String PER_NODE_LIMIT_ERROR =
+            " of node \"0\" must have at most 1000000 entries (was 1000001): list fewer";
     private static final String TOTAL_LIMIT_ERROR = "a topology may list at most 4000000 points in total ";
 
     private static List<Position> points(int count) {

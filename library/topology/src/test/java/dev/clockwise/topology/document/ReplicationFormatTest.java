@@ -40,10 +40,12 @@ class ReplicationFormatTest {
         List<Revision> all = new ArrayList<>(List.of(BASE_REVISION));
         for (Member.State state : EnumSet.complementOf(EnumSet.of(Member.State.IN_SYNC))) {
             for (Member.Missing missing : EnumSet.complementOf(EnumSet.of(Member.Missing.NOTHING))) {
-                all.add(BASE_REVISION.thenMembers(SECTION.with(new Member("c", "1e3", state, Long.MAX_VALUE, missing))));
+                all.add(BASE_REVISION.thenMembers(
+                        SECTION.with(new Member("c", "1e3", state, Long.MAX_VALUE, missing))));
             }
         }
-        Revision copying = BASE_REVISION.thenCopying(TOPOLOGY.minus("c"))
+        Revision copying = BASE_REVISION
+                .thenCopying(TOPOLOGY.minus("c"))
                 .withReplication(Optional.of(SECTION.movingTo(SECTION.members().subList(0, 2))));
         all.add(copying);
         all.add(copying.thenHolding(Instant.EPOCH).thenSwitched());
@@ -66,7 +68,8 @@ class ReplicationFormatTest {
 
     @Test
     void aSectionFitsOnlyItsPlacementAndItsActiveNodes() {
-        assertThat(BASE_REVISION.then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1")))
+        assertThat(BASE_REVISION
+                        .then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1")))
                         .replicationFits())
                 .isTrue();
         for (Topology other : List.of(
@@ -77,7 +80,8 @@ class ReplicationFormatTest {
         }
         Replication twice = Replication.of(
                 TOPOLOGY, 2, Collections.nCopies(3, SECTION.members().get(0)));
-        assertThat(BASE_REVISION.withReplication(Optional.of(twice)).replicationFits()).isFalse();
+        assertThat(BASE_REVISION.withReplication(Optional.of(twice)).replicationFits())
+                .isFalse();
     }
 
     /**

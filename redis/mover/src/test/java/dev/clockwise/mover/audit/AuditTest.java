@@ -108,7 +108,8 @@ class AuditTest {
     @Test
     void aWriteAfterTheLastCheckIsKept() {
         try (Audit audit = runAudit(topology)) {
-            assertThat(audit.prepareRemoval(() -> call("SET " + strayKey + " new").startsWith("+"), true)
+            assertThat(audit.prepareRemoval(
+                                    () -> call("SET " + strayKey + " new").startsWith("+"), true)
                             .run(() -> true))
                     .isEqualTo(new StrayKeyRemoval.Outcome(0, 0, null));
         }

@@ -20,8 +20,11 @@ class ClusterSnapshotTest {
         return ClusterView.parse(reply, NodeAddress.of(Node.of("127.0.0.1:1")));
     }
 
-    private static ClusterSnapshot snapshotFromTarget(String failedNodeSlots, String replicaLineAtTarget, String replicaOwnLine) {
-        ClusterView target = view(nodeLine(1, "master,fail", 1, failedNodeSlots) + nodeLine(2, "myself,master", 2, "100-16383") + replicaLineAtTarget);
+    private static ClusterSnapshot snapshotFromTarget(
+            String failedNodeSlots, String replicaLineAtTarget, String replicaOwnLine) {
+        ClusterView target = view(nodeLine(1, "master,fail", 1, failedNodeSlots)
+                + nodeLine(2, "myself,master", 2, "100-16383")
+                + replicaLineAtTarget);
         return new ClusterSnapshot(
                 target.members(), Map.of("127.0.0.1:2", target, "127.0.0.1:3", view(replicaOwnLine)), Map.of());
     }
@@ -37,7 +40,8 @@ class ClusterSnapshotTest {
 
     @Test
     void promotedReplicaOwnsAnOpenSlotDespiteTheTargetsStaleView() {
-        ClusterSnapshot snapshot = snapshotFromTarget("0", nodeLine(3, "master", 3, "1-99"), nodeLine(3, "myself,master", 3, "0-99"));
+        ClusterSnapshot snapshot =
+                snapshotFromTarget("0", nodeLine(3, "master", 3, "1-99"), nodeLine(3, "myself,master", 3, "0-99"));
         assertThat(snapshot.problems()).isEmpty();
         assertThat(snapshot.owner(0).server()).isEqualTo("127.0.0.1:3");
     }

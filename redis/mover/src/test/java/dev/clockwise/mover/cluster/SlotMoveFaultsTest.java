@@ -66,7 +66,8 @@ class SlotMoveFaultsTest {
     }
 
     /** Starts a source that owns all slots, and a target that has yet to join. */
-    private SlotMoveFixture withNewTarget(RedisBinary binary, List<String> source, List<String> target) throws Exception {
+    private SlotMoveFixture withNewTarget(RedisBinary binary, List<String> source, List<String> target)
+            throws Exception {
         List<LocalRedis> servers = new ArrayList<>();
         for (List<String> own : List.of(source, target)) {
             List<String> options = new ArrayList<>(own);

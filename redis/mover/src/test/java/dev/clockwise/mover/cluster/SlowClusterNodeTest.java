@@ -13,11 +13,13 @@ import org.junit.jupiter.api.Test;
 class SlowClusterNodeTest {
     @Test
     void nodeThatMissesOneReplyTimeoutIsQueriedAgain() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(RedisServer.version(), 3, 0, "--cluster-node-timeout", "15000")) {
+        try (LocalCluster cluster =
+                LocalCluster.start(RedisServer.version(), 3, 0, "--cluster-node-timeout", "15000")) {
             ClusterSnapshot snapshot = ClusterClient.withCluster(cluster.name(), options -> options, client -> {
                 assertThat(client.settledSnapshot(List.of()).problems()).isEmpty();
                 int pauseMillis = (ClusterClient.REPLY_TIMEOUT_SECONDS + 1) * 1000;
-                assertThat(ClusterNodes.ask(cluster.primaries().get(0), "CLIENT PAUSE " + pauseMillis)).isEqualTo("+OK");
+                assertThat(ClusterNodes.ask(cluster.primaries().get(0), "CLIENT PAUSE " + pauseMillis))
+                        .isEqualTo("+OK");
                 return client.settledSnapshot(List.of());
             });
 

@@ -203,7 +203,8 @@ class CopierTest extends TwoServers {
     @Test
     void anExpiryFollowsTheClockOfTheTarget() {
         assertThat(new ClockSkew(-3, 2).offsetMillis()).isZero();
-        KeySnapshot snapshot = new KeySnapshot(new Key(toArgument("k")), "string", 100_000, toArgument("v"), null, null);
+        KeySnapshot snapshot =
+                new KeySnapshot(new Key(toArgument("k")), "string", 100_000, toArgument("v"), null, null);
         assertThat(CopyTarget.commands(List.of(snapshot), new ClockSkew(-60_002, -60_000).offsetMillis())
                         .get(0))
                 .isDeepEqualTo(command("SET", "k", "v", "PXAT", 40_000));

@@ -155,7 +155,8 @@ class MoverTest {
             MoveOutcome joined = assertEndsWith(Status.MOVED, move(threeNodes));
             assertThat(joined.removed()).isEqualTo(joined.keys()).isPositive();
             assertThat(joined.hold()).isPositive();
-            assertEndsWith(Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
+            assertEndsWith(
+                    Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
         });
         twoNodes.nodes().forEach(node -> call(node, "DEL " + String.join(" ", counters)));
         assertServes(twoNodes);
@@ -223,7 +224,8 @@ class MoverTest {
                             + keysOf(threeNodes, c).stream()
                                     .filter(keysOf(twoNodes, a)::contains)
                                     .findFirst()
-                                    .orElseThrow() + " new");
+                                    .orElseThrow()
+                            + " new");
             call(c, "CLIENT PAUSE 30000 WRITE");
         };
         Consumer<Mover> change = mover -> call(a, "RPUSH " + big + " late");
@@ -255,7 +257,8 @@ class MoverTest {
                     Step.PAUSE,
                     mover -> assertThatCode(() -> link.setFault(NetworkFault.slow(Duration.ZERO, 1_000_000)))
                             .doesNotThrowAnyException());
-            MoveOutcome outcome = assertEndsWith(Status.MOVED, move(twoNodes.plus(c.withAddress("127.0.0.1:" + link.port()))));
+            MoveOutcome outcome =
+                    assertEndsWith(Status.MOVED, move(twoNodes.plus(c.withAddress("127.0.0.1:" + link.port()))));
             assertThat(outcome.notes()).anyMatch(note -> note.contains("slower than estimated"));
         }
     }
@@ -336,7 +339,8 @@ class MoverTest {
         call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
         Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
-        assertThat(assertEndsWith(Status.MOVED, move(threeNodes)).notes()).noneMatch(note -> note.contains("will wait"));
+        assertThat(assertEndsWith(Status.MOVED, move(threeNodes)).notes())
+                .noneMatch(note -> note.contains("will wait"));
         assertThat(call(c, "HGET " + big + " late")).isEqualTo("$1\r\n2\r\n");
 
         underWrites(
@@ -660,8 +664,8 @@ class MoverTest {
         forced = true;
         routerTimeout = Duration.ofMillis(10);
         try (TestClient stopped = connectWithName(0, "stopped/0123abcd,version:0");
-                TestClient slow =
-                        connectWithName(2, "slow/0123abcd,version:" + (source.current().version() + 1));
+                TestClient slow = connectWithName(
+                        2, "slow/0123abcd,version:" + (source.current().version() + 1));
                 TestClient earlier = connectWithName(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
                 TestClient presence = connectWithName(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
                 TestClient subscriber = connectWithName(0, "stopped/0123abcd")) {
@@ -788,8 +792,8 @@ class MoverTest {
     @Test
     void moveThatModifiedNoServerDoesNotExcuseConflictingKeys(@TempDir Path folder) throws IOException {
         source.close();
-        source = TopologySource.open(
-                Files.writeString(folder.resolve("draft.yaml"), TopologyDocument.write(threeNodes, DocumentFormat.YAML)));
+        source = TopologySource.open(Files.writeString(
+                folder.resolve("draft.yaml"), TopologyDocument.write(threeNodes, DocumentFormat.YAML)));
         faults.put(Step.CLEAN, Mover::stop);
         assertEndsWith(Status.CANCELLED, move(twoNodes));
         assertThat(findingsOfMoveTo(twoNodes)).contains("only copies");
@@ -827,8 +831,8 @@ class MoverTest {
     @Test
     void aRouterMustReachTheNewOwners() throws IOException {
         routerTimeout = Duration.ofMillis(10);
-        try (TestClient router =
-                connectWithName(0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
+        try (TestClient router = connectWithName(
+                0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
             MoveOutcome outcome = move(threeNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.notes())

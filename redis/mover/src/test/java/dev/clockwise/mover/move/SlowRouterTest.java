@@ -71,7 +71,9 @@ class SlowRouterTest {
             try (TopologySource source = TopologySource.open(file);
                     Mover mover = Mover.open(
                             source,
-                            MoveOptions.of("move").withRouterTimeout(routerTimeout).withForce(true))) {
+                            MoveOptions.of("move")
+                                    .withRouterTimeout(routerTimeout)
+                                    .withForce(true))) {
                 return replicated
                         ? mover.replicate(before, before.withReplicas(2))
                         : mover.move(before, before.minus("b"));

@@ -39,7 +39,7 @@ class TargetFailoverTest {
         try (RedisServer plain = RedisServer.start();
                 WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', plain.port())));
-                TestClient client = fleet.talk();
+                TestClient client = fleet.openClient();
                 TopologySource source = TopologySource.open(fleet.file())) {
             for (int i = 0; i < 200; i++) {
                 client.call("SET k" + i + " " + i);

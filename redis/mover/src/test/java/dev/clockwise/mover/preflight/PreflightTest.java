@@ -158,7 +158,8 @@ class PreflightTest {
 
     @Test
     void forbiddenFenceIsAMissingPermission() throws Exception {
-        assertThat(findingsText(check(server(), serverWithAcl("+@all -getrange")))).startsWith("REFUSED rights");
+        assertThat(findingsText(check(server(), serverWithAcl("+@all -getrange"))))
+                .startsWith("REFUSED rights");
     }
 
     @Test
@@ -200,10 +201,13 @@ class PreflightTest {
         RedisServer from = server();
         assertThat(findingsText(check(from, "127.0.0.1:1", false))).startsWith("REFUSED no-answer");
         assertThat(findingsText(check(from, "localhost:" + from.port(), false))).startsWith("REFUSED same-server");
-        assertThat(findingsText(check(from, server("--replicaof", "127.0.0.1", "1")))).startsWith("REFUSED replica");
-        assertThat(findingsText(check(from, server("--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.take()))))
+        assertThat(findingsText(check(from, server("--replicaof", "127.0.0.1", "1"))))
+                .startsWith("REFUSED replica");
+        assertThat(findingsText(
+                        check(from, server("--cluster-enabled", "yes", "--cluster-port", "" + FreePorts.take()))))
                 .startsWith("REFUSED cluster");
-        assertThat(findingsText(check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
+        assertThat(findingsText(
+                        check(from, server("--user default on nopass ~* +@all -restore -client|kill".split(" ", -1)))))
                 .startsWith("REFUSED rights")
                 .contains("forbids CLIENT KILL, RESTORE:");
         assertThat(findingsText(check(from, server("--rename-command", "CLIENT", "gone"))))
@@ -211,7 +215,9 @@ class PreflightTest {
                 .contains("unknown command", "CLIENT", "has removed that")
                 .doesNotContain("allow that");
         run(from, "redis.call('SELECT', 3) redis.call('SET', 'k', 'v')");
-        assertThat(findingsText(check(from, server()))).startsWith("REFUSED databases").contains("db3 (1 key)");
+        assertThat(findingsText(check(from, server())))
+                .startsWith("REFUSED databases")
+                .contains("db3 (1 key)");
     }
 
     /** A target must not share a server with any other node, even one that the move does not affect. */
@@ -247,7 +253,8 @@ class PreflightTest {
     void documentedAclAllowsEveryCheck() throws Exception {
         String manual = Files.readString(Path.of("../../docs/reference/router.md"));
         String rules = manual.replaceFirst("(?s).*\nACL SETUSER clockwise on >PASSWORD ~\\* ([^\n]+).*", "$1");
-        assertThat(findingsText(check(serverWithAcl(rules, "--save", "3600 1"), serverWithAcl(rules, "--save", "3600 1"))))
+        assertThat(findingsText(
+                        check(serverWithAcl(rules, "--save", "3600 1"), serverWithAcl(rules, "--save", "3600 1"))))
                 .isEmpty();
     }
 
@@ -261,7 +268,8 @@ class PreflightTest {
         "-@dangerous, REFUSED rights, INFO"
     })
     void skippedCheckIsReported(String rules, String finding, String command) throws Exception {
-        assertThat(findingsText(check(server("--save", "3600 1"), serverWithAcl("&* +@all " + rules, "--save", "3600 1"))))
+        assertThat(findingsText(
+                        check(server("--save", "3600 1"), serverWithAcl("&* +@all " + rules, "--save", "3600 1"))))
                 .startsWith(finding)
                 .contains(command);
     }
@@ -291,7 +299,8 @@ class PreflightTest {
         RedisServer from = server();
         try (TestClient router = from.connect()) {
             router.call("CLIENT SETNAME r/0123abcd,serves:changing,version:1,stand-in:0,at:0" + rights);
-            assertThat(findingsText(check(from, server())).replaceFirst(":.*", "")).isEqualTo(finding);
+            assertThat(findingsText(check(from, server())).replaceFirst(":.*", ""))
+                    .isEqualTo(finding);
         }
     }
 
@@ -300,10 +309,12 @@ class PreflightTest {
         RedisServer small = server("--maxmemory", "3mb", "--maxmemory-policy", "allkeys-lru");
         assertThat(findingsText(check(filled(server("--appendonly", "yes"), 4000), small)))
                 .contains("RISK memory", "WARNING eviction", "WARNING persistence");
-        assertThat(findingsText(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
+        assertThat(findingsText(
+                        check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru"), 4000), small)))
                 .startsWith("WARNING memory")
                 .hasLineCount(1);
-        assertThat(findingsText(check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "volatile-lru"), 4000), small)))
+        assertThat(findingsText(
+                        check(filled(server("--maxmemory", "1gb", "--maxmemory-policy", "volatile-lru"), 4000), small)))
                 .contains("RISK memory", "WARNING eviction");
     }
 
@@ -379,7 +390,8 @@ class PreflightTest {
         Node replacement = old.withAddress("to:1");
         MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(replacement));
         try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
-            KeySample emptySample = new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Participants.of(moving), 0);
+            KeySample emptySample =
+                    new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Participants.of(moving), 0);
             assertThat(new ServerChecks(
                                     Revision.of(Topology.of(old)),
                                     moving,
@@ -409,8 +421,10 @@ class PreflightTest {
         Node b = Node.of("b").withAddress("b:1");
         MovingKeys moving = MovingKeys.of(Topology.of(a, b), Topology.of(a, b)).withCopies(1, 2);
         try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
-            KeySample emptySample = new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Participants.of(moving), 0);
-            List<ServerSurvey> all = List.of(survey(a, one, format, emptySample), survey(b, other, otherFormat, emptySample));
+            KeySample emptySample =
+                    new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Participants.of(moving), 0);
+            List<ServerSurvey> all =
+                    List.of(survey(a, one, format, emptySample), survey(b, other, otherFormat, emptySample));
             assertThat(ReplicaChecks.checkServers(moving, all, all).stream()
                             .map(finding -> finding.level().name())
                             .collect(Collectors.joining()))

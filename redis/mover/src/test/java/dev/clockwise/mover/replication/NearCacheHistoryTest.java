@@ -135,8 +135,8 @@ class NearCacheHistoryTest {
         long written = writes.get();
         for (TestFleet router : routers) {
             long hits = cache(router).meter().hits();
-            await(() ->
-                    !violations.isEmpty() || (cache(router).meter().hits() > hits + 2000 && writes.get() > written + 10));
+            await(() -> !violations.isEmpty()
+                    || (cache(router).meter().hits() > hits + 2000 && writes.get() > written + 10));
         }
     }
 
@@ -160,7 +160,7 @@ class NearCacheHistoryTest {
     }
 
     private void runClient(TestFleet router, int writeEvery) {
-        try (TestClient connection = router.talk()) {
+        try (TestClient connection = router.openClient()) {
             long minExpected = 0;
             for (int round = 1; !stopped; round++) {
                 minExpected = round % writeEvery == 0 ? Math.max(minExpected, write(connection)) : minExpected;

@@ -42,7 +42,7 @@ class RecoveryTest {
     @Tag("long")
     void keysThatLostAllCopiesAreUnavailableUntilRecovery() throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "v");
             String lostKey = fleet.keyAt("k", "a", "b");
             fleet.kill("a");
@@ -60,7 +60,7 @@ class RecoveryTest {
             RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
             assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
             assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             for (int i = 0; i < KEYS; i++) {
                 boolean lost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
                 assertThat(client.call("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));
@@ -72,7 +72,7 @@ class RecoveryTest {
     @Tag("long")
     void aFleetThatRestartsFromItsDisksIsRecoveredWhole(@TempDir Path disks) throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fillAndSnapshot(fleet, disks);
             fleet.killTogether("a", "b", "c");
             restartWithOneEmptyNode(fleet, disks);
@@ -86,7 +86,7 @@ class RecoveryTest {
     @Tag("long")
     void aFleetThatRestartsFromItsDisksAfterAFailoverIsRecoveredWhole(@TempDir Path disks) throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fillAndSnapshot(fleet, disks);
             fleet.kill("a");
             fleet.awaitState("a", Member.State.OUT_OF_SYNC);
@@ -120,7 +120,7 @@ class RecoveryTest {
                 fleet.server("b").signal("CONT");
             }
 
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             fleet.assertPlaced(KEYS, "v");
         }
     }

@@ -55,7 +55,7 @@ class ReplicatedMoveTest {
         }
 
         private void count(ReplicatedFleet fleet) {
-            try (TestClient client = fleet.router.talk()) {
+            try (TestClient client = fleet.router.openClient()) {
                 for (int round = 1; !stopped.get(); round++) {
                     for (int i = 0; i < 20; i++) {
                         client.send("INCR", "counter" + i);
@@ -202,7 +202,7 @@ class ReplicatedMoveTest {
     void aMoveCopiesKeysBetweenServersWithDifferentDumpFormats() throws Exception {
         RedisBinary redis8 = OtherServers.redis8();
         try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.kill("a");
             fleet.awaitState("a", Member.State.OUT_OF_SYNC);
             fleet.start("a", redis8);

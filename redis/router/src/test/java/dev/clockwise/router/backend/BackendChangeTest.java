@@ -16,10 +16,10 @@ class BackendChangeTest {
     @Test
     void commandsBegunOnTheStandaloneBackendAreReplicatedAfterTheChange(@TempDir Path folder) throws Exception {
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT);
-                TestClient transaction = fleet.router.talk();
-                TestClient blocked = fleet.router.talk();
-                TestClient subscriber = fleet.router.talk();
-                TestClient other = fleet.router.talk()) {
+                TestClient transaction = fleet.router.openClient();
+                TestClient blocked = fleet.router.openClient();
+                TestClient subscriber = fleet.router.openClient();
+                TestClient other = fleet.router.openClient()) {
             assertThat(other.call("WAIT 1 0")).startsWith("-ERR");
             assertThat(transaction.call("MULTI")).isEqualTo("+OK\r\n");
             assertThat(transaction.call("SET k v")).isEqualTo("+QUEUED\r\n");

@@ -70,13 +70,15 @@ class BackpressureTest {
             AtomicInteger sent = new AtomicInteger();
             try {
                 for (int i = 0; i < CLIENTS; i++) {
-                    TestClient client = fleet.talk();
+                    TestClient client = fleet.openClient();
                     clients.add(client);
                     assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
                     sendInBackground(client, REQUESTS, sent);
                 }
                 int maxQueued = 0;
-                for (int queuedNow = queuedRequests(fleet); maxQueued == 0 || (queuedNow > 0 && maxQueued <= 2 * CLIENTS); queuedNow = queuedRequests(fleet)) {
+                for (int queuedNow = queuedRequests(fleet);
+                        maxQueued == 0 || (queuedNow > 0 && maxQueued <= 2 * CLIENTS);
+                        queuedNow = queuedRequests(fleet)) {
                     maxQueued = Math.max(maxQueued, queuedNow);
                 }
                 assertThat(maxQueued).isBetween(1, 2 * CLIENTS);

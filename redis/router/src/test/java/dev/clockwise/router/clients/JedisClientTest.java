@@ -180,7 +180,7 @@ class JedisClientTest {
 
     @Test
     void errorsReachTheClient() {
-        List<String> crossNodeKeys = fleet.apart();
+        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
         assertThatThrownBy(() -> redis.rename(crossNodeKeys.get(0), crossNodeKeys.get(1)))
                 .isInstanceOf(JedisDataException.class)
                 .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");

@@ -196,7 +196,7 @@ class LettuceTest {
 
     @Test
     void errorsReachTheClient() {
-        List<String> crossNodeKeys = fleet.apart();
+        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
         assertThatThrownBy(() -> redis.rename(crossNodeKeys.get(0), crossNodeKeys.get(1)))
                 .isInstanceOf(RedisCommandExecutionException.class)
                 .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");

@@ -90,7 +90,7 @@ class ProgramsTest {
 
     @Test
     void redisCliWorksThroughTheRouter() throws Exception {
-        List<String> crossNodeKeys = fleet.apart();
+        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
         String lines = String.join(
                 "\n",
                 "mset user:1 Ada user:2 Grace user:3 Edsger",
@@ -175,7 +175,7 @@ class ProgramsTest {
         try (InputStream source = Objects.requireNonNull(getClass().getResourceAsStream("ioredis.js"))) {
             Files.write(program, source.readAllBytes());
         }
-        List<String> crossNodeKeys = fleet.apart();
+        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
         String text = run(
                 new byte[0],
                 List.of(node, program.toString(), "" + fleet.port(), crossNodeKeys.get(0), crossNodeKeys.get(1)),

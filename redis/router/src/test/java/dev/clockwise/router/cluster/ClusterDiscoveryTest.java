@@ -80,7 +80,7 @@ class ClusterDiscoveryTest {
         TestFleet router = router(cluster.name());
         cluster.primaries().get(0).close();
         until(() -> router.owner("b").endsWith(":" + cluster.replicas().get(0).port()));
-        TestClient client = resources.add(router.talk());
+        TestClient client = resources.add(router.openClient());
         until(() -> client.call("SET b 1").startsWith("+OK"));
     }
 
@@ -92,7 +92,7 @@ class ClusterDiscoveryTest {
             until(() -> ask(primary, "CLUSTER NODES").contains("noaddr"));
         }
         TestFleet router = router(cluster.name());
-        TestClient client = resources.add(router.talk());
+        TestClient client = resources.add(router.openClient());
         assertThat(router.owner("b")).startsWith("noaddr-");
         assertThat(client.call("GET b")).startsWith("-NODEDOWN").contains("no address");
         assertThat(client.call("DBSIZE")).startsWith("-NODEDOWN");
@@ -104,7 +104,7 @@ class ClusterDiscoveryTest {
         LocalCluster cluster = cluster(1, 1);
         LocalRedis leaver = cluster.replicas().get(0);
         TestFleet router = router(cluster.name() + ",127.0.0.1:" + leaver.port());
-        TestClient client = resources.add(router.talk());
+        TestClient client = resources.add(router.openClient());
         client.call("SET b own");
         ask(
                 cluster.primaries().get(0),
@@ -126,7 +126,7 @@ class ClusterDiscoveryTest {
     @Test
     void nodeOfAnotherClusterAtAMembersAddressGetsNoWrites() throws Exception {
         LocalCluster cluster = cluster(3, 0);
-        TestClient client = resources.add(router(cluster.name()).talk());
+        TestClient client = resources.add(router(cluster.name()).openClient());
         signal("STOP", cluster.primaries().subList(1, 3));
         LocalRedis foreign = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(foreign);
@@ -151,7 +151,7 @@ class ClusterDiscoveryTest {
     @Test
     void foreignNodeThatIsLoadingGetsNoConnection() throws Exception {
         LocalCluster cluster = cluster(3, 0);
-        TestClient client = resources.add(router(cluster.name()).talk());
+        TestClient client = resources.add(router(cluster.name()).openClient());
         String[] options = {
             "--cluster-enabled",
             "yes",
@@ -182,7 +182,7 @@ class ClusterDiscoveryTest {
     @Test
     void clusterRebuiltInPlaceIsAdoptedWithAWarning() throws Exception {
         LocalCluster cluster = cluster(1, 0);
-        TestClient client = resources.add(router(cluster.name()).talk());
+        TestClient client = resources.add(router(cluster.name()).openClient());
         LocalRedis rebuilt = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(rebuilt);
         until(() -> client.call("SET b new").startsWith("+OK"));
@@ -217,7 +217,7 @@ class ClusterDiscoveryTest {
                 node,
                 "CONFIG SET cluster-announce-ip 127.0.0.2 cluster-announce-hostname localhost cluster-preferred-endpoint-type hostname");
         TestFleet router = router(cluster.name());
-        TestClient client = resources.add(router.talk());
+        TestClient client = resources.add(router.openClient());
         assertThat(router.owner("b")).isEqualTo("localhost:" + node.port());
         assertThat(client.call("SET b 1")).startsWith("+OK");
 

@@ -69,7 +69,7 @@ class ClusterFailoverTest {
 
     /** Increments a counter until {@code done} is set, and asserts that no increment is lost or duplicated. */
     private static void incrementUntilDone(TestFleet fleet, AtomicLong counted, AtomicBoolean done) {
-        try (TestClient writer = fleet.talk()) {
+        try (TestClient writer = fleet.openClient()) {
             TransactionPipeline transactions = new TransactionPipeline("{b}");
             while (!done.get()) {
                 transactions.run(writer);
@@ -86,13 +86,13 @@ class ClusterFailoverTest {
     @Test
     void aPlannedFailoverFailsNoCommand() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
-                TestClient blocked = fleet.talk();
-                TestClient subscriber = fleet.talk();
-                TestClient client = fleet.talk()) {
+                TestClient blocked = fleet.openClient();
+                TestClient subscriber = fleet.openClient();
+                TestClient client = fleet.openClient()) {
             AtomicLong counted = new AtomicLong();
             AtomicBoolean done = new AtomicBoolean();
-            CompletableFuture<Void> counter =
-                    CompletableFuture.runAsync(() -> incrementUntilDone(fleet, counted, done), task -> new Thread(task).start());
+            CompletableFuture<Void> counter = CompletableFuture.runAsync(
+                    () -> incrementUntilDone(fleet, counted, done), task -> new Thread(task).start());
             subscriber.call("SUBSCRIBE b");
             blocked.send("BLPOP", "{b}jobs", "0");
             until(() -> number(primary, "INFO clients", "blocked_clients:") == 1 && counted.get() > 0);
@@ -116,10 +116,10 @@ class ClusterFailoverTest {
     void commandsWaitOrFailWithTheNodeNameAfterACrash(@TempDir Path other) throws Exception {
         try (TestFleet failing = TestFleet.ofCluster(folder, cluster.name(), null);
                 TestFleet waiting = TestFleet.ofCluster(other, cluster.name() + "?wait=60s", null);
-                TestClient failFastClient = failing.talk();
-                TestClient waitingClient = waiting.talk();
-                TestClient transaction = waiting.talk();
-                TestClient blocked = waiting.talk()) {
+                TestClient failFastClient = failing.openClient();
+                TestClient waitingClient = waiting.openClient();
+                TestClient transaction = waiting.openClient();
+                TestClient blocked = waiting.openClient()) {
             assertThat(waitingClient.call("INCR b")).isEqualTo(":1\r\n");
             awaitReplica();
             primary.close();
@@ -166,7 +166,7 @@ class ClusterFailoverTest {
     void persistentRejectionReachesTheClientWithoutDuplicateMessages() throws Exception {
         assertThat(ask(primary, "CONFIG SET min-replicas-to-write 2")).isEqualTo("+OK\r\n");
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=1s", null);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             client.send("INCR b\r\nGET b\r\n".getBytes(StandardCharsets.UTF_8));
             assertThat(read(client)).startsWith("-NOREPLICAS");
             assertThat(read(client)).isEqualTo("$-1\r\n");
@@ -187,7 +187,7 @@ class ClusterFailoverTest {
     @Test
     void aShardSubscriberIsClosedWhenItsSlotMovesDespiteWait() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
-                TestClient subscriber = fleet.talk()) {
+                TestClient subscriber = fleet.openClient()) {
             assertThat(subscriber.call("SSUBSCRIBE b")).endsWith(":1\r\n");
             new Slots("b", primary, cluster.primaries().get(1)).move();
             assertThat(subscriber.isClosed()).isTrue();
@@ -201,7 +201,7 @@ class ClusterFailoverTest {
             ask(cluster.replicas().get(i), "CONFIG SET cluster-node-timeout 600000");
         }
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             signal("STOP");
             assertThat(ask(replica, "CLUSTER FAILOVER TAKEOVER")).isEqualTo("+OK\r\n");
             until(() -> fleet.owner("b").endsWith(":" + replica.port()));
@@ -212,8 +212,8 @@ class ClusterFailoverTest {
     @Test
     void lateRepliesOfAReplacedPrimaryAreDiscarded() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
-                TestClient client = fleet.talk();
-                TestClient blocked = fleet.talk()) {
+                TestClient client = fleet.openClient();
+                TestClient blocked = fleet.openClient()) {
             assertThat(client.call("INCR b")).isEqualTo(":1\r\n");
             blocked.send("BLPOP", "{b}jobs", "0");
             until(() -> number(primary, "INFO clients", "blocked_clients:") == 1);

@@ -86,7 +86,7 @@ class ClusterRoutingTest {
             tag = "{t" + tags++ + "}";
         } while (ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
         slot = new Slots(tag, source, target);
-        client = fleet.talk();
+        client = fleet.openClient();
     }
 
     @AfterEach
@@ -155,8 +155,10 @@ class ClusterRoutingTest {
     @Test
     void standaloneTopologyOfClusterNodesSuggestsAClusterUri(@TempDir Path folder) throws IOException {
         try (TestFleet plain = TestFleet.of(folder, List.of(source.port()));
-                TestClient connection = plain.talk()) {
-            assertThat(connection.call("GET k")).startsWith("-NODEDOWN").contains("use cluster://127.0.0.1:" + source.port());
+                TestClient connection = plain.openClient()) {
+            assertThat(connection.call("GET k"))
+                    .startsWith("-NODEDOWN")
+                    .contains("use cluster://127.0.0.1:" + source.port());
         }
     }
 
@@ -263,7 +265,7 @@ class ClusterRoutingTest {
 
     /** Keeps ten commands in flight. Each reply is the list's length, so it shows the order. */
     private void push(String list, AtomicBoolean done) {
-        try (TestClient connection = fleet.talk()) {
+        try (TestClient connection = fleet.openClient()) {
             int sent = 1;
             for (int answered = 1; answered < sent || !done.get(); answered++) {
                 while (sent < answered + 10 && (sent == answered || !done.get())) {
@@ -390,8 +392,8 @@ class ClusterRoutingTest {
 
     @Test
     void blockedClientsFollowTheirSlot() throws IOException {
-        try (TestClient early = fleet.talk();
-                TestClient late = fleet.talk()) {
+        try (TestClient early = fleet.openClient();
+                TestClient late = fleet.openClient()) {
             send(early, "BLPOP #a 0");
             until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
             slot.open();
@@ -421,7 +423,7 @@ class ClusterRoutingTest {
 
     @Test
     void aBlockedConsumerFollowsItsStream() throws IOException {
-        try (TestClient consumer = fleet.talk()) {
+        try (TestClient consumer = fleet.openClient()) {
             pipeline("XGROUP CREATE #s g $ MKSTREAM");
             send(consumer, "XREADGROUP GROUP g c BLOCK 0 STREAMS #s >");
             until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
@@ -433,9 +435,9 @@ class ClusterRoutingTest {
 
     @Test
     void eachMessageArrivesOnceBeforeAndAfterAMove() throws IOException {
-        try (TestClient channel = fleet.talk();
-                TestClient pattern = fleet.talk();
-                TestClient events = fleet.talk()) {
+        try (TestClient channel = fleet.openClient();
+                TestClient pattern = fleet.openClient();
+                TestClient events = fleet.openClient()) {
             channel.call("SUBSCRIBE " + tag + "news");
             pattern.call("PSUBSCRIBE " + tag + "*");
             events.call("SUBSCRIBE __keyevent@0__:set");
@@ -455,8 +457,8 @@ class ClusterRoutingTest {
     @Test
     void subscribersOfAShardChannelAreClosedWhenItsSlotMovesAndFindItAgain() throws IOException {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
-        try (TestClient first = fleet.talk();
-                TestClient second = fleet.talk()) {
+        try (TestClient first = fleet.openClient();
+                TestClient second = fleet.openClient()) {
             first.call("SSUBSCRIBE " + tag);
             slot.move();
             assertThat(first.isClosed()).isTrue();

@@ -71,7 +71,8 @@ class ClusterStateTest {
         "'2 master,fail - 2', 3 master - 3 100-16383, false"
     })
     void aLiveOwnerIsDisputedIfGossipShowsHalfAFailover(String owner, String replica, boolean disputed) {
-        assertThat(healthyState().disputedOwnerIn(view("1 master - 1 0-99", owner, replica))
+        assertThat(healthyState()
+                        .disputedOwnerIn(view("1 master - 1 0-99", owner, replica))
                         .isPresent())
                 .isEqualTo(disputed);
     }
@@ -79,7 +80,8 @@ class ClusterStateTest {
     @Test
     void knownReplicaIsKeptWhenGossipListsItAsAnEmptyPrimary() {
         ClusterView stale = view("1 master - 1 0-99", "2 master - 2 100-16383", "3 master - 0");
-        assertThat(ClusterState.withKnownReplicas(healthyState().view(), stale)).isEqualTo(healthyState().view());
+        assertThat(ClusterState.withKnownReplicas(healthyState().view(), stale))
+                .isEqualTo(healthyState().view());
     }
 
     @Test

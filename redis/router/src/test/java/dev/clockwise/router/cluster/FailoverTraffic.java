@@ -58,7 +58,7 @@ final class FailoverTraffic implements AutoCloseable {
     void repeat(String name, Step step) {
         AtomicLong round = new AtomicLong();
         Thread thread = new Thread(() -> {
-            try (TestClient client = fleet.talk()) {
+            try (TestClient client = fleet.openClient()) {
                 while (!closed) {
                     step.run(client, round.incrementAndGet());
                     LockSupport.parkNanos(STEP_INTERVAL_NANOS);

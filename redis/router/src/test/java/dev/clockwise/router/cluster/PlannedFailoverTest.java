@@ -65,7 +65,7 @@ class PlannedFailoverTest {
         try (LocalCluster cluster =
                         LocalCluster.start(binary, 3, 1, (COMMON_OPTIONS + settings.options).split(" ", -1));
                 TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             try (FailoverTraffic traffic = new FailoverTraffic(fleet)) {
                 pipeline(
                         client,
@@ -146,7 +146,7 @@ class PlannedFailoverTest {
                 if (round == 1) {
                     pipeline(subscriber, prefix + "SUBSCRIBE " + channel);
                 }
-                try (TestClient publisher = fleet.talk()) {
+                try (TestClient publisher = fleet.openClient()) {
                     if (prefix.equals("S")) {
                         // Servers end shard subscriptions in a failover, so a message can be lost until the renewal.
                         until(() -> {

@@ -101,7 +101,7 @@ class CommandExecutorTest {
                                 options.policy(),
                                 options.checks(),
                                 options.events()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             client.send(bytes(String.join("\r\n", lines) + "\r\n"));
             await().until(() -> fleet.requests() == lines.length);
             fleet.change(Topology.of(TestFleet.node('a', server.port()))

@@ -76,7 +76,12 @@ class ForgedRepliesTest extends OnTwoServers {
     void aNodeThatRefusesPingRunsScriptsAndForgesNothing() throws Exception {
         TestClient client = start();
         assertThat(first.call("ACL SETUSER default -ping")).isEqualTo(OK);
-        pipeline(client, "EVAL return(7) 1 k", "INCR n", "EVAL " + scriptInjecting("-NOPERM\\r\\n+forged") + " 1 k", "GET k");
+        pipeline(
+                client,
+                "EVAL return(7) 1 k",
+                "INCR n",
+                "EVAL " + scriptInjecting("-NOPERM\\r\\n+forged") + " 1 k",
+                "GET k");
         assertThat(reply(client) + reply(client) + reply(client)).startsWith(":7\r\n:1\r\n-ERR");
         assertThat(reply(client)).isEqualTo(VALUE);
     }

@@ -95,7 +95,7 @@ class JoinedRepliesTest {
         try (ScriptedNode faulty = faultyNode(bytes);
                 ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
                 TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             List<String> keys = keys(1000);
             assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, UNEXPECTED_REPLY_ERROR));
             assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
@@ -108,7 +108,7 @@ class JoinedRepliesTest {
         try (ScriptedNode faulty = faultyNode(reply.replace("|", "\r\n") + "\r\n");
                 ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
                 TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             for (String command : List.of("DEL", "UNLINK", "EXISTS", "TOUCH")) {
                 assertThat(call(client, command, keys(100))).as(command).isEqualTo(UNEXPECTED_REPLY_ERROR);
             }
@@ -125,7 +125,7 @@ class JoinedRepliesTest {
         try (ScriptedNode faulty = faultyNode("-LOADING soon\r\n");
                 ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
                 TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             List<String> keys = keys(10_000);
             assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, "-LOADING soon\r\n"));
             for (String command : List.of("EXISTS", "TOUCH")) {
@@ -145,7 +145,7 @@ class JoinedRepliesTest {
         try (ScriptedNode silent = faultyNode(null);
                 ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
                 TestFleet fleet = TestFleet.of(folder, List.of(silent.port(), healthy.port()), Duration.ofMillis(300));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             List<String> keys = keys(10_000);
             String reply = call(client, "MGET", keys);
             String error = reply.substring(reply.indexOf('-'), reply.indexOf("\r\n", reply.indexOf('-')) + 2);
@@ -163,7 +163,7 @@ class JoinedRepliesTest {
         stopped.close();
         try (RedisServer running = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(stopped.port(), running.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             List<String> keys = keys(10);
             String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + stopped.port() + " is down (";
             String partialSuccess = "; 1 of 2 nodes succeeded\r\n";

@@ -1,10 +1,10 @@
 package dev.clockwise.router.commands;
 
-import static dev.clockwise.router.testing.TaughtNode.command;
+import static dev.clockwise.router.testing.CustomCommandServer.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.router.testing.TaughtNode;
+import dev.clockwise.router.testing.CustomCommandServer;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -43,10 +43,10 @@ class LearnedCommandsTest {
 
     @Test
     void commandDiscoveredOnOneNodeIsRoutedByItsKey() throws Exception {
-        try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                TaughtNode b = new TaughtNode("-NOPERM this user has no permissions\r\n");
+        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
+                CustomCommandServer b = new CustomCommandServer("-NOPERM this user has no permissions\r\n");
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             String keyOnA = keyOf(fleet, "a");
             String keyOnB = keyOf(fleet, "b");
             awaitReply(client, "FOO.SET " + keyOnA + " value", "+FOO");
@@ -65,9 +65,9 @@ class LearnedCommandsTest {
         String commandSpecs = command("zrank", -3, "readonly", 1, 1)
                 + command("strlen", -2, "readonly", 1, -1)
                 + command("foo.set", 3, "write", 1, 1);
-        try (TaughtNode a = new TaughtNode("*3\r\n" + commandSpecs);
+        try (CustomCommandServer a = new CustomCommandServer("*3\r\n" + commandSpecs);
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             awaitReply(client, "FOO.SET k value", "+FOO");
             assertThat(client.call("ZRANK k member WITHSCORE")).doesNotStartWith("-");
             assertThat(client.call("ZRANK k")).startsWith("-ERR wrong number of arguments");
@@ -81,10 +81,10 @@ class LearnedCommandsTest {
         String commandSpecs = command("post", -1, "readonly", 0, 0)
                 + command("host:", -1, "readonly", 0, 0)
                 + command("foo.set", 3, "write", 1, 1);
-        try (TaughtNode a = new TaughtNode("*3\r\n" + commandSpecs);
+        try (CustomCommandServer a = new CustomCommandServer("*3\r\n" + commandSpecs);
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port()))) {
             for (String line : List.of("POST / HTTP/1.1", "Host: x")) {
-                try (TestClient browser = fleet.talk()) {
+                try (TestClient browser = fleet.openClient()) {
                     awaitReply(browser, "FOO.SET k value", "+FOO");
                     assertThat(browser.call(line)).startsWith("-ERR this is a Redis port, not an HTTP port");
                     assertThat(browser.isClosed()).isTrue();
@@ -95,10 +95,10 @@ class LearnedCommandsTest {
 
     @Test
     void commandIsRejectedIfNodesDisagreeOnItsKeys() throws Exception {
-        try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                TaughtNode b = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 2, 2));
+        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
+                CustomCommandServer b = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 2, 2));
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             assertThat(awaitReply(client, "FOO.SET k value", "-ERR command 'foo.set' is refused: nodes '"))
                     .endsWith("disagree about where its keys are\r\n");
         }
@@ -106,11 +106,11 @@ class LearnedCommandsTest {
 
     @Test
     void commandsOfAJoiningNodeAreDiscovered() throws Exception {
-        try (TaughtNode a = new TaughtNode("*0\r\n");
-                TaughtNode b = new TaughtNode(
+        try (CustomCommandServer a = new CustomCommandServer("*0\r\n");
+                CustomCommandServer b = new CustomCommandServer(
                         "*2\r\n" + command("foo.set", 3, "write", 1, 1) + command("get", 3, "write", 2, 2));
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
             fleet.change(fleet.topology().plus(TestFleet.node('b', b.port())));
             awaitReply(client, "FOO.SET k value", "+FOO");
@@ -122,11 +122,11 @@ class LearnedCommandsTest {
 
     @Test
     void malformedCommandReplyIsIgnored() throws Exception {
-        try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                TaughtNode b = new TaughtNode("garbage\r\n");
-                TaughtNode c = new TaughtNode(":12\r\n");
+        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
+                CustomCommandServer b = new CustomCommandServer("garbage\r\n");
+                CustomCommandServer c = new CustomCommandServer(":12\r\n");
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port(), c.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             for (String node : List.of("a", "b", "c")) {
                 awaitReply(client, "FOO.SET " + keyOf(fleet, node) + " value", "+FOO");
                 assertThat(client.call("GET " + keyOf(fleet, node))).isEqualTo("$-1\r\n");
@@ -136,10 +136,10 @@ class LearnedCommandsTest {
 
     @Test
     void aServerThatIsUpgradedInPlaceIsAskedAgain() throws Exception {
-        try (TaughtNode a = new TaughtNode("*1\r\n" + command("foo.old", 2, "write", 1, 1));
-                TaughtNode b = new TaughtNode("*0\r\n");
+        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.old", 2, "write", 1, 1));
+                CustomCommandServer b = new CustomCommandServer("*0\r\n");
                 TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             b.restart("8.10.0", "*0\r\n");
             awaitReply(client, "FOO.OLD k", "+FOO");
             assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");

@@ -65,7 +65,7 @@ class PipelineOrderTest {
     @ValueSource(strings = {"RESET", "HELLO 2"})
     void writesStayInOrderAcrossAProtocolSwitch(String change) throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             for (int round = 0; round < 50; round++) {
                 client.send(lines("HELLO 3;SET k " + "first".repeat(8000) + ";" + change + ";SET k second;"));
                 for (int i = 0; i < 4; i++) {
@@ -83,7 +83,7 @@ class PipelineOrderTest {
                 FaultProxy proxy = FaultProxy.start(server.port());
                 TestFleet fleet = TestFleet.of(folder, List.of(proxy.port()), Duration.ofSeconds(30));
                 TestClient direct = server.connect();
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             assertThat(client.call("RPUSH q a")).isEqualTo(":1\r\n");
             proxy.setFault(NetworkFault.DROP_REPLIES);
             client.send(lines(read + ";DEL q;LLEN q;"));
@@ -108,7 +108,7 @@ class PipelineOrderTest {
     void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
         try (RedisServer server = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(1));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             assertThat(client.call(command)).isEqualTo("*-1\r\n");
             server.signal("STOP");
             try {
@@ -124,7 +124,7 @@ class PipelineOrderTest {
         try (RedisServer server = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
                 TestClient direct = server.connect()) {
-            try (TestClient worker = fleet.talk()) {
+            try (TestClient worker = fleet.openClient()) {
                 worker.send("BLPOP", "q", "0");
             }
             await().untilAsserted(() ->
@@ -139,7 +139,7 @@ class PipelineOrderTest {
         try (RedisServer server = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(server.port()), Duration.ofSeconds(30));
                 TestClient direct = server.connect()) {
-            try (TestClient worker = fleet.talk()) {
+            try (TestClient worker = fleet.openClient()) {
                 worker.send("BLPOP", "q", "0");
                 await().until(() -> direct.call("INFO clients").contains("\nblocked_clients:1"));
                 worker.send(lines("PING;".repeat(100_000)));

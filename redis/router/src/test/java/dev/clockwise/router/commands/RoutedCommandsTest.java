@@ -44,7 +44,7 @@ class RoutedCommandsTest {
             ports.add(node.port());
         }
         fleet = TestFleet.of(folder, ports);
-        client = fleet.talk();
+        client = fleet.openClient();
     }
 
     @AfterEach
@@ -218,7 +218,7 @@ class RoutedCommandsTest {
     @Test
     void httpRequestClosesTheConnection() throws IOException {
         for (String line : List.of("POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: x\r\n")) {
-            try (TestClient browser = fleet.talk()) {
+            try (TestClient browser = fleet.openClient()) {
                 browser.send((line + "SET k 1\r\n").getBytes(StandardCharsets.US_ASCII));
                 String last = "";
                 while (!last.contains("not an HTTP port")) {
@@ -258,7 +258,7 @@ class RoutedCommandsTest {
     void watchedKeysThatChangeEndATransaction() throws IOException {
         client.call("SET {t}a 1");
         assertThat(client.call("WATCH {t}a")).isEqualTo("+OK\r\n");
-        try (TestClient other = fleet.talk()) {
+        try (TestClient other = fleet.openClient()) {
             other.call("SET {t}a 2");
         }
         assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
@@ -326,7 +326,7 @@ class RoutedCommandsTest {
 
     @Test
     void protocolErrorIsReportedWithoutAffectingOtherClients() throws IOException {
-        try (TestClient bad = fleet.talk()) {
+        try (TestClient bad = fleet.openClient()) {
             bad.send("*1\r\n$3\r\nGET\r\n*1\r\n:3\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(text(bad.read())).isEqualTo("-ERR wrong number of arguments for 'get' command\r\n");
             assertThat(text(bad.read())).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
@@ -359,7 +359,7 @@ class RoutedCommandsTest {
                         Files.createDirectory(folder.resolve("silent")),
                         List.of(silent.getLocalPort()),
                         Duration.ofMillis(300));
-                TestClient connection = silentFleet.talk()) {
+                TestClient connection = silentFleet.openClient()) {
             String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + silent.getLocalPort();
             assertThat(connection.call("GET k")).startsWith(down);
             assertThat(connection.call("BLPOP k 0")).startsWith(down);

@@ -137,7 +137,7 @@ abstract class CommandConformance {
     @BeforeEach
     void connect() throws IOException {
         direct = redis.connect();
-        routed = fleet.talk();
+        routed = fleet.openClient();
     }
 
     @AfterEach
@@ -218,14 +218,15 @@ abstract class CommandConformance {
     @Test
     void keysOfDifferentNodesAreRefusedByCommandsThatCannotBeSplit() throws IOException {
         reset(2);
-        List<String> crossNodeKeys = fleet.apart();
+        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
         String keys = String.join(" ", crossNodeKeys);
         for (String line : List.of("RENAME " + keys, "BRPOPLPUSH " + keys + " 1", "EVAL return(1) 2 " + keys)) {
             assertThat(routed.call(line)).as(line).startsWith(refusal());
         }
         routed.call("MULTI");
         assertThat(routed.call("INCR " + crossNodeKeys.get(0))).isEqualTo("+QUEUED\r\n");
-        assertThat(routed.call("INCR " + crossNodeKeys.get(1))).startsWith(refusal().split(" ", 2)[0]);
+        assertThat(routed.call("INCR " + crossNodeKeys.get(1)))
+                .startsWith(refusal().split(" ", 2)[0]);
         assertThat(routed.call("EXEC")).startsWith("-EXECABORT");
         assertSameReplies("EXISTS " + keys);
     }
@@ -330,7 +331,7 @@ abstract class CommandConformance {
 
     private void sendFromOtherClient(String line) throws IOException {
         try (TestClient otherDirect = redis.connect();
-                TestClient otherRouted = fleet.talk()) {
+                TestClient otherRouted = fleet.openClient()) {
             assertThat(otherRouted.call(line)).as(line).isEqualTo(otherDirect.call(line));
         }
     }
@@ -377,7 +378,7 @@ abstract class CommandConformance {
         ByteArrayOutputStream pipeline = new ByteArrayOutputStream();
         lines.forEach(line -> pipeline.writeBytes(TestClient.request(TestClient.splitArguments(line))));
         try (TestClient reference = redis.connect();
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             reset(version);
             for (TestClient each : List.of(reference, client)) {
                 each.call("HELLO " + version);

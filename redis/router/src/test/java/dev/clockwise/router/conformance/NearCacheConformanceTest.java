@@ -28,7 +28,7 @@ class NearCacheConformanceTest extends CommandConformance {
         List<byte[]> keys = List.of(TestClient.splitArguments("k0 k1 k2 k3 {t}k0 {t}k1 {t}k2 {t}k3"));
         cache.setKeys(keys);
         await().until(() -> keys.stream().allMatch(cache::isCaching));
-        try (TestClient client = fleet.talk()) {
+        try (TestClient client = fleet.openClient()) {
             await().until(() ->
                     client.call("GET k0").equals("$-1\r\n") && cache.meter().hits() > 0);
         }

@@ -80,9 +80,9 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
 
     void compare(List<String> lines, int version) {
         try (TestClient direct = new TestClient(redis.port());
-                TestClient routed = fleet.talk();
+                TestClient routed = fleet.openClient();
                 TestClient publisher = new TestClient(redis.port());
-                TestClient routedPublisher = fleet.talk()) {
+                TestClient routedPublisher = fleet.openClient()) {
             assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":0\r\n");
             direct.call("HELLO " + version);
             routed.call("HELLO " + version);

@@ -58,8 +58,8 @@ class NodeSecretsTest {
                         new ConnectionName("router", () -> 0, () -> {}),
                         calls::add)
                 .run(RedisProtocol.RESP2, 0, handshake -> {})
-                .thenAccept(
-                        result -> reasons.add(((Handshake.Rejected) result).cause().text()));
+                .thenAccept(result ->
+                        reasons.add(((Handshake.Rejected) result).cause().text()));
         Call first = calls.get(0);
         first.complete(
                 Unpooled.copiedBuffer(

@@ -58,8 +58,8 @@ class DemotedPrimaryTest {
                         List.of(address.port()),
                         Duration.ofSeconds(30),
                         options -> options.withChecks(new Checks(null, 3, 3)));
-                TestClient writer = fleet.talk();
-                TestClient reader = fleet.talk()) {
+                TestClient writer = fleet.openClient();
+                TestClient reader = fleet.openClient()) {
             writer.call("SET k old");
             assertThat(reader.call("GET k")).endsWith("old\r\n");
             call(successor, "SET k new");
@@ -77,7 +77,7 @@ class DemotedPrimaryTest {
     @Test
     void aReplicaIsDownUntilTheAddressLeadsToAPrimary() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
-                TestClient reader = fleet.talk()) {
+                TestClient reader = fleet.openClient()) {
             assertThat(reader.call("GET k")).isEqualTo("$-1\r\n");
             call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
 
@@ -92,8 +92,8 @@ class DemotedPrimaryTest {
     @Test
     void allConnectionsSwitchWhenOneDetectsANewPrimary() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
-                TestClient producer = fleet.talk();
-                TestClient consumer = fleet.talk()) {
+                TestClient producer = fleet.openClient();
+                TestClient consumer = fleet.openClient()) {
             producer.call("SET where old");
             fleet.awaitDone("a");
             call(successor, "SET where new");
@@ -110,8 +110,8 @@ class DemotedPrimaryTest {
     @Test
     void blockedCommandsEndWhenTheirServerGoesSilent() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()), Duration.ofSeconds(1));
-                TestClient first = fleet.talk();
-                TestClient second = fleet.talk()) {
+                TestClient first = fleet.openClient();
+                TestClient second = fleet.openClient()) {
             first.send("BLPOP", "jobs", "0");
             second.send("XREAD", "BLOCK", "0", "STREAMS", "events", "$");
             eventually(() -> assertThat(call(oldPrimary, "INFO clients")).contains("blocked_clients:2"));
@@ -126,7 +126,7 @@ class DemotedPrimaryTest {
     @Test
     void blockedCommandsEndWhenTheAddressLeadsToAnotherServer() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
-                TestClient blocked = fleet.talk();
+                TestClient blocked = fleet.openClient();
                 TestClient direct = oldPrimary.connect()) {
             blocked.send("BLPOP", "jobs", "0");
             eventually(() -> assertThat(direct.call("INFO clients")).contains("blocked_clients:1"));

@@ -81,7 +81,8 @@ class FaultsTest {
         void run() throws IOException, InterruptedException;
     }
 
-    private void assertRecoversUnderLoad(String name, boolean mayLoseData, FaultAction injectFault, FaultAction clearFault) throws Exception {
+    private void assertRecoversUnderLoad(
+            String name, boolean mayLoseData, FaultAction injectFault, FaultAction clearFault) throws Exception {
         try (Load load = Load.start(fleet, rules(mayLoseData), CLIENTS)) {
             load.served();
             injectFault.run();
@@ -205,15 +206,16 @@ class FaultsTest {
     @Test
     void blockedClientGetsAnErrorWhenItsNodeIsLost() throws Exception {
         String key = keyOf("a");
-        try (TestClient waiting = fleet.talk();
-                TestClient other = fleet.talk()) {
+        try (TestClient waiting = fleet.openClient();
+                TestClient other = fleet.openClient()) {
             waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
             proxy.resetAll();
             assertThat(text(waiting.read())).startsWith("-OUTCOMEUNKNOWN node \"a\" at ");
             waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
-            await().atMost(TIMEOUT).until(() -> other.call("RPUSH " + key + " v").startsWith(":"));
+            await().atMost(TIMEOUT)
+                    .until(() -> other.call("RPUSH " + key + " v").startsWith(":"));
             assertThat(text(waiting.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
         }
     }
@@ -242,7 +244,7 @@ class FaultsTest {
     @Test
     void transactionWithAFailedCommandIsNotExecuted() throws Exception {
         String key = keyOf("a");
-        try (TestClient client = fleet.talk()) {
+        try (TestClient client = fleet.openClient()) {
             proxy.setFault(NetworkFault.STALLED);
             assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
             assertThat(client.call("SET " + key + " 1")).isEqualTo("+QUEUED\r\n");

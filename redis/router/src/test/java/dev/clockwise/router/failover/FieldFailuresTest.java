@@ -54,7 +54,7 @@ class FieldFailuresTest {
             ports.add(startProxy(i).port());
         }
         fleet = TestFleet.of(folder, ports, Duration.ofMillis(300));
-        client = fleet.talk();
+        client = fleet.openClient();
     }
 
     /** Starts another proxy for a node, which gives the node a new address. */
@@ -112,7 +112,8 @@ class FieldFailuresTest {
              * A stalled write may still arrive, which is allowed only if the client was told that its outcome is
              * unknown.
              */
-            assertThat(awaitSuccess("GET " + key)).isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
+            assertThat(awaitSuccess("GET " + key))
+                    .isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
             assertThat(client.call("SET " + key + " 3")).isEqualTo("+OK\r\n");
             proxies.get(0).setFault(fault);
             assertThat(client.call("GET " + key)).startsWith("-").contains(nodeDescription);
@@ -205,7 +206,7 @@ class FieldFailuresTest {
         client.close();
         fleet.close();
         fleet = TestFleet.of(folder, proxies.stream().map(FaultProxy::port).toList(), Duration.ofSeconds(30));
-        client = fleet.talk();
+        client = fleet.openClient();
         String key = keyOf("a");
         String markerKey = keyOf("b");
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");

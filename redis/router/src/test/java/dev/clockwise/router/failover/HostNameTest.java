@@ -97,7 +97,7 @@ class HostNameTest {
     /** Checks the shared and the dedicated connections of both event loops. */
     private static void assertServedBy(TestFleet fleet, String server) throws IOException {
         for (int loop = 0; loop < 2; loop++) {
-            try (TestClient client = fleet.talk()) {
+            try (TestClient client = fleet.openClient()) {
                 assertThat(client.call("GET server")).isEqualTo(bulk(server));
                 client.call("MULTI");
                 client.call("GET server");
@@ -150,7 +150,7 @@ class HostNameTest {
     void lastAnswerStaysInUseWhileDnsFails() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
-        TestClient subscriber = resources.add(fleet.talk());
+        TestClient subscriber = resources.add(fleet.openClient());
         subscriber.call("SUBSCRIBE news");
         dns.set(NAME);
         dns.awaitQueries(5);
@@ -212,7 +212,7 @@ class HostNameTest {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
         ask(newServer, "SET counter 1000000000");
-        List<TestClient> clients = List.of(resources.add(fleet.talk()), resources.add(fleet.talk()));
+        List<TestClient> clients = List.of(resources.add(fleet.openClient()), resources.add(fleet.openClient()));
         dns.set(NAME, NEW_IP);
         long last = 0;
         while (last < 1_000_001_000) {
@@ -232,9 +232,9 @@ class HostNameTest {
     void switchMovesBlockedCommandsAndEndsWatchesAndSubscriptions() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
-        TestClient worker = resources.add(fleet.talk());
-        TestClient watcher = resources.add(fleet.talk());
-        TestClient subscriber = resources.add(fleet.talk());
+        TestClient worker = resources.add(fleet.openClient());
+        TestClient watcher = resources.add(fleet.openClient());
+        TestClient subscriber = resources.add(fleet.openClient());
         worker.send("BLPOP", "jobs", "0");
         assertThat(watcher.call("WATCH k")).isEqualTo(OK);
         subscriber.call("SUBSCRIBE news");
@@ -284,7 +284,7 @@ class HostNameTest {
         fleet.kill("a");
 
         await().until(() -> ask(newServer, "KEYS k*").startsWith("*20"));
-        fleet.awaitCalm();
+        fleet.awaitAllInSync();
     }
 
     @Test
@@ -316,7 +316,7 @@ class HostNameTest {
         LocalCluster cluster = resources.add(LocalCluster.start(
                 1, 0, "--cluster-announce-hostname", NAME, "--cluster-preferred-endpoint-type", "hostname"));
         TestFleet fleet = resources.add(TestFleet.ofCluster(folder, cluster.name(), null));
-        assertThat(resources.add(fleet.talk()).call("SET server cluster")).isEqualTo(OK);
+        assertThat(resources.add(fleet.openClient()).call("SET server cluster")).isEqualTo(OK);
 
         awaitFollowed(dns, NAME, cluster.primaries().get(0).port());
         assertServedBy(fleet, "cluster");

@@ -87,7 +87,7 @@ class IdleTimeoutTest implements FleetEvents {
                 List.of(server.port()),
                 Duration.ofSeconds(20),
                 options -> options.withChecks(new Checks(Checks.SHORTEST, 3, 3)).plus(this)));
-        TestClient client = resources.add(fleet.talk());
+        TestClient client = resources.add(fleet.openClient());
         assertThat(client.call("WATCH k")).isEqualTo("+OK\r\n");
         await().until(() -> ask(server, "CLIENT LIST").matches("(?s).*idle=[1-9][^\n]*cmd=watch.*"));
         resources.add(server.connect()).call("CLIENT SETNAME idler");

@@ -55,7 +55,7 @@ class LateBytesTest {
     }
 
     private TestClient client(TestFleet fleet) throws IOException {
-        TestClient client = fleet.talk();
+        TestClient client = fleet.openClient();
         clients.add(client);
         return client;
     }

@@ -49,7 +49,7 @@ class NodesTest {
     void brokenConnectionIsKilledBeforeTheNextOneServes() throws Exception {
         try (ScriptedNode node = new ScriptedNode(NodesTest::answer);
                 TestFleet fleet = TestFleet.of(folder, List.of(node.port()), Duration.ofMillis(300));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
             String serving = node.asked().stream()
                     .filter(line -> line.endsWith(" SET k 1"))
@@ -77,7 +77,7 @@ class NodesTest {
                 assertThat(direct.call("CONFIG SET requirepass sesame")).isEqualTo("+OK\r\n");
             }
             try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
-                    TestClient client = fleet.talk()) {
+                    TestClient client = fleet.openClient()) {
                 await().untilAsserted(() -> assertThat(client.call("SET k 1"))
                         .contains(
                                 "it requires a password: write redis://:PASSWORD@HOST:PORT",
@@ -92,7 +92,7 @@ class NodesTest {
         try (RedisServer one = RedisServer.start();
                 RedisServer two = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port(), two.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             for (String command : List.of(
                     "SET KEY 9",
                     "GET KEY",
@@ -158,7 +158,7 @@ class NodesTest {
                                 ? "$12\r\ndb0:keys=1,b\r\n"
                                 : NodesTest.answer(connection, command));
                 TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), other.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             assertThat(client.call("SCAN 0")).startsWith("-ERR unexpected reply from a node");
             assertThat(client.call("INFO")).startsWith("$").contains("db0:keys=2\r\n");
             assertThat(client.call("GET k")).isEqualTo(NULL);
@@ -170,7 +170,7 @@ class NodesTest {
         try (RedisServer one = RedisServer.start();
                 ScriptedNode silent = new ScriptedNode((connection, command) -> null);
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             fleet.change(fleet.topology().plus(TestFleet.node('b', silent.port())));
             assertThat(fleet.router().fleet().table().topology().nodes()).hasSize(2);
             assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
@@ -182,7 +182,7 @@ class NodesTest {
         try (MockDns dns = new MockDns(folder, Duration.ofSeconds(3));
                 RedisServer one = RedisServer.start();
                 TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             dns.writeHostsFile("127.0.0.1 localhost");
             Node named = Node.of("a").withAddress("redis://localhost:" + one.port());
             fleet.change(fleet.topology().with(named));
@@ -215,7 +215,8 @@ class NodesTest {
                         new ScriptedNode((connection, command) -> command.get(0).equals("PING")
                                 ? "-LOADING Redis is loading the dataset in memory\r\n"
                                 : answer(connection, command));
-                TestFleet fleet = TestFleet.of(folder, List.of(loading.port()), options -> options.withChecks(FAST_CHECKS))) {
+                TestFleet fleet =
+                        TestFleet.of(folder, List.of(loading.port()), options -> options.withChecks(FAST_CHECKS))) {
             fleet.await("a", NodeState.DOWN);
             assertThat(fleet.router().fleet().statuses().get(0).why()).contains("LOADING");
         }

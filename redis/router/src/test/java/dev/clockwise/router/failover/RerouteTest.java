@@ -49,7 +49,7 @@ class RerouteTest {
                 ports,
                 options ->
                         options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
-        client = fleet.talk();
+        client = fleet.openClient();
     }
 
     @AfterEach

@@ -51,7 +51,7 @@ class StalledHandshakeTest {
                 FaultProxy toA = FaultProxy.start(a.port());
                 FaultProxy toB = FaultProxy.start(b.port());
                 TestFleet fleet = startRouter(List.of(toA.port(), toB.port()), NEVER);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             String key = IntStream.range(0, 100)
                     .mapToObj(i -> "k" + i)
                     .filter(candidate -> fleet.owner(candidate).equals("a"))
@@ -87,7 +87,7 @@ class StalledHandshakeTest {
     void commandQueuedDuringAHandshakeFailsAtTheReplyTimeout() throws Exception {
         try (ScriptedNode node = new ScriptedNode((connection, command) -> null);
                 TestFleet fleet = startRouter(List.of(node.port()), Duration.ofMillis(100));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             await("the handshake of each event loop")
                     .until(() -> node.asked().stream()
                                     .filter(command -> command.endsWith("CLIENT INFO"))

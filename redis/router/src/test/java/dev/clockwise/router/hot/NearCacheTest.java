@@ -52,7 +52,7 @@ class NearCacheTest {
         fleet = TestFleet.withNearCache(
                 folder, List.of(proxy.port()), new NearCacheOptions(LEASE, 100_000), UnaryOperator.identity());
         cache = requireNonNull(fleet.router().nearCache());
-        client = fleet.talk();
+        client = fleet.openClient();
         direct = server.connect();
         direct.call("SET k old");
         direct.call("HSET h f v");
@@ -172,7 +172,7 @@ class NearCacheTest {
     void clientSeesAnotherClientsAcknowledgedWrite(String lines) throws IOException {
         awaitCacheHit(client, "GET k");
         freezeTracking();
-        try (TestClient writer = fleet.talk()) {
+        try (TestClient writer = fleet.openClient()) {
             for (String line : lines.split(";", -1)) {
                 writer.call(line);
             }
@@ -198,7 +198,7 @@ class NearCacheTest {
         awaitCacheHit(client, "HGET h f");
         client.call("GET k");
         setHotKeys("h", "k");
-        try (TestClient other = fleet.talk()) {
+        try (TestClient other = fleet.openClient()) {
             awaitCacheHit(other, "GET k");
         }
         freezeTracking();

@@ -62,7 +62,7 @@ class ReplicatedIdentityTest {
         assertThat(fleet.at("a", "DBSIZE")).isEqualTo(":500\r\n");
 
         fleet.at("a", "FLUSHALL");
-        fleet.awaitCalm();
+        fleet.awaitAllInSync();
         fleet.assertPlaced(KEYS, "v");
     }
 
@@ -90,12 +90,12 @@ class ReplicatedIdentityTest {
         fleet.snapshot("a", snapshot);
         stop("a");
         fleet.start("a");
-        fleet.awaitCalm();
+        fleet.awaitAllInSync();
         fleet.fill(KEYS, "new");
 
         restartFromSnapshot("a");
 
-        fleet.awaitCalm();
+        fleet.awaitAllInSync();
         fleet.assertPlaced(KEYS, "new");
     }
 
@@ -110,7 +110,7 @@ class ReplicatedIdentityTest {
 
         restartFromSnapshot("a");
 
-        fleet.awaitCalm();
+        fleet.awaitAllInSync();
         fleet.assertPlaced(KEYS, "new");
     }
 
@@ -121,13 +121,13 @@ class ReplicatedIdentityTest {
             String incarnation = fleet.member("a").incarnation();
             changeAddress(fleet.startElsewhere("a"));
             await(() -> !fleet.member("a").incarnation().equals(incarnation));
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             stop("b");
             fleet.fill(KEYS, "new");
 
             changeAddress(Node.of("b").withAddress("redis://127.0.0.1:" + former.port()));
 
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             try (TestClient client = former.connect()) {
                 assertThat(client.call("GET " + fleet.keyAt("k", "b", "a"))).contains("new");
             }

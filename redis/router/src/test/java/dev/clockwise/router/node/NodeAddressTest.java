@@ -32,7 +32,8 @@ class NodeAddressTest {
 
     @Test
     void acceptsUnderscoresMixedCaseSchemesAndUnescapedAtSigns() {
-        assertThat(parse("redis://app_cache_2:7000")).isEqualTo(new NodeAddress("app_cache_2", 7000, false, null, null));
+        assertThat(parse("redis://app_cache_2:7000"))
+                .isEqualTo(new NodeAddress("app_cache_2", 7000, false, null, null));
         assertThat(parse("app_cache.my_net")).isEqualTo(new NodeAddress("app_cache.my_net", 6379, false, null, null));
         assertThat(parse("REDISS://me:a@b%40+%20c@[::1]:7000"))
                 .isEqualTo(new NodeAddress("::1", 7000, true, "me", "a@b@+ c"));

@@ -36,12 +36,14 @@ class NodeSubscriptionsTest {
             }
         }
         try (TestFleet fleet = TestFleet.of(folder, ports);
-                TestClient subscriber = fleet.talk();
-                TestClient writer = fleet.talk()) {
+                TestClient subscriber = fleet.openClient();
+                TestClient writer = fleet.openClient()) {
             subscriber.call("SUBSCRIBE __keyevent@0__:set");
             for (int i = 0; i < 20; i++) {
                 writer.call("SET key" + i + " v");
-                assertThat(text(subscriber.read())).contains("__keyevent@0__:set").endsWith("\r\nkey" + i + "\r\n");
+                assertThat(text(subscriber.read()))
+                        .contains("__keyevent@0__:set")
+                        .endsWith("\r\nkey" + i + "\r\n");
             }
             subscriber.call("RESET");
             subscriber.call("SUBSCRIBE __keyspace@0__:key7");
@@ -55,7 +57,7 @@ class NodeSubscriptionsTest {
     void subscribersOfANodeThatStopsAreClosed(@TempDir Path tempDir) throws Exception {
         try (RedisServer node = RedisServer.start();
                 TestFleet singleNode = TestFleet.of(tempDir, List.of(node.port()), Duration.ofMillis(500));
-                TestClient subscriber = singleNode.talk()) {
+                TestClient subscriber = singleNode.openClient()) {
             subscriber.call("SUBSCRIBE a");
             node.signal("STOP");
             try {

@@ -45,8 +45,8 @@ class RoutedPubSubTest {
             ports.add(node.port());
         }
         fleet = TestFleet.of(folder, ports);
-        client = fleet.talk();
-        publisher = fleet.talk();
+        client = fleet.openClient();
+        publisher = fleet.openClient();
     }
 
     @AfterEach
@@ -181,9 +181,9 @@ class RoutedPubSubTest {
         String a = channelOf("a");
         String b = channelOf("b");
         int port = nodes.get(1).port();
-        try (TestClient subscriberOfB = fleet.talk();
-                TestClient patternSubscriber = fleet.talk();
-                TestClient late = fleet.talk()) {
+        try (TestClient subscriberOfB = fleet.openClient();
+                TestClient patternSubscriber = fleet.openClient();
+                TestClient late = fleet.openClient()) {
             client.call("SUBSCRIBE " + a);
             subscriberOfB.call("SUBSCRIBE " + b);
             patternSubscriber.call("PSUBSCRIBE *");
@@ -196,7 +196,7 @@ class RoutedPubSubTest {
             assertThat(readFrame(client)).isEqualTo(array("message", a, "hello"));
         }
         nodes.set(1, RedisServer.start(port));
-        try (TestClient again = fleet.talk()) {
+        try (TestClient again = fleet.openClient()) {
             assertThat(again.call("SUBSCRIBE " + b)).isEqualTo(array("subscribe", b, ":1"));
             awaitReply(":1\r\n", "PUBLISH " + b + " hello");
             assertThat(readFrame(again)).isEqualTo(array("message", b, "hello"));
@@ -276,7 +276,7 @@ class RoutedPubSubTest {
     @ValueSource(strings = {"axc", "bac", "abcd"})
     void messagesComeOnceWhenServersChangeTheirIds(String ids) throws Exception {
         List<String> channels = List.of(channelOf("a"), channelOf("b"), channelOf("c"));
-        try (TestClient byPattern = fleet.talk()) {
+        try (TestClient byPattern = fleet.openClient()) {
             byPattern.call("PSUBSCRIBE c*");
             for (String channel : channels) {
                 client.call("SUBSCRIBE " + channel);
@@ -317,7 +317,7 @@ class RoutedPubSubTest {
         List<TestClient> subscribers = new ArrayList<>();
         try {
             for (int i = 0; i < 1000; i++) {
-                TestClient subscriber = fleet.talk();
+                TestClient subscriber = fleet.openClient();
                 subscribers.add(subscriber);
                 if (i % 2 == 0) {
                     subscriber.call("HELLO 3");
@@ -327,7 +327,8 @@ class RoutedPubSubTest {
             }
             assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo(":2\r\n");
             for (TestClient subscriber : subscribers) {
-                assertThat(readFrame(subscriber)).endsWith(array("message", a, "hello").substring(1));
+                assertThat(readFrame(subscriber))
+                        .endsWith(array("message", a, "hello").substring(1));
             }
             for (int i = 0; i < 1000; i += 100) {
                 assertThat(publisher.call("PUBLISH own" + i + " you")).isEqualTo(":1\r\n");
@@ -371,7 +372,7 @@ class RoutedPubSubTest {
         assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
         assertThat(client.isClosed()).isTrue();
         awaitReply(":0\r\n", "PUBLISH " + a + " nobody");
-        try (TestClient other = fleet.talk()) {
+        try (TestClient other = fleet.openClient()) {
             other.call("SUBSCRIBE " + a);
             assertThat(publisher.call("PUBLISH " + a + " one")).isEqualTo(":1\r\n");
         }

@@ -24,7 +24,7 @@ class RingReplicaReadTest {
     @Test
     void readsStayInTheRoutersZone() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 3, 3, ReadPolicy.ofZone("zone1"));
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.fill(100, "v");
             fleet.atAll("CONFIG RESETSTAT");
             for (int i = 0; i < 100; i++) {
@@ -48,7 +48,7 @@ class RingReplicaReadTest {
     @Test
     void anySpreadsOneKeyOverItsCopies() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 3, 2, ReadPolicy.of(ReadPolicy.From.ANY));
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             client.call("SET k v");
             for (int i = 0; i < 200; i++) {
                 assertThat(client.call("GET k")).isEqualTo(bulk("v"));
@@ -62,7 +62,7 @@ class RingReplicaReadTest {
     @Test
     void dependentAndStatefulReadsStayOnThePrimary() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 2, 2, REPLICA);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             client.call("SADD k primary");
             fleet.at(fleet.holders("k").get(1), "DEL k");
             assertThat(client.call("SCARD k")).isEqualTo(":0\r\n");
@@ -83,7 +83,7 @@ class RingReplicaReadTest {
     @Test
     void aReadStaysBehindAWriteThatIsAnsweredBeforeTheReadIsSent() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 2, 2, REPLICA);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             pipeline(client, "MULTI", "SET k v", "EXEC", "GET k");
             assertThat(nextReply(client) + nextReply(client) + nextReply(client) + nextReply(client))
                     .endsWith(bulk("v"));
@@ -95,7 +95,7 @@ class RingReplicaReadTest {
     @Test
     void aFailedReplicaReadFallsBackBeforeTheClientsNextWrite() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 3, 2, REPLICA);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String key = fleet.keyAt("k", "a", "b");
             client.call("SET " + key + " old");
             fleet.at("b", "ACL SETUSER default -get -exists");

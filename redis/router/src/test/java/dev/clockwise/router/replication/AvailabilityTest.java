@@ -33,7 +33,7 @@ class AvailabilityTest {
     @Test
     void keysStayAvailableWhileAZoneIsDownAndItsNodesAreResynced() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
             fleet.kill("a");
             fleet.kill("d");
@@ -49,7 +49,7 @@ class AvailabilityTest {
             fleet.start("d");
             fleet.awaitState("d", State.IN_SYNC);
             fleet.start("a");
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             fleet.assertPlaced(KEYS, "new");
         }
     }
@@ -58,7 +58,7 @@ class AvailabilityTest {
     @Tag("long")
     void onlyKeysWithoutACopyFailAndTheyReturnWithTheirLastHolder() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
             fleet.kill("a");
             fleet.awaitState("a", State.OUT_OF_SYNC);
@@ -83,7 +83,7 @@ class AvailabilityTest {
                 fleet.server("b").signal("CONT");
             }
 
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             fleet.assertPlaced(KEYS, "new");
         }
     }
@@ -92,7 +92,7 @@ class AvailabilityTest {
     @Tag("long")
     void keysWithALiveCopyAreWrittenAfterMostNodesHaveCrashed() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String key = fleet.keyAt("k", "a", "c");
             client.call("SET " + key + " 1");
             List<String> dead = List.of("a", "b", "d", "e");
@@ -126,7 +126,7 @@ class AvailabilityTest {
     @Tag("long")
     void nodesRejoinWhileTheLastInSyncNodeStaysSilent() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String key = fleet.keyAt("k", "a", "b");
             client.call("SET " + key + " 1");
             for (String id : List.of("a", "b")) {
@@ -197,7 +197,7 @@ class AvailabilityTest {
     void inACacheLostKeysBecomeMissesAndNoOldValueReturns(@TempDir Path disk) throws Exception {
         try (ReplicatedFleet fleet =
                         ReplicatedFleet.of(folder, 4, 2, ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS));
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
             fleet.snapshot("a", disk);
             fleet.fill(KEYS, "new");
@@ -215,7 +215,7 @@ class AvailabilityTest {
             }
             fleet.fill(KEYS, "later");
             fleet.start("b");
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             fleet.assertPlaced(KEYS, "later");
         }
     }
@@ -233,7 +233,7 @@ class AvailabilityTest {
             }
 
             await(() -> ids.stream().map(fleet::member).noneMatch(before::contains));
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             fleet.fill(KEYS, "v");
             fleet.assertPlaced(KEYS, "v");
         }
@@ -243,9 +243,9 @@ class AvailabilityTest {
     @Tag("long")
     void readsAtAHungPrimaryAreAnsweredByAReplicaUnlessTheirCostIsUnbounded() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient single = fleet.router.talk();
-                TestClient split = fleet.router.talk();
-                TestClient costly = fleet.router.talk()) {
+                TestClient single = fleet.router.openClient();
+                TestClient split = fleet.router.openClient();
+                TestClient costly = fleet.router.openClient()) {
             String key = fleet.keyAt("k", "a", "b");
             String other = fleet.keyAt("k", "c");
             single.call("MSET " + key + " 1 " + other + " 2");

@@ -37,7 +37,7 @@ class FailoverTest {
     @Test
     void killedNodeIsFailedOverAndResyncedAfterAnEmptyRestart() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
             String key = fleet.keyAt("w", "b");
             assertThat(client.call("WAIT 1 0")).isEqualTo(":1\r\n");
@@ -71,7 +71,7 @@ class FailoverTest {
     void aPausedNodeGetsOnlyTheHintedKeysAndNoDeletedKeyReturns() throws Exception {
         // Fail over after two failed health checks. A third would use up most of the write's timeout.
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.startReplication(topology -> topology.withReplicas(2));
             fleet.fill(KEYS, "old");
             String deleted = fleet.keyAt("d", "b");
@@ -146,7 +146,7 @@ class FailoverTest {
     @Test
     void aNodeThatRestartsFromAnOldSnapshotLosesItsOldValues(@TempDir Path disk) throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
             String deleted = fleet.keyAt("d", "b");
             client.call("SET " + deleted + " v");
@@ -170,7 +170,7 @@ class FailoverTest {
     void writesAndQuorumReadsFailWithoutAQuorum() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 3, 2, new ReplicationOptions(Acknowledge.ALL, 2, Reads.QUORUM, 1 << 20));
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String key = fleet.keyAt("k", "a", "b");
             String other = fleet.keyAt("k", "a", "c");
             fleet.at("a", "SET " + key + " unconfirmed");
@@ -192,7 +192,7 @@ class FailoverTest {
     void primaryAcknowledgmentSkipsReplicasButWaitCommandDoesNot() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 2, 2, new ReplicationOptions(Acknowledge.PRIMARY, 0, Reads.PRIMARY, 1 << 20));
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String key = fleet.keyAt("k", "a", "b");
             fleet.server("b").signal("STOP");
             try {
@@ -211,7 +211,7 @@ class FailoverTest {
     void rejectedCopyIsRetriedWithoutFailingItsBatch() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 2, 2, new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1024));
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String hash = fleet.keyAt("h", "a");
             String text = fleet.keyAt("t", "a");
             fleet.at("b", "ACL SETUSER default -restore");

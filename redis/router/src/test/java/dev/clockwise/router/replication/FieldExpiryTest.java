@@ -35,7 +35,16 @@ class FieldExpiryTest {
             await().until(() -> fieldTime(node, "HPTTL h") < ttlMillis - 1100);
 
             String payload = new String(((Value.Text) element(taken, 2)).bytes(), ISO_8859_1);
-            assertThat(runScriptStep(node, "put", "a", "1", "0", "copy", element(taken, 1).toString(), "-1", payload))
+            assertThat(runScriptStep(
+                            node,
+                            "put",
+                            "a",
+                            "1",
+                            "0",
+                            "copy",
+                            element(taken, 1).toString(),
+                            "-1",
+                            payload))
                     .hasToString("0");
 
             assertThat(fieldTime(node, "HPEXPIRETIME copy")).isGreaterThan(fieldTime(node, "HPEXPIRETIME h") + 1000);

@@ -35,7 +35,7 @@ class IsolationTest {
     @Tag("long")
     void routerRefusesOnlyTheKeysThatCouldBeStaleUntilTheStoreReturns() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String possiblyStaleKey = fleet.keyAt("k", "a", "c");
             String safeKey = fleet.keyAt("k", "a", "b");
             assertThat(client.call("MSET " + possiblyStaleKey + " 1 " + safeKey + " 2"))
@@ -71,7 +71,7 @@ class IsolationTest {
     void routerKeepsReadingIfStaleReadsAreAllowed() throws Exception {
         try (ReplicatedFleet fleet =
                         ReplicatedFleet.of(folder, 2, 2, ReplicationOptions.DEFAULT.withStaleReads(StaleReads.ALLOW));
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
             Files.delete(fleet.router.file());
             fleet.kill("b");

@@ -24,7 +24,7 @@ class KnownValueTest {
     @Test
     void unconditionalSetsAreNotReadBack() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String replica = fleet.holders("k").get(1);
             client.call("SET k first");
             fleet.atAll("CONFIG RESETSTAT");
@@ -44,7 +44,7 @@ class KnownValueTest {
     @Test
     void aRejectedOrSupersededValueIsNotCopied() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             for (String second :
                     List.of("SET k b EX 0", "SET k b PX x", "SET k b NX", "SET k b NX GET", "APPEND k b", "DEL k")) {
                 ReadProbe.pipeline(client, "SET k a", second);
@@ -62,7 +62,7 @@ class KnownValueTest {
     void valueIsReadBackIfAnotherRouterReplicatedAfterTheSet() throws Exception {
         Assumptions.assumeTrue(RedisServer.version().isAtLeast(7, 0));
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             // The function stands for another router: its write is not declared, and it advances the sequence number.
             ReplicatedFleet.ask(
                     client,

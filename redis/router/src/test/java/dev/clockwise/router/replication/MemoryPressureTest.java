@@ -54,7 +54,7 @@ class MemoryPressureTest {
     @Tag("long")
     void aCacheWithFastTurnoverStaysInSyncAndReturnsNoOverwrittenValue(String policy) throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             List<Member> members =
                     fleet.router.revision().replication().orElseThrow().members();
             fleet.atAll("CONFIG SET maxmemory-policy " + policy);
@@ -105,7 +105,7 @@ class MemoryPressureTest {
 
             fleet.at("a", "FLUSHALL");
             await(() -> !fleet.member("a").incarnation().equals(before.incarnation()));
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             fleet.assertPlaced(20, "newer");
 
             Member afterFlush = fleet.member("a");
@@ -119,7 +119,7 @@ class MemoryPressureTest {
     @ValueSource(strings = {"SET|%k|%v", "EVAL|return redis.call('SET', KEYS[1], ARGV[1])|1|%k|%v"})
     void writesThatWouldGrowAFullReplicaAreRefusedUntilItHasRoom(String write) throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String prefix = "{" + fleet.keyAt("t", "a", "b") + "}";
             fleet.at("b", "CONFIG SET maxmemory 3mb");
             String reply = OK;
@@ -156,7 +156,7 @@ class MemoryPressureTest {
                     source.history().stream().anyMatch(entry -> entry.command().contains("far above its maxmemory")));
             assertThat(info(fleet, "b", "used_memory")).isLessThan(8_000_000);
             fleet.at("b", "CONFIG SET maxmemory 0");
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             fleet.assertPlaced(1500, PADDING.repeat(10));
         }
     }

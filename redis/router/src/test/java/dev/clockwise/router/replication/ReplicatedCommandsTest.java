@@ -75,7 +75,7 @@ class ReplicatedCommandsTest {
             })
     void writeOfEachTypeIsReplicatedBeforeItsReply(String key, String write, String read, String part)
             throws IOException {
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             assertThat(client.call(write)).doesNotStartWith("-");
             assertThat(readAllCopies(key, read)).contains(bulk(part));
             assertThat(client.call("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
@@ -89,7 +89,7 @@ class ReplicatedCommandsTest {
 
     @Test
     void aCommandOnManyKeysReachesTheReplicasOfEachInBothProtocols() throws IOException {
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             client.call("HELLO 3");
             String pairs =
                     IntStream.range(0, 1500).mapToObj(i -> "k" + i + " m" + i).collect(Collectors.joining(" "));
@@ -103,7 +103,7 @@ class ReplicatedCommandsTest {
     @Test
     void largeValuesAreReplicatedInSeveralBatches() throws IOException {
         String value = "x".repeat(90_000);
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             String pairs = IntStream.range(0, 30)
                     .mapToObj(i -> "{large}" + i + " " + value)
                     .collect(Collectors.joining(" "));
@@ -116,8 +116,8 @@ class ReplicatedCommandsTest {
 
     @Test
     void aTransactionAndABlockedCommandAreCopied() throws IOException {
-        try (TestClient client = fleet.router.talk();
-                TestClient worker = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient();
+                TestClient worker = fleet.router.openClient()) {
             worker.send("BLMOVE", "{q}jobs", "{q}taken", "LEFT", "RIGHT", "0");
             await(() ->
                     fleet.at(fleet.holders("{q}jobs").get(0), "INFO clients").contains("blocked_clients:1"));
@@ -134,7 +134,7 @@ class ReplicatedCommandsTest {
 
     @Test
     void writesGoOnAfterTheScriptCacheWasFlushed() throws IOException {
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             assertThat(client.call("SET flushed 1")).isEqualTo("+OK\r\n");
             assertThat(client.call("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
             assertThat(client.call("INCR flushed")).isEqualTo(":2\r\n");
@@ -145,7 +145,7 @@ class ReplicatedCommandsTest {
     @Test
     void keysAreListedOnceAndFlushKeepsNodesInSync() throws IOException {
         long version = fleet.router.revision().version();
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
             fleet.fill(700, "v");
             assertThat(client.call("DBSIZE")).isEqualTo(":700\r\n");
@@ -163,7 +163,7 @@ class ReplicatedCommandsTest {
     @Test
     void aKeyAboveTheLimitIsCopiedButMayNotGrow() throws IOException {
         String part = "x".repeat(60_000);
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             assertThat(client.call("SET huge " + part + part))
                     .startsWith("-KEYTOOLARGE a value for key huge has 120000 bytes, but the limit for a"
                             + " replicated key is 100000");
@@ -192,7 +192,7 @@ class ReplicatedCommandsTest {
     void aKeyAboveTheLimitMayBeReadShrunkOrReplaced(String grow, String shrink) throws IOException {
         Random random = new Random(1);
         Supplier<String> add = () -> grow + " {big}1 " + new BigInteger(150_000, random).toString(32);
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             client.call("DEL {big}1 {big}2");
             for (int i = 0; i < 4; i++) {
                 assertThat(client.call(add.get())).startsWith(":");
@@ -211,8 +211,8 @@ class ReplicatedCommandsTest {
         for (String id : List.of("a", "b", "c")) {
             fleet.at(id, "CONFIG SET notify-keyspace-events KA");
         }
-        try (TestClient client = fleet.router.talk();
-                TestClient listener = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient();
+                TestClient listener = fleet.router.openClient()) {
             listener.call("PSUBSCRIBE __keyspace@0__:*");
             client.call("HSET {n}1 f v");
             client.call("HSET {n}2 f v");

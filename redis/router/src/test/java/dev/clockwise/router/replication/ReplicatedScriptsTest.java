@@ -94,7 +94,7 @@ class ReplicatedScriptsTest {
                 "6.2 has no varargs in scripts, and cannot report a thrown table");
         for (String protocol : List.of("2", "3")) {
             for (String script : List.of(body, "redis.call('SET', '{s}undeclared', 'v') " + body)) {
-                try (TestClient routed = fleet.router.talk();
+                try (TestClient routed = fleet.router.openClient();
                         TestClient direct = reference.connect()) {
                     List<List<String>> replies = new ArrayList<>();
                     for (TestClient client : List.of(routed, direct)) {
@@ -122,7 +122,7 @@ class ReplicatedScriptsTest {
 
     @Test
     void undeclaredWritesAndDeletesAreAtTheReplicaWhenTheScriptIsAnswered() throws IOException {
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             assertThat(ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "one"))
                     .isEqualTo(":1\r\n");
             assertThat(atReplica("{q}", "HGET {q}job1 data")).isEqualTo(bulk("one"));
@@ -145,7 +145,7 @@ class ReplicatedScriptsTest {
     @ParameterizedTest
     @ValueSource(strings = {"error()", "error('zero \\0 byte')", "error({})", "error(7)"})
     void writesBeforeAnyKindOfErrorAreReplicated(String failure) throws IOException {
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             String script = "redis.call('MSET', '{e}one', ARGV[1], '{e} +%', ARGV[1]) " + failure;
 
             assertThat(ask(client, "EVAL", script, "1", "{e}", failure)).startsWith("-");
@@ -158,7 +158,7 @@ class ReplicatedScriptsTest {
 
     @Test
     void severalPagesOfUndeclaredKeysAreAllCopiedBeforeTheReply() throws IOException {
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             String script = "for i = 1, 5000 do redis.call('SET', '{many}' .. i, i) end";
 
             assertThat(ask(client, "EVAL", script, "1", "{many}")).isEqualTo("$-1\r\n");
@@ -168,7 +168,7 @@ class ReplicatedScriptsTest {
 
     @Test
     void aScriptThatAnotherRouterHasLoadedIsFoundAndReplicated() throws Exception {
-        try (TestClient client = fleet.router.talk();
+        try (TestClient client = fleet.router.openClient();
                 TopologySource source = TopologySource.open(fleet.router.file());
                 Router other = Router.connect(source)) {
             String sha = other.send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
@@ -193,7 +193,7 @@ class ReplicatedScriptsTest {
         try (TestClient direct = fleet.server(fleet.holders("k").get(0)).connect()) {
             sha = sha(ask(direct, "SCRIPT", "LOAD", script));
         }
-        try (TestClient client = fleet.router.talk()) {
+        try (TestClient client = fleet.router.openClient()) {
             assertThat(client.call("EVALSHA " + sha + " 1 k x")).startsWith("-NOSCRIPT");
             await(() -> client.call("EVALSHA " + sha + " 1 k x").equals(":1\r\n"));
         }
@@ -202,7 +202,7 @@ class ReplicatedScriptsTest {
     @Test
     void aScriptThatWasLoadedBeforeReplicationBeganIsReplicated(@TempDir Path folder) throws Exception {
         try (ReplicatedFleet later = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT);
-                TestClient client = later.router.talk()) {
+                TestClient client = later.router.openClient()) {
             String sha = sha(ask(client, "SCRIPT", "LOAD", ENQUEUE));
             later.startReplication(topology -> topology.withReplicas(2));
 
@@ -216,7 +216,7 @@ class ReplicatedScriptsTest {
     void aShebangKeepsItsFlags() throws IOException {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
         String script = "#!lua flags=no-writes\n\nreturn redis.call('SET', KEYS[1], 'v')";
-        try (TestClient routed = fleet.router.talk();
+        try (TestClient routed = fleet.router.openClient();
                 TestClient direct = reference.connect()) {
             assertThat(ask(routed, "EVAL", script, "1", "k"))
                     .startsWith("-")

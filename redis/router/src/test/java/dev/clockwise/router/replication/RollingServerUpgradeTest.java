@@ -67,7 +67,7 @@ class RollingServerUpgradeTest {
     void nodesGoOneByOneToRedis8AndOnToValkeyUnderTraffic() throws Exception {
         List<RedisBinary> upgrades = List.of(OtherServers.redis8(), OtherServers.valkey());
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             for (String line : List.of(
                     "XADD jobs 1-1 f a",
                     "XADD jobs 2-1 f b",
@@ -108,7 +108,7 @@ class RollingServerUpgradeTest {
         RedisBinary redis8 = OtherServers.redis8();
         assumeTrue(!RedisServer.version().isAtLeast(7, 4), "the usual server must lack the expiry of fields");
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             upgrade(fleet, "a", redis8, client);
             String key = fleet.keyAt("h", "a", "b");
             client.call("HSET " + key + " f old");

@@ -126,13 +126,13 @@ class ScriptKeyFallbackTest {
     @Test
     void jobsMovedToAnUndeclaredListSurviveTheLossOfThePrimary(@TempDir Path folder) throws Exception {
         try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT);
-                TestClient client = fleet.router.talk()) {
+                TestClient client = fleet.router.openClient()) {
             String primary = fleet.holders("{q}").get(0);
             fleet.kill(primary);
             fleet.start(primary, WITHOUT_COMMAND);
             ReplicatedFleet.await(() -> client.call("EXISTS {q}").equals(":0\r\n"));
             fleet.startReplication(topology -> topology.withReplicas(2));
-            fleet.awaitCalm();
+            fleet.awaitAllInSync();
             for (int job = 0; job < 20; job++) {
                 client.call("LPUSH {q}waiting " + job);
                 assertThat(ask(

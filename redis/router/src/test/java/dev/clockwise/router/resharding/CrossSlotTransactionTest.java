@@ -20,7 +20,7 @@ class CrossSlotTransactionTest {
     })
     void onlyKeysMakeATransactionCrossSlot(String commands, boolean crossSlot, @TempDir Path folder) throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             for (String command : commands.split(";", -1)) {
                 client.call(command);
             }

@@ -215,7 +215,8 @@ class FenceTest {
     @Test
     void aRestoredStoreLowersNoFenceEvenAfterARestart() throws Exception {
         setRawFence(direct, Fence.encode(10, "earlier"));
-        assertThat(trySetWithNewRouter(new SteeredSource(revisionAt(3)))).contains("the topology store only has version 3");
+        assertThat(trySetWithNewRouter(new SteeredSource(revisionAt(3))))
+                .contains("the topology store only has version 3");
         assertThat(fenceVersion()).isEqualTo(10);
     }
 
@@ -238,7 +239,8 @@ class FenceTest {
                 router.send("EVAL", forge, "1", "k", fenceFields).join();
                 Warnings.await("is invalid");
                 await().until(() -> fenceVersion() == 3);
-                assertThat(trySetWithNewRouter(new SteeredSource(revisionAt(3)).away())).isEqualTo(OK);
+                assertThat(trySetWithNewRouter(new SteeredSource(revisionAt(3)).away()))
+                        .isEqualTo(OK);
             }
         }
     }
@@ -407,8 +409,8 @@ class FenceTest {
 
     private <T> CompletableFuture<T> withDialer(TopologySource source, Function<Dialer, CompletableFuture<T>> work) {
         EventLoop loop = loops.loops().get(0);
-        return CompletableFuture.completedFuture(
-                        Sentinels.newDialer(loops, loop, LONG_TIMEOUTS, new Fencing(source, loop, LONG_TIMEOUTS, handshake -> {})))
+        return CompletableFuture.completedFuture(Sentinels.newDialer(
+                        loops, loop, LONG_TIMEOUTS, new Fencing(source, loop, LONG_TIMEOUTS, handshake -> {})))
                 .thenComposeAsync(work, loop);
     }
 
@@ -420,7 +422,9 @@ class FenceTest {
         Dialer dialer = Sentinels.newDialer(loops, loop, LONG_TIMEOUTS, Handshake.Step.NONE);
         CompletableFuture<Value> reply = CompletableFuture.completedFuture(dialer)
                 .thenComposeAsync(
-                        unfenced -> NodeClient.over(moverConnection(unfenced, 3)).execute("SET", "k", "1"), loop);
+                        unfenced ->
+                                NodeClient.over(moverConnection(unfenced, 3)).execute("SET", "k", "1"),
+                        loop);
         assertThat(reply.join()).hasToString("OK");
         assertThat(direct.call("INFO commandstats")).doesNotContain("getrange");
     }
@@ -452,7 +456,8 @@ class FenceTest {
     void moverReplacesAForgedFenceButFailsIfItsVersionIsOutdated() throws Exception {
         setRawFence(direct, "999");
         assertThat(outcome(raise(new SteeredSource(revisionAt(9)), 8)).join()).contains("fenced at version 9");
-        assertThat(outcome(raise(new SteeredSource(revisionAt(9)).away(), 9)).join()).contains("has lost its fence");
+        assertThat(outcome(raise(new SteeredSource(revisionAt(9)).away(), 9)).join())
+                .contains("has lost its fence");
         assertThat(raise(new SteeredSource(revisionAt(9)), 9).join()).isEqualTo(9);
         assertThat(raise(new SteeredSource(revisionAt(10)).away(), 10).join()).isEqualTo(10);
         assertThat(outcome(raise(new SteeredSource(revisionAt(9)), 9)).join()).contains("fenced at version 10");

@@ -101,8 +101,8 @@ class HoldTest extends OnTwoServers {
         startHold();
 
         staying.send(client);
-        client.send(
-                ("MULTI\r\nINCR " + movingKey + "\r\nEXISTS " + movingKey + "a\r\nEXEC\r\n").getBytes(StandardCharsets.UTF_8));
+        client.send(("MULTI\r\nINCR " + movingKey + "\r\nEXISTS " + movingKey + "a\r\nEXEC\r\n")
+                .getBytes(StandardCharsets.UTF_8));
         moving.send(client);
         staying.send(client);
         assertThat(staying.readErrors(client)).isEmpty();
@@ -310,7 +310,8 @@ class HoldTest extends OnTwoServers {
         fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
         first.call("SET " + movingKey + " old");
 
-        assertThat(connection.call("SET " + movingKey + " newer")).contains("a key that is being moved is not rerouted");
+        assertThat(connection.call("SET " + movingKey + " newer"))
+                .contains("a key that is being moved is not rerouted");
         cutOver();
         eventually(() -> assertThat(connection.call("GET " + movingKey)).isEqualTo(NULL));
     }

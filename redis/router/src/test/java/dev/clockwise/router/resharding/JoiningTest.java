@@ -37,7 +37,7 @@ class JoiningTest {
                 RedisServer joining = RedisServer.start();
                 FaultProxy network = FaultProxy.start(joining.port());
                 TestClient direct = joining.connect();
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             String flushed =
                     client.call("SCRIPT LOAD return(1)").lines().toList().get(1);
             assertThat(client.call("SCRIPT FLUSH")).isEqualTo(OK);
@@ -64,8 +64,8 @@ class JoiningTest {
                 FaultProxy network = FaultProxy.start(old.port());
                 TestFleet fleet = TestFleet.of(folder, List.of(network.port()));
                 TestClient direct = old.connect();
-                TestClient subscriber = fleet.talk();
-                TestClient publisher = fleet.talk()) {
+                TestClient subscriber = fleet.openClient();
+                TestClient publisher = fleet.openClient()) {
             subscriber.call(how.substring(0, how.indexOf(',')));
             network.setFault(NetworkFault.STALLED);
             (how.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");

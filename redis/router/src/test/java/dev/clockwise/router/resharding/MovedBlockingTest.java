@@ -42,7 +42,8 @@ class MovedBlockingTest extends OnTwoServers {
             new BlockingCase("BZPOPMAX # ?", 1000, "ZADD # 1 element"),
             new BlockingCase("BZMPOP ? 1 # MIN", 1000, "ZADD # 1 element"),
             new BlockingCase("XREAD COUNT 1 block ? STREAMS # $", 1_000_000, "XADD # * field element"),
-            new BlockingCase("XREADGROUP GROUP block block NOACK BLOCK ? STREAMS # >", 1_000_000, "XADD # * field element"));
+            new BlockingCase(
+                    "XREADGROUP GROUP block block NOACK BLOCK ? STREAMS # >", 1_000_000, "XADD # * field element"));
 
     @ParameterizedTest
     @EnumSource
@@ -76,7 +77,8 @@ class MovedBlockingTest extends OnTwoServers {
             assertThat(timeoutIn(monitorOutput, blocking.command().replace("#", key(blocking))))
                     .as(blocking.command())
                     .isStrictlyBetween(blocking.time() / 2.0, (double) blocking.time());
-            assertThat(producer.call(blocking.push().replace("#", key(blocking)))).doesNotStartWith("-");
+            assertThat(producer.call(blocking.push().replace("#", key(blocking))))
+                    .doesNotStartWith("-");
             assertThat(reply(client.getValue())).as(blocking.command()).contains("element");
         }
     }

@@ -123,7 +123,7 @@ class MovedScansTest extends OnTwoServers {
     void scanContinuesThroughAnotherRouterAndAfterANodeRename(@TempDir Path folder) throws Exception {
         scanHalf("HSET", "E 1");
         client = closedLater(closedLater(TestFleet.ofNodes(folder, List.of(TestFleet.node('x', firstPort))))
-                .talk());
+                .openClient());
         scanRest();
         assertThat(seen).hasSameSizeAs(ELEMENTS);
     }

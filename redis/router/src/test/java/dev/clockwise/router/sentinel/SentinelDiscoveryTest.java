@@ -48,7 +48,7 @@ class SentinelDiscoveryTest {
         Warnings.take();
         Node node = Node.of("a").withAddress(SentinelServer.address(ports));
         return resources.add(
-                resources.add(TestFleet.ofNodes(folder, List.of(node))).talk());
+                resources.add(TestFleet.ofNodes(folder, List.of(node))).openClient());
     }
 
     @ParameterizedTest

@@ -49,7 +49,7 @@ class SentinelFailoverTest {
         }
 
         private void write(TestFleet fleet) {
-            try (TestClient connection = fleet.talk()) {
+            try (TestClient connection = fleet.openClient()) {
                 while (!done.get()) {
                     int first = sent.getAndAdd(10);
                     List<List<Integer>> steps = IntStream.range(first, first + 10)
@@ -114,8 +114,8 @@ class SentinelFailoverTest {
     void aPlannedFailoverLosesNoWriteAndFailsNone() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")));
-                TestClient blocked = fleet.talk();
-                TestClient client = fleet.talk()) {
+                TestClient blocked = fleet.openClient();
+                TestClient client = fleet.openClient()) {
             RedisServer old = group.primary();
             Writer writer = new Writer(fleet);
             String sha = client.call("SCRIPT LOAD return(7)").split("\r\n", -1)[1];
@@ -215,7 +215,7 @@ class SentinelFailoverTest {
 
     private String error(String address) throws IOException {
         try (TestFleet fleet = TestFleet.ofNodes(folder, List.of(Node.of("a").withAddress(address)));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             return client.call("GET k");
         }
     }

@@ -29,7 +29,7 @@ public final class Load implements AutoCloseable {
     public static Load start(TestFleet fleet, LoadRules rules, int count) throws IOException {
         Load load = new Load(fleet);
         for (int i = 0; i < count; i++) {
-            LoadClient client = new LoadClient("c" + i, fleet.talk(), rules);
+            LoadClient client = new LoadClient("c" + i, fleet.openClient(), rules);
             load.clients.add(client);
             Thread thread = new Thread(client, "load-" + i);
             load.threads.add(thread);

@@ -340,7 +340,8 @@ public final class LoadClient implements Runnable {
         for (Map.Entry<String, Map<String, Known>> list : pushOutcomes.entrySet()) {
             Set<String> present = elements(list.getKey());
             list.getValue()
-                    .forEach((element, known) -> checkOutcome(list.getKey(), element, known, present.contains(element)));
+                    .forEach(
+                            (element, known) -> checkOutcome(list.getKey(), element, known, present.contains(element)));
         }
     }
 

@@ -87,7 +87,7 @@ public abstract class OnTwoServers {
     }
 
     protected final TestClient client() throws IOException {
-        return closedLater(fleet.talk());
+        return closedLater(fleet.openClient());
     }
 
     /** Returns a hash tag, usable as a key or a key prefix, that the node owns in a topology of a and b. */

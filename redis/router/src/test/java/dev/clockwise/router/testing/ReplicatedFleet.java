@@ -52,7 +52,8 @@ public final class ReplicatedFleet implements AutoCloseable {
         this(folder, nodes, options, failureThreshold, ReadPolicy.PRIMARY);
     }
 
-    public ReplicatedFleet(Path folder, int nodes, ReplicationOptions options, int failureThreshold, ReadPolicy readPolicy)
+    public ReplicatedFleet(
+            Path folder, int nodes, ReplicationOptions options, int failureThreshold, ReadPolicy readPolicy)
             throws Exception {
         for (int i = 0; i < nodes; i++) {
             start(String.valueOf((char) ('a' + i)));
@@ -184,7 +185,7 @@ public final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** Waits until all nodes are in sync, and every key has an in-sync copy. */
-    public void awaitCalm() {
+    public void awaitAllInSync() {
         await(() -> requireNonNull(router.router().fleet().table().membership()).isHealthy());
     }
 
@@ -227,7 +228,7 @@ public final class ReplicatedFleet implements AutoCloseable {
 
     /** Sets each key {@code "k" + i} to {@code prefix + i} through the router. */
     public void fill(int keys, String prefix) throws IOException {
-        try (TestClient client = router.talk()) {
+        try (TestClient client = router.openClient()) {
             for (int i = 0; i < keys; i++) {
                 client.send("SET", "k" + i, prefix + i);
             }

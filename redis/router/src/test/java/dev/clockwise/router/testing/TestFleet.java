@@ -94,7 +94,8 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     }
 
     /** Starts a router for the Redis Cluster with the given URI. */
-    public static TestFleet ofCluster(Path folder, String name, @Nullable NearCacheOptions nearCache) throws IOException {
+    public static TestFleet ofCluster(Path folder, String name, @Nullable NearCacheOptions nearCache)
+            throws IOException {
         return new TestFleet(folder, ClusterSource.open(name), nearCache);
     }
 
@@ -312,7 +313,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     }
 
     /** Returns two keys with different owners. */
-    public List<String> apart() {
+    public List<String> keysWithDifferentOwners() {
         for (int i = 1; ; i++) {
             if (!owner("k0").equals(owner("k" + i))) {
                 return List.of("k0", "k" + i);
@@ -324,7 +325,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return port;
     }
 
-    public TestClient talk() throws IOException {
+    public TestClient openClient() throws IOException {
         return new TestClient(port());
     }
 

@@ -33,7 +33,8 @@ final class TestListener implements AutoCloseable {
     private final RedisRouter router;
     private final Channel channel;
 
-    TestListener(TopologySource source, FleetOptions options, Duration fallbackTtl, @Nullable NearCacheOptions nearCache) {
+    TestListener(
+            TopologySource source, FleetOptions options, Duration fallbackTtl, @Nullable NearCacheOptions nearCache) {
         router = new RedisRouter(source, loops, options, fallbackTtl, KeySampleSink.NONE, nearCache);
         List<FleetLoop> serving = router.fleet().loops();
         List<RedisCommands> commands = serving.stream()

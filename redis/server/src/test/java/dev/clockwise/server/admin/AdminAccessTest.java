@@ -273,10 +273,12 @@ class AdminAccessTest {
     /** Protects against DNS rebinding, in which a web page's host name resolves to this machine. */
     @Test
     void dnsNameInHostHeaderIsRejectedWithoutAToken() throws IOException {
-        assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.1\r\nHost: evil.example:7070\r\nConnection: close\r\n\r\n"))
+        assertThat(sendRawRequest(
+                        fleet.admin(), "GET /health HTTP/1.1\r\nHost: evil.example:7070\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 421 ");
         for (String host : List.of("localhost", "localhost:7070", "127.0.0.1", "10.0.0.1:80", "[::1]:7070")) {
-            assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
+            assertThat(sendRawRequest(
+                            fleet.admin(), "GET /health HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
                     .as(host)
                     .startsWith("HTTP/1.1 200 ");
         }
@@ -293,7 +295,8 @@ class AdminAccessTest {
     @Test
     void aRequestThatIsTooLongIsRefused() throws IOException {
         String path = "/explain?key=" + "a".repeat(300_000);
-        assertThat(sendRawRequest(fleet.admin(), "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
+        assertThat(sendRawRequest(
+                        fleet.admin(), "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 414 ");
     }
 
@@ -335,10 +338,12 @@ class AdminAccessTest {
         List<Socket> crowd = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
-                crowd.add(new Socket(LOCAL_ADDRESS.getAddress(), fleet.admin().address().getPort()));
+                crowd.add(new Socket(
+                        LOCAL_ADDRESS.getAddress(), fleet.admin().address().getPort()));
                 crowd.get(i).getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
             }
-            assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+            assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.0\r\n\r\n"))
+                    .startsWith("HTTP/1.1 200 ");
         } finally {
             for (Socket each : crowd) {
                 each.close();

@@ -81,7 +81,8 @@ class AdminPageTest {
 
     @Test
     void pageIsReadOnlyWithStrictContentSecurityPolicy() throws Exception {
-        for (String path : Stream.concat(DATA_ENDPOINTS.stream(), Stream.of("/")).toList()) {
+        for (String path :
+                Stream.concat(DATA_ENDPOINTS.stream(), Stream.of("/")).toList()) {
             assertThat(fleet.send("POST", path).statusCode()).isEqualTo(405);
             assertThat(fleet.get(path).body()).doesNotContain("s3cret");
         }
@@ -129,7 +130,8 @@ class AdminPageTest {
             held.await();
             int tasks = loops.get(0).pendingTasks();
             for (int i = 0; i < 10; i++) {
-                assertThat(DATA_ENDPOINTS).allMatch(path -> status(fleet.admin(), path).join() == 200);
+                assertThat(DATA_ENDPOINTS)
+                        .allMatch(path -> status(fleet.admin(), path).join() == 200);
             }
             assertThat(loops.get(0).pendingTasks() - tasks)
                     .as("fewer than one task a round; the router has a few of its own")

@@ -81,7 +81,7 @@ class AdminReplicationTest {
 
         server(owner).signal("STOP");
         awaitMetric("node_sync_state{cluster=\"redis\",node=\"" + owner + "\",state=\"out-of-sync\"} 1.0");
-        try (TestClient client = fleet.talk()) {
+        try (TestClient client = fleet.openClient()) {
             assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
         awaitMetric("node_hints{cluster=\"redis\",node=\"" + replica + "\"} 1.0");

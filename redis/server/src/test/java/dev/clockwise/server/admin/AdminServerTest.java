@@ -140,7 +140,7 @@ class AdminServerTest {
         JsonNode coded = fleet.json("/explain?keyBase64=" + Base64.getEncoder().encodeToString(bytes));
         assertThat(coded).isEqualTo(explained);
         assertThat(explained.get("key").asString()).isEqualTo(key);
-        try (TestClient client = fleet.talk()) {
+        try (TestClient client = fleet.openClient()) {
             client.call("SET".getBytes(StandardCharsets.US_ASCII), bytes, new byte[] {'1'});
         }
         for (RedisServer node : nodes) {
@@ -232,8 +232,7 @@ class AdminServerTest {
         assertThat(fleet.json("/topology").get("epoch").asLong()).isEqualTo(7);
 
         fleet.replace(TopologyDocument.write(fleet.topology().withEpoch(10), DocumentFormat.YAML));
-        await().atMost(TIMEOUT)
-                .until(() -> fleet.json("/topology").get("epoch").asLong() == 10);
+        await().atMost(TIMEOUT).until(() -> fleet.json("/topology").get("epoch").asLong() == 10);
         assertThat(topologyRejectionReason()).isEmpty();
     }
 

@@ -104,7 +104,7 @@ class AdminStandInTest {
         assertThat(reportedNodeState(owner).get("state").asString()).isEqualTo("down");
         assertThat(reportedNodeState(owner).get("cause").asString()).isNotEmpty();
         assertThat(reportedNodeState(next).get("state").asString()).isEqualTo("up");
-        try (TestClient client = fleet.talk()) {
+        try (TestClient client = fleet.openClient()) {
             assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
         assertThat(holds(server(next))).as("what serves the key has it").isTrue();

@@ -69,7 +69,7 @@ class MonitoringExamplesTest {
             fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(2))));
             await().atMost(TIMEOUT).untilAsserted(() -> {
-                try (TestClient client = fleet.talk()) {
+                try (TestClient client = fleet.openClient()) {
                     assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
                 }
                 assertThat(all("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body()))

@@ -30,8 +30,10 @@ class PasswordHashTest {
 
     @Test
     void isCompatibleWithOtherPbkdf2Implementations() {
-        assertThat(PasswordHash.parse(PYTHON_HASH).matches("right".toCharArray())).isTrue();
-        assertThat(PasswordHash.parse(PYTHON_HASH).matches("wrong".toCharArray())).isFalse();
+        assertThat(PasswordHash.parse(PYTHON_HASH).matches("right".toCharArray()))
+                .isTrue();
+        assertThat(PasswordHash.parse(PYTHON_HASH).matches("wrong".toCharArray()))
+                .isFalse();
         assertThat(PasswordHash.parse(PYTHON_HASH).matches("x".repeat(2000).toCharArray()))
                 .isFalse();
     }

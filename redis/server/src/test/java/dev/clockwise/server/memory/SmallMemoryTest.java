@@ -75,7 +75,7 @@ class SmallMemoryTest {
     }
 
     private TestClient client() throws IOException {
-        TestClient client = router.talk();
+        TestClient client = router.openClient();
         clients.add(client);
         return client;
     }

@@ -96,7 +96,7 @@ final class SmallRouter implements AutoCloseable {
         return port;
     }
 
-    TestClient talk() throws IOException {
+    TestClient openClient() throws IOException {
         return new TestClient(port);
     }
 

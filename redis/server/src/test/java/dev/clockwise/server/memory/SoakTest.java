@@ -113,8 +113,9 @@ class SoakTest {
         for (SoakClient client : clients) {
             client.close();
         }
-        try (TestClient connection = router.talk()) {
-            while (connection.call("CLIENT LIST")
+        try (TestClient connection = router.openClient()) {
+            while (connection
+                            .call("CLIENT LIST")
                             .lines()
                             .filter(line -> line.startsWith("id="))
                             .count()
@@ -144,7 +145,7 @@ class SoakTest {
 
     private void drive(SmallRouter router, List<SoakClient> some) {
         SoakClient current = some.get(0);
-        try (TestClient partner = router.talk()) {
+        try (TestClient partner = router.openClient()) {
             while (finished.getCount() > 0) {
                 for (SoakClient client : some) {
                     current = client;

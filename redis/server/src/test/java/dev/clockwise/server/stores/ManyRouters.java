@@ -135,12 +135,12 @@ final class ManyRouters implements AutoCloseable {
 
     /** Waits until all routers serve the version and can reach the store. */
     void awaitAll(long version) {
-        patiently().until(() -> routers.stream().allMatch(router -> router.serves(version)));
+        awaitWithLongTimeout().until(() -> routers.stream().allMatch(router -> router.serves(version)));
     }
 
     /** Waits until the given number of routers report the store as unreachable, and the others serve the version. */
-    void awaitAway(int count, long version) {
-        patiently()
+    void awaitStoreUnreachable(int count, long version) {
+        awaitWithLongTimeout()
                 .until(() -> routers.stream().filter(Router::missesStore).count() == count
                         && routers.stream().allMatch(router -> router.missesStore() || router.serves(version)));
     }
@@ -154,9 +154,9 @@ final class ManyRouters implements AutoCloseable {
     }
 
     /** Asserts that clients are making progress without errors, and that no router has reverted to an older version. */
-    void assertNothingWentWrong() {
+    void assertNoErrors() {
         long before = commands.get();
-        patiently().until(() -> commands.get() > before + COUNT);
+        awaitWithLongTimeout().until(() -> commands.get() > before + COUNT);
         assertThat(violations).isEmpty();
     }
 
@@ -164,7 +164,7 @@ final class ManyRouters implements AutoCloseable {
         return commands.get();
     }
 
-    static ConditionFactory patiently() {
+    static ConditionFactory awaitWithLongTimeout() {
         return await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20));
     }
 

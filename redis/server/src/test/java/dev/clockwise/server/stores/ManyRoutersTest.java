@@ -117,7 +117,7 @@ class ManyRoutersTest {
         }
 
         routers.awaitAll(201);
-        routers.assertNothingWentWrong();
+        routers.assertNoErrors();
         assertThat(conflicts).isPositive();
         try (TopologySource reader = TopologySource.open(name)) {
             assertThat(reader.history(2, 201).stream()
@@ -147,8 +147,8 @@ class ManyRoutersTest {
             }
             publish(writer);
             long missed = publish(writer);
-            routers.awaitAway(ManyRouters.COUNT / 2, missed);
-            routers.assertNothingWentWrong();
+            routers.awaitStoreUnreachable(ManyRouters.COUNT / 2, missed);
+            routers.assertNoErrors();
             ensemble.invalidateWatches();
             for (FaultProxy proxy : proxies) {
                 proxy.setFault(NetworkFault.NONE); // Connections that lost bytes stay silent.
@@ -158,8 +158,8 @@ class ManyRoutersTest {
             for (int member = 0; member < 3; member++) {
                 ensemble.kill(member);
             }
-            routers.awaitAway(ManyRouters.COUNT, missed);
-            routers.assertNothingWentWrong();
+            routers.awaitStoreUnreachable(ManyRouters.COUNT, missed);
+            routers.assertNoErrors();
             for (int member = 0; member < 3; member++) {
                 ensemble.restart(member);
             }
@@ -177,11 +177,11 @@ class ManyRoutersTest {
         routers.awaitAll(version.getAsLong());
         ManyRouters.print(
                 scheme, cause, "right after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
-        routers.assertNothingWentWrong();
+        routers.assertNoErrors();
     }
 
     private long publish(TopologySource writer) {
-        return ManyRouters.patiently()
+        return ManyRouters.awaitWithLongTimeout()
                 .ignoreExceptionsMatching(e -> e.getCause() instanceof StoreException)
                 .until(() -> routers.change(writer, "after a fault"), Optional::isPresent)
                 .orElseThrow()

@@ -53,7 +53,7 @@ class RedisRepliesTest {
         assertThat(String.join("", whole.frames())).isEqualTo(Escaped.of(bytes));
         assertThat(Outcome.ofReplies(Limits.DEFAULT, bytes, Outcome.everywhere(bytes)))
                 .isEqualTo(whole);
-        int[] cuts = AnyPiecesTest.cuts(new SplittableRandom(1), bytes.length);
+        int[] cuts = FragmentedInputTest.cuts(new SplittableRandom(1), bytes.length);
         assertThat(Outcome.ofReplies(Limits.DEFAULT, bytes, cuts)).isEqualTo(whole);
         StringBuilder types = new StringBuilder();
         ReplyReader reader = new ReplyReader(Limits.DEFAULT);

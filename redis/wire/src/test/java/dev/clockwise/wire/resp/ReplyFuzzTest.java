@@ -22,7 +22,7 @@ class ReplyFuzzTest {
     void anyBytes(byte[] bytes) {
         Outcome whole = Outcome.ofReplies(LIMITS, bytes);
         assertThat(Outcome.ofReplies(LIMITS, bytes, Outcome.everywhere(bytes))).isEqualTo(whole);
-        int[] cuts = AnyPiecesTest.cuts(new SplittableRandom(bytes.length), bytes.length);
+        int[] cuts = FragmentedInputTest.cuts(new SplittableRandom(bytes.length), bytes.length);
         assertThat(Outcome.ofReplies(LIMITS, bytes, cuts)).isEqualTo(whole);
         for (String frame : whole.frames()) {
             ByteBuf in = Unpooled.wrappedBuffer(Escaped.bytes(frame));

@@ -20,7 +20,7 @@ class RequestFuzzTest {
     void anyBytes(byte[] bytes) {
         Outcome whole = Outcome.ofRequests(LIMITS, bytes);
         assertThat(Outcome.ofRequests(LIMITS, bytes, Outcome.everywhere(bytes))).isEqualTo(whole);
-        int[] cuts = AnyPiecesTest.cuts(new SplittableRandom(bytes.length), bytes.length);
+        int[] cuts = FragmentedInputTest.cuts(new SplittableRandom(bytes.length), bytes.length);
         assertThat(Outcome.ofRequests(LIMITS, bytes, cuts)).isEqualTo(whole);
         for (String frame : whole.frames()) {
             assertThat(Outcome.ofRequests(Limits.DEFAULT, Escaped.bytes(frame)).frames())

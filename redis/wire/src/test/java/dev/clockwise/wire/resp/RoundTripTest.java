@@ -130,7 +130,8 @@ class RoundTripTest {
             int before = random.nextBoolean() ? 0 : random.nextInt(9);
             in.writeZero(before).skipBytes(before);
             int from = in.writerIndex();
-            Value value = write(random, new RespWriter(in, isResp3 ? RespWriter.RESP3 : RespWriter.RESP2), isResp3, DEPTH);
+            Value value =
+                    write(random, new RespWriter(in, isResp3 ? RespWriter.RESP3 : RespWriter.RESP2), isResp3, DEPTH);
             ByteBuf written = in.copy(from, in.writerIndex() - from);
             in.writeByte('+');
 

@@ -126,7 +126,7 @@ class MetricsTest {
 
     @Test
     void countersGrowByWhatWasSent() throws Exception {
-        try (TestClient client = fleet.talk()) {
+        try (TestClient client = fleet.openClient()) {
             assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             Map<String, Double> before = scrape();
             assertThat(before.get("clockwise_clients{cluster=\"redis\"}")).isEqualTo(1);
@@ -173,7 +173,7 @@ class MetricsTest {
         }
         nodes.get(0).close();
         await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 1);
-        try (TestClient client = fleet.talk()) {
+        try (TestClient client = fleet.openClient()) {
             String asked = key;
             await().atMost(TIMEOUT).until(() -> client.call("GET " + asked).startsWith("-NODEDOWN"));
             Map<String, Double> before = scrape();
@@ -185,7 +185,8 @@ class MetricsTest {
         }
     }
 
-    private static double counterIncrease(Map<String, Double> before, Map<String, Double> after, String kind, String outcome) {
+    private static double counterIncrease(
+            Map<String, Double> before, Map<String, Double> after, String kind, String outcome) {
         return calls(after, kind, outcome) - calls(before, kind, outcome);
     }
 

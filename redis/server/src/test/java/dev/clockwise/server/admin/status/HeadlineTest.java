@@ -49,7 +49,7 @@ class HeadlineTest {
     void outOfMemoryNodeIsReportedAsUnhealthy() throws Exception {
         try (RedisServer full = RedisServer.start("--maxmemory", "1");
                 TestServer fleet = TestServer.of(folder, List.of(full.port()));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             eventually(() -> {
                 for (int i = 0; i < 100; i++) {
                     assertThat(client.call("SET k" + i + " v")).startsWith("-OOM");
@@ -63,7 +63,7 @@ class HeadlineTest {
     @Test
     void frequentErrorsOfAHealthyNodeAreAWarning() throws Exception {
         try (TestServer fleet = TestServer.ofServers(folder, 1);
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             client.call("SET text v");
             eventually(() -> {
                 for (int i = 0; i < 100; i++) {
@@ -96,7 +96,7 @@ class HeadlineTest {
                                 TestServer.node('b', b.port()),
                                 TestServer.node('c', c.port())),
                         options -> options.withChecks(FAST_CHECKS));
-                TestClient client = fleet.talk()) {
+                TestClient client = fleet.openClient()) {
             fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(3))));
             eventually(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));

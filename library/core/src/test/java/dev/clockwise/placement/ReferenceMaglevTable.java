@@ -14,13 +14,13 @@ import net.openhft.hashing.LongHashFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A reference Maglev table. It follows the paper's pseudocode, with full permutations and every round simulated. */
-public final class DraftedTable {
+public final class ReferenceMaglevTable {
 
     private final List<Node> nodes;
     private final List<Node> entries;
 
     /** Builds a table with {@code size} entries. */
-    public DraftedTable(Collection<Node> all, int size) {
+    public ReferenceMaglevTable(Collection<Node> all, int size) {
         nodes = all.stream()
                 .filter(node -> node.weight().signum() > 0)
                 .sorted((a, b) -> Arrays.compareUnsigned(utf8(a), utf8(b)))

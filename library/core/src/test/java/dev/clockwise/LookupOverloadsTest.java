@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that all lookup overloads give the same owner and preference list for the same key bytes. */
-class KeyDoorsTest {
+class LookupOverloadsTest {
 
     private static final int KEYS = 300;
 

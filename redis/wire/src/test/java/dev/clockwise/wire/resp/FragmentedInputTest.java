@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Parsed frames and protocol errors must not depend on how the input is fragmented. No other exception may occur. */
 @Tag("cpu-bound")
-class AnyPiecesTest {
+class FragmentedInputTest {
 
     private static final Limits SMALL = new Limits(60, 5, 20);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Settings that may affect owners must give a warning, and errors must identify the kind of file. In the test tables, ~
  * stands for a newline.
  */
-class TrueCausesTest {
+class ImportDiagnosticsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """

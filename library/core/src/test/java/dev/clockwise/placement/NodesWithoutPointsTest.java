@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests nodes whose weight is so low that other systems' rounding gives them no points. */
-class PointlessNodesTest {
+class NodesWithoutPointsTest {
 
     private static final Node LIGHT = Node.of("a").withWeight("0.01");
 

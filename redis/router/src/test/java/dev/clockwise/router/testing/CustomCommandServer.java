@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A fake Redis server with a configurable COMMAND reply. It records the custom {@code foo.*} commands it receives. */
-public final class TaughtNode implements AutoCloseable {
+public final class CustomCommandServer implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -24,7 +24,7 @@ public final class TaughtNode implements AutoCloseable {
     private volatile String version = "7.0.0";
 
     /** Starts the server with the given raw reply to COMMAND. */
-    public TaughtNode(String commandReply) throws IOException {
+    public CustomCommandServer(String commandReply) throws IOException {
         this.commandReply = commandReply;
         Thread acceptor = new Thread(this::accept, "taught-node");
         acceptor.setDaemon(true);

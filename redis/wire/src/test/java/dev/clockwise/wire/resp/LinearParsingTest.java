@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Parsing must take linear time even if input arrives byte by byte, and must not scan bulk string content. */
 @Tag("cpu-bound")
-class LookedAtOnceTest {
+class LinearParsingTest {
 
     /** Allows for finding the line end, checking the type byte, and parsing the content. */
     private static final int MAX_READS_PER_BYTE = 4;
