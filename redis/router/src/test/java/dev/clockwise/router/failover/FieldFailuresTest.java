@@ -108,10 +108,7 @@ class FieldFailuresTest {
             assertThat(second).startsWith("-").contains(nodeDescription);
             assertAbsentFromOtherNodes(key);
             proxies.get(0).setFault(NetworkFault.NONE);
-            /**
-             * A stalled write may still arrive, which is allowed only if the client was told that its outcome is
-             * unknown.
-             */
+            // A stalled write may still arrive. That is allowed only if its outcome was reported as unknown.
             assertThat(awaitSuccess("GET " + key))
                     .isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
             assertThat(client.call("SET " + key + " 3")).isEqualTo("+OK\r\n");
