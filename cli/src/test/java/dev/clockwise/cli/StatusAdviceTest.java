@@ -1,7 +1,5 @@
 package dev.clockwise.cli;
 
-import org.junit.jupiter.api.Tag;
-import java.net.ServerSocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -10,9 +8,11 @@ import dev.clockwise.testkit.Resources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,14 +108,15 @@ class StatusAdviceTest {
     }
 
     @Test
-@Tag("long")
-void routerThatTimesOutIsNotAssumedToHaveStopped() throws IOException {
-try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-CommandRun run = CommandRun.of("status", "--admin", "http://127.0.0.1:" + unresponsive.getLocalPort());
-assertThat(run.text() + run.err()).contains("overloaded").doesNotContain("start clockwise up");
-}}
+    @Tag("long")
+    void routerThatTimesOutIsNotAssumedToHaveStopped() throws IOException {
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CommandRun run = CommandRun.of("status", "--admin", "http://127.0.0.1:" + unresponsive.getLocalPort());
+            assertThat(run.text() + run.err()).contains("overloaded").doesNotContain("start clockwise up");
+        }
+    }
 
-@Test
+    @Test
     void routerThatAloneCannotReachTheStoreIsNamed() throws IOException {
         String healthy = serve(new Response());
         String cutOff = serve(new Response().with("storeAway", TIMEOUT).problem("stale-topology", null, TIMEOUT, 0));

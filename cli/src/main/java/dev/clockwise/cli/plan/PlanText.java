@@ -122,8 +122,10 @@ final class PlanText {
         CopyChange copies = report.copies();
         if (copies != null) {
             terminal.println();
-            terminal.println(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesSummary(copies)); if (copies.hasChanges()) {
-            PlanTables.copiesTable(copies).print(terminal);}
+            terminal.println(Styled.bold(PlanTables.copiesTitle(copies)), ": " + PlanTables.copiesSummary(copies));
+            if (copies.hasChanges()) {
+                PlanTables.copiesTable(copies).print(terminal);
+            }
         }
     }
 }

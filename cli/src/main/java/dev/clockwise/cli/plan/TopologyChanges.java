@@ -46,7 +46,7 @@ final class TopologyChanges {
      */
     PlanReport.Changes report(boolean willBeWritten) {
         boolean addressesOnly = allChanges.stream().anyMatch(change -> !isRedacted(change))
- && allChanges.stream().allMatch(change -> change.attribute().equals("address"));
+                && allChanges.stream().allMatch(change -> change.attribute().equals("address"));
         return new PlanReport.Changes(
                 allChanges, describeChanges(willBeWritten), fromOptions, isRuleChange(), addressesOnly);
     }
