@@ -57,7 +57,7 @@ class GoldenMappingTest {
                         .withBoundary(Boundary.STRICTLY_AFTER);
             }
         },
-        /** Several points per label, little-endian, with ties won by the highest ID. */
+        /** Up to four points per label, little-endian, with ties won by the highest ID. */
         KETAMA {
             @Override
             PlacementRule with(HashFunction hash) {

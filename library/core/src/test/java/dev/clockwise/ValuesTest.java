@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks positions, spaces and shares against BigInteger arithmetic. */
+/** Tests the value types Position, Space, Share and PreferenceList. */
 class ValuesTest {
 
     private static final BigInteger TWO_128 = BigInteger.ONE.shiftLeft(128);
@@ -150,25 +150,25 @@ class ValuesTest {
         @Test
         void areExactFractions() {
             Property.check("shares are exact fractions", 300, random -> {
-                BigInteger[] n = new BigInteger[4];
+                BigInteger[] naturals = new BigInteger[4];
                 for (int i = 0; i < 4; i++) {
-                    n[i] = BigInteger.valueOf(random.nextInt(random.nextBoolean() ? 10 : 1 << 30))
+                    naturals[i] = BigInteger.valueOf(random.nextInt(random.nextBoolean() ? 10 : 1 << 30))
                             .multiply(BigInteger.valueOf(1 + random.nextInt(5)));
                 }
-                BigInteger d = n[2].add(BigInteger.ONE);
-                BigInteger e = random.nextBoolean() ? d : n[3].add(BigInteger.ONE);
-                Share a = Share.of(n[0], d);
-                Share b = Share.of(n[1], e);
-                BigInteger left = n[0].multiply(e);
-                BigInteger right = n[1].multiply(d);
-                BigInteger whole = d.multiply(e);
+                BigInteger denominatorA = naturals[2].add(BigInteger.ONE);
+                BigInteger denominatorB = random.nextBoolean() ? denominatorA : naturals[3].add(BigInteger.ONE);
+                Share a = Share.of(naturals[0], denominatorA);
+                Share b = Share.of(naturals[1], denominatorB);
+                BigInteger scaledA = naturals[0].multiply(denominatorB);
+                BigInteger scaledB = naturals[1].multiply(denominatorA);
+                BigInteger commonDenominator = denominatorA.multiply(denominatorB);
 
-                assertThat(a.plus(b)).isEqualTo(Share.of(left.add(right), whole));
+                assertThat(a.plus(b)).isEqualTo(Share.of(scaledA.add(scaledB), commonDenominator));
                 assertThat(a.minusOrZero(b))
-                        .isEqualTo(Share.of(left.subtract(right).max(BigInteger.ZERO), whole));
-                assertThat(a.times(b)).isEqualTo(Share.of(n[0].multiply(n[1]), whole));
-                assertThat(Integer.signum(a.compareTo(b))).isEqualTo(left.compareTo(right));
-                assertThat(a.equals(b)).isEqualTo(left.equals(right));
+                        .isEqualTo(Share.of(scaledA.subtract(scaledB).max(BigInteger.ZERO), commonDenominator));
+                assertThat(a.times(b)).isEqualTo(Share.of(naturals[0].multiply(naturals[1]), commonDenominator));
+                assertThat(Integer.signum(a.compareTo(b))).isEqualTo(scaledA.compareTo(scaledB));
+                assertThat(a.equals(b)).isEqualTo(scaledA.equals(scaledB));
                 if (a.equals(b)) {
                     assertThat(a).hasSameHashCodeAs(b);
                 }
@@ -179,8 +179,8 @@ class ValuesTest {
                 assertThat(a.reduced().numerator().gcd(a.reduced().denominator()))
                         .isEqualTo(BigInteger.ONE);
                 assertThat(a.toDouble())
-                        .isEqualTo(new BigDecimal(n[0])
-                                .divide(new BigDecimal(d), new MathContext(60))
+                        .isEqualTo(new BigDecimal(naturals[0])
+                                .divide(new BigDecimal(denominatorA), new MathContext(60))
                                 .doubleValue());
             });
         }
@@ -225,7 +225,7 @@ class ValuesTest {
             Node c = Node.of("c");
             Node[] nodes = {a, b, c};
             PreferenceList list = PreferenceList.of(nodes, 3);
-            nodes[0] = c;
+            nodes[0] = c; // the list must have copied the array
             assertThat(list).containsExactly(a, b, c);
             assertThat(list.zones()).isEqualTo(2);
             assertThat(list.isDegraded()).isTrue();

@@ -117,7 +117,7 @@ class TokenPlannerTest {
     @ParameterizedTest
     @ValueSource(ints = 80)
     @Tag("exhaustive")
-    void multiNodeChangesStayBalancedWithMinimalMovement(int size) {
+    void changesOfLargeFleetsStayBalancedWithMinimalMovement(int size) {
         thousandRandomChangesStayBalancedWithMinimalMovement(size);
     }
 

@@ -109,16 +109,16 @@ class TopologyClientTest {
                 Topology.of(SlotsRule.NATIVE, a, movedB, c),
                 Topology.of(MaglevRule.NATIVE, a, movedB.withWeight(3)),
                 Topology.of(RendezvousRule.NATIVE, movedB, c))) {
-            change(source, client, next);
-            String value = write(client, source);
+            publishAndAwait(source, client, next);
+            String value = writeAllKeys(client, source);
             Placement placement = Placement.of(next);
-            KEYS.forEach(key -> assertThat(at(placement.owner(key)).get(key)).isEqualTo(value));
+            KEYS.forEach(key -> assertThat(directClient(placement.owner(key)).get(key)).isEqualTo(value));
         }
         eventually(() -> connections(a) + connections(b) == 0 && connections(c) == 1);
         done.set(true);
         assertThat(traffic.get()).isPositive();
 
-        change(source, client, Topology.of(c));
+        publishAndAwait(source, client, Topology.of(c));
         client.shutdown();
         eventually(() -> connections(movedB) + connections(c) == 0);
     }
@@ -137,8 +137,8 @@ class TopologyClientTest {
         TopologySource source = source(Topology.of(rule, nodes.get(0)));
         MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));
         for (List<Node> now : List.of(nodes, nodes.subList(1, 3))) {
-            change(source, client, Topology.of(rule, now));
-            String value = write(client, source);
+            publishAndAwait(source, client, Topology.of(rule, now));
+            String value = writeAllKeys(client, source);
             MemcachedClient other = ready(new MemcachedClient(
                     stock, AddrUtil.getAddresses(now.stream().map(Node::id).toList())));
             assertThat(other.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
@@ -150,9 +150,9 @@ class TopologyClientTest {
         Topology alive = Topology.of(server("a"), server("b"));
         TopologySource source = source(alive);
         MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));
-        change(source, client, alive.plus(Node.of("127.0.0.1:" + FreePorts.take())));
-        String value = write(client, source);
-        change(source, client, alive);
+        publishAndAwait(source, client, alive.plus(Node.of("127.0.0.1:" + FreePorts.take())));
+        String value = writeAllKeys(client, source);
+        publishAndAwait(source, client, alive);
         assertThat(client.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
         assertThat(client.getUnavailableServers()).isEmpty();
     }
@@ -166,9 +166,9 @@ class TopologyClientTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyClient.connect(source, new DefaultConnectionFactory()))
                 .withMessage("the address of node \"r\" must be HOST:PORT or memcached://HOST:PORT");
-        write(client, source);
-        assertThat(at(a).getBulk(KEYS)).hasSameSizeAs(KEYS);
-        change(source, client, Topology.of(server("b")));
+        writeAllKeys(client, source);
+        assertThat(directClient(a).getBulk(KEYS)).hasSameSizeAs(KEYS);
+        publishAndAwait(source, client, Topology.of(server("b")));
     }
 
     private Node server(String id) throws Exception {
@@ -190,14 +190,14 @@ class TopologyClientTest {
         return node.address() == null ? node.id() : node.address().replace("memcached://", "");
     }
 
-    private MemcachedClient at(Node node) {
+    private MemcachedClient directClient(Node node) {
         return requireNonNull(direct.get(address(node)));
     }
 
     /** Counts the server's connections, excluding the one used for this query. */
     private int connections(Node node) {
         return Integer.parseInt(requireNonNull(
-                        at(node).getStats().values().iterator().next().get("curr_connections")))
+                        directClient(node).getStats().values().iterator().next().get("curr_connections")))
                 - 1;
     }
 
@@ -222,7 +222,7 @@ class TopologyClientTest {
     }
 
     /** Publishes a topology, and waits until the client uses it. */
-    private static void change(TopologySource source, MemcachedClient client, Topology next) {
+    private static void publishAndAwait(TopologySource source, MemcachedClient client, Topology next) {
         publish(source, next);
         Placement placement = Placement.of(next);
         eventually(() -> {
@@ -236,7 +236,7 @@ class TopologyClientTest {
     }
 
     /** Gives all keys a new value, and returns it. */
-    private static String write(MemcachedClient client, TopologySource source) throws Exception {
+    private static String writeAllKeys(MemcachedClient client, TopologySource source) throws Exception {
         String value = "version " + source.current().version();
         for (var write : KEYS.stream().map(key -> client.set(key, 0, value)).toList()) {
             assertThat(write.get()).isTrue();

@@ -29,6 +29,7 @@ class StoredDocumentsTest {
         }
     }
 
+    /** After a header, each block of a file has {@code ## NAME}, the document, its fingerprint and its owners. */
     static List<Stored> stored() throws IOException {
         List<Stored> all = new ArrayList<>();
         for (String commit : List.of("5b8a27c", "7b8e66b")) {
@@ -37,8 +38,8 @@ class StoredDocumentsTest {
                 List<String> blocks = List.of(text.split("\n## ", -1));
                 for (String block : blocks.subList(1, blocks.size())) {
                     String[] parts = block.split("\n=> ", -1);
-                    String[] named = parts[0].split("\n", 2);
-                    all.add(new Stored(commit + " " + named[0], named[1], parts[1], parts[2].strip()));
+                    String[] nameAndDocument = parts[0].split("\n", 2);
+                    all.add(new Stored(commit + " " + nameAndDocument[0], nameAndDocument[1], parts[1], parts[2].strip()));
                 }
             }
         }

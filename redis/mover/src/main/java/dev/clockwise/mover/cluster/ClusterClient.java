@@ -153,7 +153,7 @@ public final class ClusterClient {
         return new ClusterSnapshot(members, viewsByServer, errors);
     }
 
-    /** Like {@link #snapshot}, but retries for up to two seconds until all nodes respond and agree. */
+    /** Like {@link #snapshot}, but starts further attempts for two seconds until all nodes respond and agree. */
     public ClusterSnapshot settledSnapshot(Collection<String> extraServers) {
         ClusterSnapshot snapshot = snapshot(extraServers);
         long start = clock.nanoTime(); // after the first attempt, so that a reply timeout is retried, too

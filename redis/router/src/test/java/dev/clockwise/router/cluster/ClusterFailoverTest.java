@@ -151,6 +151,7 @@ class ClusterFailoverTest {
         assertThat(ask(other, "CONFIG SET cluster-allow-reads-when-down yes")).isEqualTo("+OK\r\n");
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
                 FailoverTraffic traffic = new FailoverTraffic(fleet)) {
+            // The key a is on the surviving primary. In an expected reply, % stands for the round number.
             traffic.repeat("APPEND a x;STRLEN a", ":% :%");
             traffic.repeat("EVAL \"return redis.call('incr',KEYS[1])\" 1 {a}script", ":%");
             traffic.repeat("KEYS b", "*0");

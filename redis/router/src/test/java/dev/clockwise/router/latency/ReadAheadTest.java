@@ -14,10 +14,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long pipelines must neither exhaust the memory of a router with a 256 MiB heap nor crowd out other clients. */
 class ReadAheadTest extends GatedRouterTestBase {
+    /** The number of commands that a new client may always have in flight. */
+    private static final int INITIAL_WINDOW = 8;
+
+    /** The number of further commands that all new clients share. */
+    private static final int SHARED_READ_AHEAD = 256;
+
     @BeforeEach
     void start() throws Exception {
         startRouter(startServers(1));
-        newClient().roundTrips(repeat(100, "GET a;"));
+        newClient().roundTrips(repeat(100, "GET a;")); // a router reads ahead only after it has seen some replies
     }
 
     private void setLargeValue(int bytes) throws IOException {
@@ -65,7 +71,7 @@ class ReadAheadTest extends GatedRouterTestBase {
 
     @ParameterizedTest
     @CsvSource({"MULTI;GET a;EXEC;, MULTI;GET large;EXEC;", "GET a;INCR n;GET a;INCR n;, GET large;INCR n;"})
-    void valuesOfOtherClientsLimitRepliesThatCannotBeDropped(String prefix, String commands) throws IOException {
+    void lateReaderReceivesLargeValuesThatAnotherClientWrote(String prefix, String commands) throws IOException {
         newClient().roundTrips("SET large " + "v".repeat(8_000_000) + ";");
         GatedClient client = newClient();
         client.stopReading();
@@ -76,6 +82,7 @@ class ReadAheadTest extends GatedRouterTestBase {
                 .filteredOn(reply -> reply.contains("$8000000 "))
                 .hasSize(12);
 
+        // Once the large value is no longer recent, transactions are pipelined again.
         network.idle(Duration.ofMinutes(6));
         assertThat(newClient().roundTrips(repeat(20, "MULTI;GET a;EXEC;"))).isLessThanOrEqualTo(3);
     }
@@ -86,7 +93,7 @@ class ReadAheadTest extends GatedRouterTestBase {
         GatedClient client = newClient();
         client.roundTrips(repeat(2000, "GET a;"));
         client.send(repeat(4000, "GET a;"));
-        assertThat(network.waiting("get")).isBetween(1025L, 1100L);
+        assertThat(network.waiting("get")).isBetween(1025L, 1100L); // little more than the window of 1,024
     }
 
     @Test
@@ -121,7 +128,7 @@ class ReadAheadTest extends GatedRouterTestBase {
             client.stopReading();
             client.send(repeat(1000, "GET large;"));
         }
-        assertThat(network.waiting("get")).isEqualTo(50 * 8 + 256);
+        assertThat(network.waiting("get")).isEqualTo(50 * INITIAL_WINDOW + SHARED_READ_AHEAD);
         for (int i = 0; i < 30; i++) {
             assertThat(newClient().roundTrips("INCR n;")).isOne();
         }
@@ -144,7 +151,7 @@ class ReadAheadTest extends GatedRouterTestBase {
     void newRouterDoesNotReadAhead() throws Exception {
         startRouter(startServers(1));
         newClient().send(repeat(100, "GET a;"));
-        assertThat(network.waiting("get")).isEqualTo(8);
+        assertThat(network.waiting("get")).isEqualTo(INITIAL_WINDOW);
     }
 
     @ParameterizedTest
@@ -154,7 +161,7 @@ class ReadAheadTest extends GatedRouterTestBase {
         newClient().roundTrips(written ? "SET large " + "v".repeat(2_000_000) + ";" : "GET large;");
         network.advance(Duration.ofHours(23));
         newClient().send(repeat(100, "GET a;"));
-        assertThat(network.waiting("get")).isEqualTo(8 + 2);
+        assertThat(network.waiting("get")).isEqualTo(INITIAL_WINDOW + 2); // two large replies fit its budget
         network.idle(Duration.ofSeconds(1));
         network.advance(Duration.ofHours(2));
         assertThat(newClient().roundTrips(repeat(100, "GET a;"))).isOne();
