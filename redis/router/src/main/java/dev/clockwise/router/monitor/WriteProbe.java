@@ -5,7 +5,6 @@ import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.connection.InternalCall;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -18,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +33,10 @@ final class WriteProbe {
 
     private final FleetLoop loop;
     private final Map<Endpoint, NodeConnection> connections = new HashMap<>();
+
+    /** The connections whose SETNAME was answered. It can time out unsent while the connection is still logging in. */
+    private final Map<Endpoint, NodeConnection> named = new HashMap<>();
+
     private final Map<Endpoint, NodeFault> faults = new ConcurrentHashMap<>();
 
     private volatile Set<Endpoint> partlyConnected = Set.of();
@@ -100,9 +102,12 @@ final class WriteProbe {
         }
         // Name the connection, or resharding would mistake it for a client that bypasses the routers. Set the name
         // again after a fault, because a busy node rejects SETNAME.
-        if (connection != existing || faults.containsKey(endpoint)) {
-            CompletableFuture<?> unused = NodeClient.over(connection)
-                    .execute("CLIENT", "SETNAME", loop.options().nodes().name() + ",probe");
+        if (named.get(endpoint) != connection || faults.containsKey(endpoint)) {
+            connection.send(new InternalCall(
+                    InternalCall.encode(
+                            "CLIENT", "SETNAME", loop.options().nodes().name() + ",probe"),
+                    reply -> named.put(endpoint, connection),
+                    failure -> {}));
         }
         connection.send(new InternalCall(
                 InternalCall.encode("SETRANGE", probeKeyFor(node), "0", ""),
@@ -140,6 +145,7 @@ final class WriteProbe {
             }
         });
         connections.keySet().retainAll(nodes);
+        named.keySet().retainAll(nodes);
         faults.keySet().retainAll(nodes);
     }
 }
