@@ -112,7 +112,8 @@ class TopologyClientTest {
             publishAndAwait(source, client, next);
             String value = writeAllKeys(client, source);
             Placement placement = Placement.of(next);
-            KEYS.forEach(key -> assertThat(directClient(placement.owner(key)).get(key)).isEqualTo(value));
+            KEYS.forEach(key ->
+                    assertThat(directClient(placement.owner(key)).get(key)).isEqualTo(value));
         }
         eventually(() -> connections(a) + connections(b) == 0 && connections(c) == 1);
         done.set(true);

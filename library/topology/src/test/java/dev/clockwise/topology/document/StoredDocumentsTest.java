@@ -39,7 +39,8 @@ class StoredDocumentsTest {
                 for (String block : blocks.subList(1, blocks.size())) {
                     String[] parts = block.split("\n=> ", -1);
                     String[] nameAndDocument = parts[0].split("\n", 2);
-                    all.add(new Stored(commit + " " + nameAndDocument[0], nameAndDocument[1], parts[1], parts[2].strip()));
+                    all.add(new Stored(
+                            commit + " " + nameAndDocument[0], nameAndDocument[1], parts[1], parts[2].strip()));
                 }
             }
         }

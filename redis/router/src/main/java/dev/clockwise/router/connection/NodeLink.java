@@ -291,7 +291,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (reason.contains("PKIX path building failed")) {
             return "; to trust the server's CA, set nodes.tls.ca or --nodes-ca" + JAVA_TLS_REMEDY;
         }
-        return reason.startsWith("No subject alternative")
+        return reason.contains("No subject alternative")
                 ? "; use an address that is in the certificate"
                         + "; if the cluster's certificate has only the host name in cluster://, add verify=seed"
                         + "; for a replica, set replica-announce-ip"
