@@ -68,6 +68,7 @@ final class CopySource {
 
     private long totalKeys;
     private long movingKeysFound;
+    private long keysBeingRead;
     private long bytes;
 
     CopySource(Shared shared, Node node) {
@@ -173,9 +174,13 @@ final class CopySource {
         }
         boolean readByElements = byElements;
         int maxKeys = shared.rateLimiter().limitBatch(Integer.MAX_VALUE);
+        int queuedBefore = reader.queuedKeys();
         CompletableFuture<List<KeySnapshot>> read =
                 scheduler.track(runBatch(batchSizer, micros -> reader.read(micros, maxKeys, readByElements)));
+        int batchKeys = queuedBefore - reader.queuedKeys();
+        keysBeingRead += batchKeys;
         return copyWindow.track(read.thenCompose(snapshots -> {
+            keysBeingRead -= batchKeys;
             long before = bytes;
             CompletableFuture<Void> written = store(snapshots, readByElements);
             long sentBytes = bytes - before;
@@ -282,6 +287,7 @@ final class CopySource {
     long unreadKeyCount() {
         return scan.hasMore()
                 ? reader.queuedKeys()
+                        + keysBeingRead
                         + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.scannedKeys()))
                 : 0;
     }
