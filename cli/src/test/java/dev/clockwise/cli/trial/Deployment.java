@@ -113,6 +113,10 @@ final class Deployment implements AutoCloseable {
     /** Returns the number of keys on a server, excluding the fence and replication keys. */
     long keyCount(int server) throws IOException {
         try (TestClient client = servers.get(server).connect()) {
+            if (client.call("INFO cluster").contains("cluster_enabled:1")) {
+                client.send("DBSIZE"); // a cluster node has neither key, and would reject the script
+                return client.readNumber();
+            }
             client.send(
                     "EVAL",
                     "return redis.call('DBSIZE') - redis.call('EXISTS', unpack(KEYS))",
