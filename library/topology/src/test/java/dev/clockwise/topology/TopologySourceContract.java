@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -314,10 +313,13 @@ public abstract class TopologySourceContract {
         Topology start = Topology.of(Node.of("n0"));
         TopologySource first = source(Revision.of(start));
         TopologySource second = another();
+        // All cases of the property share one store, so each adds its own nodes.
+        List<Node> expectedNodes = new ArrayList<>(start.nodes());
         Property.check("no change is lost", 1, random -> {
             for (int i = 1; i <= 40; i++) {
                 TopologySource source = random.nextBoolean() ? first : second;
-                Node node = Node.of("n" + i);
+                Node node = Node.of("n" + expectedNodes.size());
+                expectedNodes.add(node);
                 boolean done = false;
                 while (!done) {
                     Revision current = source.current();
@@ -329,11 +331,8 @@ public abstract class TopologySourceContract {
             }
         });
         eventually(() -> first.current().equals(second.current()));
-        assertThat(first.current().version()).isEqualTo(41);
-        assertThat(first.current().topology().nodes())
-                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(0, 40)
-                        .mapToObj(i -> Node.of("n" + i))
-                        .toList());
+        assertThat(first.current().version()).isEqualTo(expectedNodes.size());
+        assertThat(first.current().topology().nodes()).containsExactlyInAnyOrderElementsOf(expectedNodes);
     }
 
     @Test
