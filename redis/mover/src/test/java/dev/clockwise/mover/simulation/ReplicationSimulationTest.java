@@ -32,17 +32,15 @@ class ReplicationSimulationTest {
         return LongStream.range(0, SEED_COUNT).filter(seed -> ReplicationScenario.forSeed(seed) == scenario);
     }
 
-    private static void assertNoViolations(long seed) {
-        assertThat(ReplicationSimulation.run(seed, null, null))
-                .as("replay it with -Dseed=%d", seed)
-                .isEmpty();
+    private static void assertNoViolations(LongStream seeds) {
+        SeedRunner.assertNoViolations(seeds, seed -> ReplicationSimulation.run(seed, null, null));
     }
 
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void initialSeedsViolateNoInvariant(ReplicationScenario scenario) {
-        seedsOf(scenario).limit(INITIAL_SEEDS).forEach(ReplicationSimulationTest::assertNoViolations);
+        assertNoViolations(seedsOf(scenario).limit(INITIAL_SEEDS));
     }
 
     @ParameterizedTest
@@ -50,10 +48,7 @@ class ReplicationSimulationTest {
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void furtherSeedsViolateNoInvariant(ReplicationScenario scenario) {
-        seedsOf(scenario)
-                .limit(MAX_SEEDS_PER_SCENARIO)
-                .skip(INITIAL_SEEDS)
-                .forEach(ReplicationSimulationTest::assertNoViolations);
+        assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO).skip(INITIAL_SEEDS));
     }
 
     @ParameterizedTest
@@ -92,6 +87,7 @@ class ReplicationSimulationTest {
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void replicaReadsSeeEveryAcknowledgedWrite(ReplicationScenario scenario) {
-        seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO / 2).forEach(seed -> assertNoViolations(seed - SEED_COUNT));
+        // Negative seeds enable replica reads.
+        assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO / 2).map(seed -> seed - SEED_COUNT));
     }
 }

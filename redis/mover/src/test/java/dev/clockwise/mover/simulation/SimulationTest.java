@@ -35,16 +35,14 @@ class SimulationTest {
         return LongStream.range(0, SEED_COUNT).filter(seed -> ReshardingScenario.forSeed(seed) == scenario);
     }
 
-    private static void assertNoViolations(long seed) {
-        assertThat(ReshardingSimulation.run(seed, null, null))
-                .as("replay it with -Dseed=%d", seed)
-                .isEmpty();
+    private static void assertNoViolations(LongStream seeds) {
+        SeedRunner.assertNoViolations(seeds, seed -> ReshardingSimulation.run(seed, null, null));
     }
 
     @Test
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void oneSeedPerScenarioViolatesNoInvariant() {
-        LongStream.range(0, SCENARIO_COUNT).forEach(SimulationTest::assertNoViolations);
+        assertNoViolations(LongStream.range(0, SCENARIO_COUNT));
     }
 
     @ParameterizedTest
@@ -52,7 +50,7 @@ class SimulationTest {
     @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void noSeedViolatesAnInvariant(ReshardingScenario scenario) {
-        seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO).forEach(SimulationTest::assertNoViolations);
+        assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO));
     }
 
     @ParameterizedTest
