@@ -47,8 +47,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Options for the test JVM; JaCoCo prepends its agent. Most tests end too soon to gain from the optimizing compiler. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</argLine>
+    <!-- Options for the test JVM. Most tests end too soon to gain from the optimizing compiler. -->
+    <test.jvmOptions>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</test.jvmOptions>
+    <!-- JaCoCo prepends its agent. Surefire reads this property from the POM and ignores -DargLine: set test.jvmOptions. -->
+    <argLine>${test.jvmOptions}</argLine>
     <!-- Further JVM options, which depend on the machine. -->
     <test.pages/>
     <!-- Selects the tests that only compute: see the profiles cpu-bound and serial. -->

@@ -17,7 +17,7 @@
     <!-- All tests of this module count as CPU-bound: none depends on a short timeout. -->
     <cpuBound.tags>any() | none()</cpuBound.tags>
     <!-- Its long tests compute much, so they get the optimizing compiler. -->
-    <argLine>-XX:+UseParallelGC</argLine>
+    <test.jvmOptions>-XX:+UseParallelGC</test.jvmOptions>
   </properties>
 
   <dependencies>
