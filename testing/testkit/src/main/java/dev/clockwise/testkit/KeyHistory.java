@@ -160,7 +160,7 @@ public final class KeyHistory {
                 .sorted(Comparator.comparingLong(Call::end).thenComparingLong(Call::start))
                 .toList();
         State furthest = new State(new BitSet(), "");
-        Set<State> visited = new HashSet<>();
+        VisitedStates visited = new VisitedStates(sortedCalls);
         ArrayDeque<State> stack = new ArrayDeque<>(List.of(furthest));
         while (!stack.isEmpty()) {
             State state = stack.pop();
@@ -174,7 +174,7 @@ public final class KeyHistory {
             }
             successors(state, sortedCalls, firstPending).stream()
                     .map(next -> new State(next.linearized(), abbreviate(next.value(), sortedCalls)))
-                    .filter(visited::add)
+                    .filter(next -> visited.add(next.linearized(), next.value()))
                     .forEachOrdered(stack::push);
         }
         Call unexplained = sortedCalls.get(furthest.linearized().nextClearBit(0));

@@ -59,6 +59,18 @@ class KeyHistoryTest {
         assertThat(history.violation().isEmpty()).isEqualTo(linearizable);
     }
 
+    /** The search must not try all 2^40 subsets of the writes, whether or not the read can be explained. */
+    @ParameterizedTest
+    @CsvSource({"(2), true", "(2)(1), false"})
+    void checksHistoryWithManyUnknownWrites(String readValue, boolean linearizable) {
+        KeyHistory history = parseHistory("SET:(1):0:1 APPEND:(2):2:8 DELETE::2:? READ:" + readValue + ":2:9");
+        for (int token = 10; token < 50; token++) {
+            history.add(new Call(Kind.SET, "(" + token + ")", 3, KeyHistory.UNKNOWN));
+            history.add(new Call(Kind.APPEND_WATCHED, "(" + token + ")(1" + token + ")", 3, KeyHistory.UNKNOWN));
+        }
+        assertThat(history.violation().isEmpty()).isEqualTo(linearizable);
+    }
+
     private static KeyHistory parseHistory(String calls) {
         KeyHistory history = new KeyHistory();
         for (String call : calls.split(" ", -1)) {

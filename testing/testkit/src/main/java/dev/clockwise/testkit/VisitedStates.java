@@ -1,0 +1,51 @@
+package dev.clockwise.testkit;
+
+import dev.clockwise.testkit.KeyHistory.Call;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Remembers the states that the search of a {@link KeyHistory} has reached.
+ *
+ * <p>A call is <i>optional</i> if its outcome is unknown and no other call depends on it. A state is redundant if an
+ * earlier one differs only in having used fewer optional calls. Without this rule, the search would try every subset of
+ * the writes that were in flight during a long outage.
+ */
+final class VisitedStates {
+    private record Key(BitSet requiredCalls, String value) {}
+
+    private final BitSet optionalCalls = new BitSet();
+    private final Map<Key, List<BitSet>> usedOptionalCalls = new HashMap<>();
+
+    VisitedStates(List<Call> calls) {
+        for (int i = 0; i < calls.size(); i++) {
+            Call call = calls.get(i);
+            if (call.end() == KeyHistory.UNKNOWN
+                    && calls.stream().map(Call::predecessor).noneMatch(call::equals)) {
+                optionalCalls.set(i);
+            }
+        }
+    }
+
+    /** Records the state after the calls with the given indexes. Returns false if it is redundant. */
+    boolean add(BitSet linearized, String value) {
+        BitSet required = difference(linearized, optionalCalls);
+        List<BitSet> earlier = usedOptionalCalls.computeIfAbsent(new Key(required, value), key -> new ArrayList<>());
+        BitSet unused = difference(optionalCalls, linearized);
+        for (BitSet used : earlier) {
+            if (!used.intersects(unused)) {
+                return false;
+            }
+        }
+        return earlier.add(difference(linearized, required));
+    }
+
+    private static BitSet difference(BitSet bits, BitSet removed) {
+        BitSet result = (BitSet) bits.clone();
+        result.andNot(removed);
+        return result;
+    }
+}
