@@ -62,6 +62,10 @@ final class ModelServer {
         }
     }
 
+    boolean hasRestarted() {
+        return startCount > 1;
+    }
+
     boolean isRunning() {
         return running;
     }

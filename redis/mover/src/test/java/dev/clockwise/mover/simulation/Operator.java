@@ -98,6 +98,28 @@ final class Operator {
         }
     }
 
+    /**
+     * Empties a spare server if the last move refused it for having a current node's data, as the error advises. This
+     * is expected only if the server has loaded that data from disk, for example after it was replaced while down.
+     *
+     * @return whether a server was emptied
+     */
+    boolean emptyRefusedSpareServer() {
+        for (ModelServer server : deployment.servers) {
+            String address = server + ":1";
+            String refusal = "the server at " + address + " has the data of node";
+            if (server.hasRestarted()
+                    && spareAddresses(currentTopology()).contains(address)
+                    && deployment.moveOutcomes.stream()
+                            .anyMatch(
+                                    outcome -> String.valueOf(outcome.problem()).contains(refusal))) {
+                server.flush();
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Starts a recovery that accepts the assessed data loss. If the assessment fails, the recovery reports why. */
     void startRecovery() {
         deployment.startMover("recovery", mover -> {

@@ -155,17 +155,22 @@ final class ReplicationSimulation {
                 .forEach(problem -> addViolation(ViolationKind.UNEXPECTED_FAILURE, problem));
     }
 
-    /** Runs a move that must succeed without client errors, whatever state earlier faults have left. */
+    /**
+     * Runs a move that must succeed without client errors, whatever state earlier faults have left. The operator
+     * intervenes only to empty a former server that rejoins with old data.
+     */
     private void moveWithoutFaults(Topology target) {
         simulator.trace("# move without faults");
         workload.errors.clear();
-        deployment.moveOutcomes.clear();
-        operator.startMove(target);
-        for (int i = 0; i < 6; i++) {
-            simulator.sleep(simulator.nextInt(40) * Simulator.MILLIS);
-            workload.burst();
-        }
-        awaitMovers();
+        do {
+            deployment.moveOutcomes.clear();
+            operator.startMove(target);
+            for (int i = 0; i < 6; i++) {
+                simulator.sleep(simulator.nextInt(40) * Simulator.MILLIS);
+                workload.burst();
+            }
+            awaitMovers();
+        } while (operator.emptyRefusedSpareServer());
         awaitClients();
         Revision latest = deployment.store.latest();
         require(

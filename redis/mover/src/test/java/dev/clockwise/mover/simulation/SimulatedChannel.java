@@ -39,17 +39,17 @@ final class SimulatedChannel extends AbstractChannel {
         this.onClose = onClose;
     }
 
-    void completeConnect(ChannelPromise consistency) {
+    void completeConnect(ChannelPromise promise) {
         connected = true;
         if (!open) {
-            consistency.tryFailure(new ConnectException("Connection reset"));
-        } else if (consistency.trySuccess()) {
+            promise.tryFailure(new ConnectException("Connection reset"));
+        } else if (promise.trySuccess()) {
             pipeline().fireChannelActive();
         }
     }
 
-    void failConnect(ChannelPromise consistency) {
-        consistency.tryFailure(new ConnectException("Connection refused"));
+    void failConnect(ChannelPromise promise) {
+        promise.tryFailure(new ConnectException("Connection refused"));
         unsafe().close(voidPromise());
     }
 
@@ -92,7 +92,7 @@ final class SimulatedChannel extends AbstractChannel {
     protected AbstractUnsafe newUnsafe() {
         return new AbstractUnsafe() {
             @Override
-            public void connect(SocketAddress remote, SocketAddress local, ChannelPromise consistency) {
+            public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
                 throw new UnsupportedOperationException("use SimulatedConnection.connect");
             }
         };

@@ -74,15 +74,15 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     }
 
     @Override
-    public ChannelFuture register(ChannelPromise consistency) {
-        consistency.channel().unsafe().register(this, consistency);
-        return consistency;
+    public ChannelFuture register(ChannelPromise promise) {
+        promise.channel().unsafe().register(this, promise);
+        return promise;
     }
 
     @Override
     @SuppressWarnings("deprecation") // required by the interface
-    public ChannelFuture register(Channel channel, ChannelPromise consistency) {
-        return register(consistency);
+    public ChannelFuture register(Channel channel, ChannelPromise promise) {
+        return register(promise);
     }
 
     @Override
