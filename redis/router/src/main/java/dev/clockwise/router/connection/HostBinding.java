@@ -7,6 +7,7 @@ import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class HostBinding {
     private static final long DRAIN_POLL_MILLIS = 10;
     private static final DisconnectReason MOVED = DisconnectReason.of("its host name points to another address");
+    private static final DisconnectReason SHUT_DOWN = DisconnectReason.of("the event loop has shut down");
 
     /** The result of a handshake with one address. */
     record Probe(boolean accepted, boolean reachable, String runId, String reason) {}
@@ -51,9 +53,17 @@ final class HostBinding {
         } else if (connector.state() != Connector.State.CLOSED) {
             tracker = next;
             ip = "";
+            // A loop that shuts down closes its channels, but this link has none until the name is resolved.
+            Runnable failLink = () -> link.fail(SHUT_DOWN);
+            if (loop instanceof SingleThreadEventExecutor executor) {
+                executor.addShutdownHook(failLink);
+            }
             next.register(
                     this,
                     selected -> loop.execute(() -> {
+                        if (loop instanceof SingleThreadEventExecutor executor) {
+                            executor.removeShutdownHook(failLink);
+                        }
                         if (selected.isEmpty()) {
                             link.fail(DisconnectReason.of(next.lookupError()));
                         } else if (!link.isClosed()) {

@@ -9,27 +9,37 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.Node;
 import dev.clockwise.local.LocalCluster;
+import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.monitor.HealthMonitor;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.router.testing.MockDns;
 import dev.clockwise.router.testing.ReplicatedFleet;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
+import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.testkit.TestClient;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +169,25 @@ class HostNameTest {
         dns.stopAnswering();
         oldAddress.resetAll();
         awaitServedBy(fleet, "old");
+    }
+
+    @Test
+    void shutdownFailsTheCallsThatWaitForDns() throws Exception {
+        MockDns dns = startDns(NEVER, OLD_IP);
+        dns.stopAnswering();
+        EventLoops loops = resources.add(EventLoops.start("test", 1));
+        EventLoop loop = loops.loops().get(0);
+        Dialer dialer = Sentinels.newDialer(loops, loop, NodeOptions.of("test"), Handshake.Step.NONE);
+        CompletableFuture<?> reply = loop.submit(() -> {
+                    NodeConnection connection =
+                            NodeConnection.exclusive(node(), RedisProtocol.CONTROL, dialer, any -> 0, id -> {});
+                    return NodeClient.over(connection).execute("PING");
+                })
+                .get();
+
+        loops.close();
+
+        assertThat(reply).isCompletedExceptionally();
     }
 
     @Test
