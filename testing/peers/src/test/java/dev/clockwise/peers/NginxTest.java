@@ -3,14 +3,17 @@ package dev.clockwise.peers;
 import dev.clockwise.testkit.Property;
 import dev.clockwise.testkit.RunningPeer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,8 +29,11 @@ class NginxTest {
     private static final int UPSTREAMS = 12;
     private static final int KEYS = 500;
 
+    /** The number of down servers that nginx selects for a key before it falls back to round robin. */
+    private static final int MAX_ATTEMPTS = 21;
+
     /** An "upstream" block: its servers and balancing settings. */
-    private record Upstream(String dialect, List<Server> servers, List<String> lines) {
+    private record Upstream(String dialect, List<Server> servers, List<String> lines, List<Boolean> downByWeightUnit) {
 
         static Upstream generate(Draw draw) {
             String dialect = draw.of("nginx-consistent", "nginx-hash");
@@ -35,9 +41,12 @@ class NginxTest {
             int mayBeDown = listed.stream().mapToInt(Server::weight).sum() / 4;
             List<Server> servers = new ArrayList<>();
             List<String> lines = new ArrayList<>();
+            List<Boolean> downByWeightUnit = new ArrayList<>();
             for (Server server : listed) {
                 String line = "server " + server.text() + " max_fails=0 weight=" + server.weight();
-                if (mayBeDown >= server.weight() && draw.onceIn(8)) {
+                boolean isDown = mayBeDown >= server.weight() && draw.onceIn(8);
+                downByWeightUnit.addAll(Collections.nCopies(server.weight(), isDown));
+                if (isDown) {
                     mayBeDown -= server.weight();
                     servers.add(down(dialect, server));
                     lines.add(line + " down;");
@@ -46,12 +55,29 @@ class NginxTest {
                     lines.add(line + ";");
                 }
             }
-            return new Upstream(dialect, servers, lines);
+            return new Upstream(dialect, servers, lines, downByWeightUnit);
         }
 
         private static Server down(String dialect, Server server) {
             Server down = server.withWeight(0);
             return dialect.equals("nginx-hash") ? down.with("down", "" + server.weight()) : down;
+        }
+
+        /** Returns whether nginx falls back to round robin. Because CRC32 is linear, a key can hit one server every time. */
+        boolean hasNoFixedOwner(String key) {
+            if (!dialect.equals("nginx-hash")) {
+                return false;
+            }
+            long hash = 0;
+            for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+                CRC32 crc = new CRC32();
+                crc.update((attempt == 0 ? key : attempt + key).getBytes(StandardCharsets.UTF_8));
+                hash += (crc.getValue() >> 16) & 0x7fff;
+                if (!downByWeightUnit.get((int) (hash % downByWeightUnit.size()))) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         String configuration(Path socket) {
@@ -75,7 +101,7 @@ class NginxTest {
         });
     }
 
-    private static void compare(List<Upstream> upstreams, List<String> keys) {
+    private static void compare(List<Upstream> upstreams, List<String> allKeys) {
         try (RunningPeer nginx = new RunningPeer("nginx")) {
             Path directory = nginx.directory();
             Path configuration =
@@ -85,6 +111,9 @@ class NginxTest {
                     List.of("-p", directory.toString(), "-e", "stderr", "-c", configuration.toString()));
             for (int i = 0; i < upstreams.size(); i++) {
                 Upstream upstream = upstreams.get(i);
+                List<String> keys = allKeys.stream()
+                        .filter(key -> !upstream.hasNoFixedOwner(key))
+                        .toList();
                 Map<String, String> ids = upstream.servers.stream().collect(Collectors.toMap(Server::text, Server::id));
                 List<String> owners = owners(directory.resolve("" + i), keys).stream()
                         .map(ids::get)
