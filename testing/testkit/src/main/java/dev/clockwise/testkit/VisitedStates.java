@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Remembers the states that the search of a {@link KeyHistory} has reached.
+ * Remembers the states that a {@link LinearizationSearch} has reached.
  *
- * <p>A call is <i>optional</i> if its outcome is unknown and no other call depends on it. A state is redundant if an
- * earlier one differs only in having used fewer optional calls. Without this rule, the search would try every subset of
- * the writes that were in flight during a long outage.
+ * <p>A call with an unknown outcome is <i>optional</i>. A state is redundant if an earlier one differs only in having
+ * used fewer optional calls. Without this rule, the search would try every subset of the writes that were in flight
+ * during a long outage.
  */
 final class VisitedStates {
     private record Key(BitSet requiredCalls, String value) {}
@@ -22,11 +22,7 @@ final class VisitedStates {
 
     VisitedStates(List<Call> calls) {
         for (int i = 0; i < calls.size(); i++) {
-            Call call = calls.get(i);
-            if (call.end() == KeyHistory.UNKNOWN
-                    && calls.stream().map(Call::predecessor).noneMatch(call::equals)) {
-                optionalCalls.set(i);
-            }
+            optionalCalls.set(i, calls.get(i).end() == KeyHistory.UNKNOWN);
         }
     }
 

@@ -26,6 +26,8 @@ class KeyHistoryTest {
             unknown, undone  | false | APPEND:(1):0:? APPEND:(2):1:? READ:(2)(1):4:5 READ:(2):6:7
             unknown, twice   | false | DELETE::0:? SET:(1):1:2 READ::3:4 SET:(2):5:6 READ::7:8
             popped twice     | false | APPEND:(1):0:1 POP:(1):2:5 POP:(1):3:6
+            popped unseen    | true  | APPEND:(1):0:? APPEND_WATCHED:(1)(2):1:? POP::2:? READ:(2):4:5
+            popped, the rest | true  | SET:(1):0:1 APPEND:(2):2:3 APPEND:(3):4:5 POP:(1):6:7 READ:(2)(3):8:9
             past its expiry  | false | SET:(1):0:1 EXPIRE:(1):5:5 READ:(1):6:7
             expired unseen   | true  | SET:(1):0:1 SET:(2):2:? EXPIRE:(2):5:? READ::6:7
             a missed WATCH   | false | APPEND:(1):0:1 APPEND_WATCHED:(2):2:3
