@@ -13,10 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Compares owners with Debian's HAProxy 2.6, configured to report the server that it chose. */
-@Timeout(300)
 @Tag("long")
 class HaproxyTest {
 

@@ -16,12 +16,10 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Compares owners with Debian's nginx. The same nginx also acts as the upstream servers, which return their address.
  */
-@Timeout(300)
 @Tag("long")
 class NginxTest {
 

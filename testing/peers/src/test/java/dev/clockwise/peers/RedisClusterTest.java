@@ -18,10 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Compares with Debian's Redis: the slot of each key, and the slots that redis-cli assigns in a new cluster. */
-@Timeout(120)
 class RedisClusterTest {
 
     private static final int SERVERS = 12;

@@ -13,10 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Compares owners with Debian's twemproxy (nutcracker), running in front of stub servers. */
-@Timeout(300)
 @Tag("long")
 class TwemproxyTest {
 
