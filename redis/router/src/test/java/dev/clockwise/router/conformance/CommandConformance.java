@@ -63,6 +63,9 @@ abstract class CommandConformance {
     /** Commands that Redis 6.2 does not have. */
     private static final Set<String> SINCE_7 = Set.of("lmpop", "zmpop", "sintercard", "zintercard");
 
+    /** The bundled Redis 6.2 rejects these commands, but leaves an empty hash, which no replica can store. */
+    private static final Pattern LEAVES_EMPTY_HASH = Pattern.compile("(?i)hincrbyfloat .* -?inf");
+
     /** Redis 6.2 errors that the router generates itself, using the wording of Redis 7.0. */
     private static final Pattern REWORDED_IN_7 =
             Pattern.compile("-ERR (wrong number of arguments for MSET|at least 1 input key is needed for z[a-z]+)\r\n");
@@ -355,11 +358,16 @@ abstract class CommandConformance {
         List<String> lines = new ArrayList<>();
         while (lines.size() < COMMANDS) {
             String line = family.line(random);
-            if (!BEFORE_7 || !SINCE_7.contains(line.split(" ", 2)[0].toLowerCase(Locale.ROOT))) {
+            if (!BEFORE_7 || worksBefore7(line)) {
                 lines.add(sameTag ? KEY.matcher(line).replaceAll("{t}$0") : line);
             }
         }
         return lines;
+    }
+
+    private static boolean worksBefore7(String line) {
+        return !SINCE_7.contains(line.split(" ", 2)[0].toLowerCase(Locale.ROOT))
+                && !LEAVES_EMPTY_HASH.matcher(line).matches();
     }
 
     /** Returns each part several times. Most use the same keys, so that their order matters. */
