@@ -5,6 +5,8 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.identity.Verdict;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -118,6 +120,22 @@ final class Operator {
             }
         }
         return false;
+    }
+
+    /**
+     * Empties each server that the routers reject for unexpected data, if the manual says that they may: the server has
+     * restarted right after a flush, or from a snapshot that predates a move.
+     */
+    void emptyUnrecognizedServers(Topology topologyOfSnapshots) {
+        boolean hasMoved = !currentTopology().equals(topologyOfSnapshots);
+        deployment.routers.stream()
+                .flatMap(router -> router.fleet().statuses().stream())
+                .filter(status -> status.why().startsWith(Verdict.PROBLEM_PREFIX))
+                .map(status -> deployment.server(status.node()))
+                .distinct()
+                .filter(server ->
+                        server.hasRestarted() && (hasMoved || !server.keyspace.exists(ReservedKeys.REPLICATION)))
+                .forEach(ModelServer::flush);
     }
 
     /** Starts a recovery that accepts the assessed data loss. If the assessment fails, the recovery reports why. */

@@ -109,9 +109,10 @@ final class ReplicationSimulation {
                 moveWithoutFaults();
             }
             replicationFaults.snapshotAllServers();
+            Topology topologyOfSnapshots = operator.currentTopology();
             writeAll();
             scenario.round.accept(this);
-            endFaultsAndRecover();
+            endFaultsAndRecover(topologyOfSnapshots);
             checkInvariants();
         }
         if (violations.isEmpty()) {
@@ -184,9 +185,10 @@ final class ReplicationSimulation {
 
     /**
      * Ends all faults and waits until the fleet is in sync. The operator intervenes only to cancel a dead mover's move,
-     * and to recover keys whose last holders have lost their incarnations.
+     * to empty servers whose data cannot be recognized, and to recover keys whose last holders have lost their
+     * incarnations.
      */
-    private void endFaultsAndRecover() {
+    private void endFaultsAndRecover(Topology topologyOfSnapshots) {
         simulator.trace("# all faults end");
         deployment.triggers.endAllFaults();
         awaitMovers();
@@ -198,6 +200,7 @@ final class ReplicationSimulation {
             deployment.startCancel();
             awaitMovers();
         }
+        operator.emptyUnrecognizedServers(topologyOfSnapshots);
         simulator.awaitCondition(
                 () -> replicaChecker.isFullyInSync() || replicaChecker.needsManualRecovery(), TIMEOUT_NANOS);
         if (replicaChecker.needsManualRecovery()) {
