@@ -152,7 +152,7 @@ public final class Resync {
                             : scanAll(targets, true, loop, nanoClock)
                                     .thenCompose(done -> scanAll(live, false, loop, nanoClock));
                 })
-                .thenCompose(done -> hinted ? requireHints(live) : CompletableFuture.completedFuture(null))
+                .thenCompose(done -> requireCompleteScans(live))
                 .thenAccept(result::complete));
         return result;
     }
@@ -181,12 +181,12 @@ public final class Resync {
                         .toList()));
     }
 
-    /** Fails if a server evicted its hints during the scan. */
-    private CompletableFuture<Void> requireHints(List<Holder> live) {
+    /** Fails if a server was flushed or has evicted its hints. Either ends its scan early, without an error. */
+    private CompletableFuture<Void> requireCompleteScans(List<Holder> live) {
         return Futures.allOf(live.stream()
                 .map(holder -> ReplicationScript.recordVersion(clientFor(holder), membership, holder)
                         .thenAccept(report -> {
-                            if (!report.hintsComplete()) {
+                            if (hinted && !report.hintsComplete()) {
                                 throw new ReplicationException(
                                         ReplicationException.Kind.RETRY, holder + " has lost its hints");
                             }

@@ -1,0 +1,74 @@
+package dev.clockwise.router.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.transport.EventLoops;
+import dev.clockwise.testkit.Resources;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A source that is flushed during its scan looks like one that has no more keys to copy. */
+@Tag("every-redis")
+class ResyncSourceFlushTest {
+    @RegisterExtension
+    private final Resources resources = new Resources();
+
+    @Test
+    void fullResyncFailsIfASourceIsFlushedDuringItsScan(@TempDir Path folder) throws Exception {
+        ReplicatedFleet fleet = resources.add(ReplicatedFleet.of(folder, 3, 3));
+        Revision inSync = fleet.router.source().current();
+        Member joiner = new Member(
+                "c", fleet.member("c").incarnation(), Member.State.JOINING, inSync.version(), Member.Missing.ALL);
+        Membership membership = Membership.of(inSync.withReplication(
+                Optional.of(inSync.replication().orElseThrow().with(joiner))));
+        String key = fleet.keyAt("k", "a");
+        fleet.router.close(); // it would detect the flush, too
+        fleet.at("a", "SET " + key + " v");
+        fleet.at("b", "SET " + key + " v");
+        Resync resync = new Resync(
+                membership,
+                holder -> clientThatFlushesA(fleet, holder.node().id()),
+                Resync.Pacer.UNTHROTTLED,
+                Resync.OnLoss.KEEP);
+        EventLoop loop = resources.add(EventLoops.start("test", 1)).loops().get(0);
+
+        Throwable failure = catchThrowable(
+                loop.submit(() -> resync.run(loop, System::nanoTime)).get()::join);
+
+        assertThat(fleet.at("c", "EXISTS " + key)).isEqualTo(":0\r\n");
+        assertThat(failure).as("the failure of the incomplete resync").isNotNull();
+        assertThat(ReplicationException.of(failure).kind()).isEqualTo(ReplicationException.Kind.DATA_LOST);
+    }
+
+    /** Returns a blocking client for a node. The client of node "a" flushes its server before each SCAN. */
+    private static NodeClient clientThatFlushesA(ReplicatedFleet fleet, String nodeId) {
+        return command -> {
+            try (TestClient server = fleet.server(nodeId).connect()) {
+                if (nodeId.equals("a") && new String(command[0], UTF_8).equals("SCAN")) {
+                    server.call("FLUSHALL");
+                }
+                server.send(TestClient.request(command));
+                return CompletableFuture.completedFuture(ValueParser.parse(Unpooled.wrappedBuffer(server.read())));
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        };
+    }
+}
