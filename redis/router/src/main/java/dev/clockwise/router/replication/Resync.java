@@ -184,7 +184,7 @@ public final class Resync {
     /** Fails if a server was flushed or has evicted its hints. Either ends its scan early, without an error. */
     private CompletableFuture<Void> requireCompleteScans(List<Holder> live) {
         return Futures.allOf(live.stream()
-                .map(holder -> ReplicationScript.recordVersion(clientFor(holder), membership, holder)
+                .map(holder -> Incarnation.verify(clientFor(holder), membership, holder)
                         .thenAccept(report -> {
                             if (hinted && !report.hintsComplete()) {
                                 throw new ReplicationException(
