@@ -6,9 +6,11 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.NodeStatus;
 import dev.clockwise.router.identity.Verdict;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Simulates the operator of a replicated fleet: picks random topology changes, and starts moves and recoveries. */
 final class Operator {
@@ -123,19 +125,35 @@ final class Operator {
     }
 
     /**
-     * Empties each server that the routers reject for unexpected data, if the manual says that they may: the server has
-     * restarted right after a flush, or from a snapshot that predates a move.
+     * Empties each server that the routers reject for unexpected data, so that it is resynced. This applies only to the
+     * cases in docs/reference/server-identity.md; any other rejection remains, and fails the run.
      */
     void emptyUnrecognizedServers(Topology topologyOfSnapshots) {
-        boolean hasMoved = !currentTopology().equals(topologyOfSnapshots);
         deployment.routers.stream()
                 .flatMap(router -> router.fleet().statuses().stream())
                 .filter(status -> status.why().startsWith(Verdict.PROBLEM_PREFIX))
-                .map(status -> deployment.server(status.node()))
+                .map(NodeStatus::node)
                 .distinct()
-                .filter(server ->
-                        server.hasRestarted() && (hasMoved || !server.keyspace.exists(ReservedKeys.REPLICATION)))
-                .forEach(ModelServer::flush);
+                .filter(node ->
+                        hasLostIdentity(deployment.server(node)) || hasObsoleteSnapshot(node, topologyOfSnapshots))
+                .forEach(node -> deployment.server(node).flush());
+    }
+
+    /** Returns whether a restarted server has lost both its incarnation and its mark, to a flush or an eviction. */
+    private static boolean hasLostIdentity(ModelServer server) {
+        return server.hasRestarted()
+                && Stream.of(ReservedKeys.REPLICATION, ReservedKeys.REPLICATION + ":floors")
+                        .flatMap(key -> server.keyspace.fields(key).keySet().stream())
+                        .noneMatch(field -> field.equals("incarnation") || field.startsWith("node "));
+    }
+
+    /** Returns whether a node's server has loaded a snapshot from before replication, or from before it served the node. */
+    private boolean hasObsoleteSnapshot(Node node, Topology topologyOfSnapshots) {
+        ModelServer server = deployment.server(node);
+        return server.hasRestarted()
+                && server.lostData
+                && (topologyOfSnapshots.replicas() == 1
+                        || !topologyOfSnapshots.nodes().contains(node));
     }
 
     /** Starts a recovery that accepts the assessed data loss. If the assessment fails, the recovery reports why. */
