@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.KeyHistory.Call;
 import dev.clockwise.testkit.KeyHistory.Kind;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -61,16 +62,15 @@ class KeyHistoryTest {
         assertThat(history.violation().isEmpty()).isEqualTo(linearizable);
     }
 
-    /** The search must not try all 2^40 subsets of the writes, whether or not the read can be explained. */
-    @ParameterizedTest
-    @CsvSource({"(2), true", "(2)(1), false"})
-    void checksHistoryWithManyUnknownWrites(String readValue, boolean linearizable) {
-        KeyHistory history = parseHistory("SET:(1):0:1 APPEND:(2):2:8 DELETE::2:? READ:" + readValue + ":2:9");
-        for (int token = 10; token < 50; token++) {
-            history.add(new Call(Kind.SET, "(" + token + ")", 3, KeyHistory.UNKNOWN));
-            history.add(new Call(Kind.APPEND_WATCHED, "(" + token + ")(1" + token + ")", 3, KeyHistory.UNKNOWN));
+    /** Each expiry may or may not have happened. The search must not try all 2^40 combinations. */
+    @Test
+    void findsStaleReadAfterManyUnknownOutcomes() {
+        KeyHistory history = parseHistory("READ:(0):100:101");
+        for (long time = 0; time < 80; time += 2) {
+            history.add(new Call(Kind.SET, "(" + time + ")", time, time + 1));
+            history.add(new Call(Kind.EXPIRE, "(" + time + ")", time, KeyHistory.UNKNOWN));
         }
-        assertThat(history.violation().isEmpty()).isEqualTo(linearizable);
+        assertThat(history.violation().orElseThrow()).startsWith("READ gave \"(0)\"");
     }
 
     private static KeyHistory parseHistory(String calls) {
