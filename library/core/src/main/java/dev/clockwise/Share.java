@@ -70,6 +70,11 @@ public final class Share implements Comparable<Share> {
         if (isZero()) {
             return other;
         }
+        // Without this case, the denominator of a long sum would grow with every term.
+        BigInteger[] quotientAndRemainder = denominator.divideAndRemainder(other.denominator);
+        if (quotientAndRemainder[1].signum() == 0) {
+            return new Share(numerator.add(other.numerator.multiply(quotientAndRemainder[0])), denominator);
+        }
         return new Share(
                 numerator.multiply(other.denominator).add(other.numerator.multiply(denominator)),
                 denominator.multiply(other.denominator));

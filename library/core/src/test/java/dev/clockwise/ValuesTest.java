@@ -148,6 +148,16 @@ class ValuesTest {
     class Shares {
 
         @Test
+        void sumOfManySharesKeepsASmallDenominator() {
+            Share sum = Share.ZERO;
+            for (int i = 0; i < 100; i++) {
+                sum = sum.plus(Share.of(1, 1000)).plus(Share.of(1, 999));
+            }
+            assertThat(sum).isEqualTo(Share.of(199_900, 999_000));
+            assertThat(sum.denominator()).isEqualTo(999_000);
+        }
+
+        @Test
         void areExactFractions() {
             Property.check("shares are exact fractions", 300, random -> {
                 BigInteger[] naturals = new BigInteger[4];

@@ -6,9 +6,11 @@ import dev.clockwise.Share;
 import dev.clockwise.placement.RendezvousOwnership;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>P(a → b) = w_a · v_b · ∫ du / D(u)²,  D(u) = Σ max(w_i, u·v_i),  over u from w_b/v_b to w_a/v_a</pre>
  *
  * <p>D is linear between consecutive ratios w_i/v_i, so on such a segment the integral from s to t is (t − s) /
- * (D(s)·D(t)). Fractions are exact unless a sum exceeds {@value #MAX_PRECISION_BITS} bits and is truncated, which
- * requires many distinct ratios.
+ * (D(s)·D(t)). All flows have one denominator, so that adding them does not enlarge it. They are exact unless that
+ * denominator would exceed {@value #MAX_PRECISION_BITS} bits, which requires many distinct ratios.
  */
 final class RendezvousFlows {
 
@@ -67,56 +69,56 @@ final class RendezvousFlows {
 
     /** Returns the flows between different nodes. */
     List<Flow> flows() {
-        // Compute the integral up to each ratio. A removed node has an infinite ratio, represented by null.
-        TreeSet<Share> ratios = new TreeSet<>();
+        // A removed node has an infinite ratio, represented by null.
         List<@Nullable Share> ratioOf = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
-            Share ratio =
-                    weightsAfter.get(i).signum() == 0 ? null : Share.of(weightsBefore.get(i), weightsAfter.get(i));
-            ratioOf.add(ratio);
-            if (ratio != null) {
-                ratios.add(ratio);
-            }
+            ratioOf.add(weightsAfter.get(i).signum() == 0 ? null : Share.of(weightsBefore.get(i), weightsAfter.get(i)));
         }
-        Map<Share, Share> integrals = new HashMap<>();
-        Share sum = Share.ZERO;
-        Share from = Share.ZERO;
-        Share dAtFrom = evaluateD(from);
-        for (Share to : ratios) {
-            Share dAtTo = evaluateD(to);
-            sum = limitPrecision(sum.plus(to.minusOrZero(from).over(dAtFrom.times(dAtTo))));
-            integrals.put(to, sum);
-            from = to;
-            dAtFrom = dAtTo;
+        TreeSet<Share> distinctRatios = new TreeSet<>();
+        ratioOf.stream().filter(Objects::nonNull).forEach(distinctRatios::add);
+        List<Share> ratios = List.copyOf(distinctRatios);
+        int[] rankOf = ratioOf.stream()
+                .mapToInt(ratio -> ratio == null ? ratios.size() : Collections.binarySearch(ratios, ratio))
+                .toArray();
+
+        List<Share> segments = segmentIntegrals(ratios, ratioOf.contains(null));
+        BigInteger denominator = commonDenominator(segments);
+        // Element i is the numerator of the integral from the lowest ratio to the ratio of rank i.
+        List<BigInteger> integrals = new ArrayList<>(List.of(BigInteger.ZERO));
+        for (Share segment : segments) {
+            BigInteger numerator = segment.numerator().multiply(denominator).divide(segment.denominator());
+            integrals.add(integrals.get(integrals.size() - 1).add(numerator));
         }
-        BigInteger slope = weightsAfter.stream().reduce(BigInteger.ZERO, BigInteger::add);
-        Share totalIntegral =
-                limitPrecision(sum.plus(Share.of(BigInteger.ONE, slope).over(dAtFrom)));
 
         List<Flow> flows = new ArrayList<>();
-        Map<List<Share>, Share> integralCache = new HashMap<>();
         for (int a = 0; a < nodes.size(); a++) {
-            Share ratioA = ratioOf.get(a);
-            Share to = ratioA == null ? totalIntegral : integrals.getOrDefault(ratioA, Share.ZERO);
             for (int b = 0; b < nodes.size(); b++) {
-                Share ratioB = ratioOf.get(b);
-                if (ratioB == null || (ratioA != null && ratioB.compareTo(ratioA) >= 0)) {
-                    continue; // b gains nothing from a
-                }
-                Share start = integrals.getOrDefault(ratioB, Share.ZERO);
-                Share integral = integralCache.computeIfAbsent(
-                        List.of(start, to),
-                        pair -> pair.get(1).minusOrZero(pair.get(0)).reduced());
-                BigInteger scale = weightsBefore.get(a).multiply(weightsAfter.get(b));
-                if (scale.signum() != 0) {
-                    flows.add(new Flow(
-                            nodes.get(a),
-                            nodes.get(b),
-                            Share.of(scale.multiply(integral.numerator()), integral.denominator())));
+                if (rankOf[b] < rankOf[a] && weightsBefore.get(a).signum() != 0) {
+                    BigInteger integral = integrals.get(rankOf[a]).subtract(integrals.get(rankOf[b]));
+                    BigInteger scale = weightsBefore.get(a).multiply(weightsAfter.get(b));
+                    flows.add(new Flow(nodes.get(a), nodes.get(b), Share.of(scale.multiply(integral), denominator)));
                 }
             }
         }
         return flows;
+    }
+
+    /** Returns the integral from each of the sorted ratios to the next one, and optionally from the last to infinity. */
+    private List<Share> segmentIntegrals(List<Share> ratios, boolean toInfinity) {
+        List<Share> d = ratios.stream().map(this::evaluateD).toList();
+        List<Share> segments = new ArrayList<>();
+        for (int i = 1; i < ratios.size(); i++) {
+            segments.add(ratios.get(i)
+                    .minusOrZero(ratios.get(i - 1))
+                    .over(d.get(i - 1).times(d.get(i)))
+                    .reduced());
+        }
+        if (toInfinity) {
+            BigInteger slope = weightsAfter.stream().reduce(BigInteger.ZERO, BigInteger::add);
+            segments.add(
+                    Share.of(BigInteger.ONE, slope).over(d.get(d.size() - 1)).reduced());
+        }
+        return segments;
     }
 
     /** Evaluates D(u), as defined in the class comment. */
@@ -131,13 +133,15 @@ final class RendezvousFlows {
         return Share.of(sum, u.denominator());
     }
 
-    private static Share limitPrecision(Share sum) {
-        Share exact = sum.reduced();
-        int excess = exact.denominator().bitLength() - MAX_PRECISION_BITS;
-        return excess <= 0
-                ? exact
-                : Share.of(
-                        exact.numerator().shiftRight(excess),
-                        exact.denominator().shiftRight(excess));
+    /** Returns the least common denominator, or a power of two if that would be too large. */
+    private static BigInteger commonDenominator(List<Share> shares) {
+        BigInteger multiple = BigInteger.ONE;
+        for (Share share : shares) {
+            multiple = multiple.divide(multiple.gcd(share.denominator())).multiply(share.denominator());
+            if (multiple.bitLength() > MAX_PRECISION_BITS) {
+                return BigInteger.ONE.shiftLeft(MAX_PRECISION_BITS);
+            }
+        }
+        return multiple;
     }
 }

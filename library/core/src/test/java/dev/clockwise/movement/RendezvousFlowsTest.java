@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the expected flows between rendezvous placements against worked examples and sample keys. */
 @Tag("long")
@@ -39,6 +41,25 @@ class RendezvousFlowsTest {
         movement.flows()
                 .forEach(flow -> flows.put(flow.from().id() + ">" + flow.to().id(), flow.share()));
         return flows;
+    }
+
+    /** Two distinct weights give exact fractions, and thirty give rounded ones. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 30})
+    void totalOfManyFlowsHasBoundedSizeAndEqualsThatOfTheReverseChange(int distinctWeights) {
+        List<Node> oldNodes = new ArrayList<>();
+        List<Node> newNodes = new ArrayList<>(List.of(Node.of("added")));
+        for (int i = 0; i < 30; i++) {
+            oldNodes.add(Node.of("n" + i).withWeight(1_000_003 + 7919 * (i % distinctWeights)));
+            newNodes.add(Node.of("n" + i).withWeight(2_000_003 - 7907 * (i % distinctWeights)));
+        }
+        Placement before = rendezvous(oldNodes.toArray(Node[]::new));
+        Placement after = rendezvous(newNodes.toArray(Node[]::new));
+
+        Share moved = Movement.expected(before, after).moved();
+
+        assertThat(moved.denominator().bitLength()).isLessThanOrEqualTo(1025);
+        assertThat(Movement.expected(after, before).moved()).isEqualTo(moved);
     }
 
     @Test
