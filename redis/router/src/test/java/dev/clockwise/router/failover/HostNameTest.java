@@ -4,6 +4,7 @@ import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
 import static dev.clockwise.router.testing.WatchedPrimary.ask;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -178,16 +179,16 @@ class HostNameTest {
         EventLoops loops = resources.add(EventLoops.start("test", 1));
         EventLoop loop = loops.loops().get(0);
         Dialer dialer = Sentinels.newDialer(loops, loop, NodeOptions.of("test"), Handshake.Step.NONE);
-        CompletableFuture<?> reply = loop.submit(() -> {
-                    NodeConnection connection =
-                            NodeConnection.exclusive(node(), RedisProtocol.CONTROL, dialer, any -> 0, id -> {});
-                    return NodeClient.over(connection).execute("PING");
-                })
+        NodeConnection connection = loop.submit(
+                        () -> NodeConnection.exclusive(node(), RedisProtocol.CONTROL, dialer, any -> 0, id -> {}))
                 .get();
+        CompletableFuture<?> reply = CompletableFuture.completedFuture(NodeClient.over(connection))
+                .thenComposeAsync(client -> client.execute("PING"), loop);
 
         loops.close();
 
         assertThat(reply).isCompletedExceptionally();
+        assertThatThrownBy(reply::join).hasMessageContaining("the event loop has shut down");
     }
 
     @Test

@@ -49,8 +49,9 @@ class ResyncSourceFlushTest {
                 Resync.OnLoss.KEEP);
         EventLoop loop = resources.add(EventLoops.start("test", 1)).loops().get(0);
 
-        Throwable failure = catchThrowable(
-                loop.submit(() -> resync.run(loop, System::nanoTime)).get()::join);
+        CompletableFuture<Void> result = CompletableFuture.completedFuture(resync)
+                .thenComposeAsync(started -> started.run(loop, System::nanoTime), loop);
+        Throwable failure = catchThrowable(result::join);
 
         assertThat(fleet.at("c", "EXISTS " + key)).isEqualTo(":0\r\n");
         assertThat(failure).as("the failure of the incomplete resync").isNotNull();
