@@ -64,7 +64,7 @@ abstract class CommandConformance {
     private static final Set<String> SINCE_7 = Set.of("lmpop", "zmpop", "sintercard", "zintercard");
 
     /** The bundled Redis 6.2 rejects these commands, but leaves an empty hash, which no replica can store. */
-    private static final Pattern LEAVES_EMPTY_HASH = Pattern.compile("(?i)hincrbyfloat .* -?inf");
+    private static final Pattern LEAVES_EMPTY_HASH = Pattern.compile("(?is)hincrbyfloat .* -?inf");
 
     /** Redis 6.2 errors that the router generates itself, using the wording of Redis 7.0. */
     private static final Pattern REWORDED_IN_7 =
