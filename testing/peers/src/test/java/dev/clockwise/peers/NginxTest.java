@@ -1,5 +1,7 @@
 package dev.clockwise.peers;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.clockwise.testkit.Property;
 import dev.clockwise.testkit.RunningPeer;
 import java.io.IOException;
@@ -112,6 +114,7 @@ class NginxTest {
                 List<String> keys = allKeys.stream()
                         .filter(key -> !upstream.hasNoFixedOwner(key))
                         .toList();
+                assertThat(keys).as("keys with a fixed owner").hasSizeGreaterThan(allKeys.size() * 9 / 10);
                 Map<String, String> ids = upstream.servers.stream().collect(Collectors.toMap(Server::text, Server::id));
                 List<String> owners = owners(directory.resolve("" + i), keys).stream()
                         .map(ids::get)
