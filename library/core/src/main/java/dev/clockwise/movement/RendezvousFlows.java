@@ -93,7 +93,7 @@ final class RendezvousFlows {
         List<Flow> flows = new ArrayList<>();
         for (int a = 0; a < nodes.size(); a++) {
             for (int b = 0; b < nodes.size(); b++) {
-                if (rankOf[b] < rankOf[a] && weightsBefore.get(a).signum() != 0) {
+                if (rankOf[b] < rankOf[a]) { // keys move only to nodes with a lower ratio
                     BigInteger integral = integrals.get(rankOf[a]).subtract(integrals.get(rankOf[b]));
                     BigInteger scale = weightsBefore.get(a).multiply(weightsAfter.get(b));
                     flows.add(new Flow(nodes.get(a), nodes.get(b), Share.of(scale.multiply(integral), denominator)));
