@@ -1,0 +1,173 @@
+package dev.clockwise.mover.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.mover.move.MoveOutcome.Status;
+import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Revision;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the pauses of big keys and the pause limit. */
+class MovePauseTest extends MoveFixture {
+
+    MovePauseTest() throws Exception {}
+
+    @Test
+    void aBigKeyThatChangesAtTheLastMomentIsPausedAndTheCopyIsKept() {
+        call(a, "ACL SETUSER default -monitor");
+        call(c, "ACL SETUSER default -monitor");
+        String big = unusedMovingKey(a, c);
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        faults.put(Step.PAUSE, mover -> assertThat(bigKeys).containsExactly(big));
+        MoveOutcome outcome = assertOutcome(Status.MOVED, move(threeNodes));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was released"));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains(big) && note.contains("will wait"));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains(big + " must be copied in full: MONITOR failed"));
+        assertThat(outcome.attempts()).isOne();
+        assertThat(call(c, "HLEN " + big)).isEqualTo(":50001\r\n");
+
+        underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertOutcome(Status.MOVED, move(twoNodes)));
+    }
+
+    /** The target stalls until the mover releases the pause. A null limit selects the default. */
+    @ParameterizedTest
+    @CsvSource({"PAUSE,1000", "LAST_COPY,1000", "PAUSE,"})
+    void stalledPauseIsReleasedAtTheLimit(Step stalled, @Nullable Long limitMillis) {
+        maxPause = Optional.ofNullable(limitMillis).map(Duration::ofMillis);
+        routerTimeout = limitMillis == null ? Duration.ofSeconds(1) : LONG_TIMEOUT;
+        String big = unusedMovingKey(a, c);
+        call(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + big);
+        Consumer<Mover> stall = mover -> {
+            call(
+                    a,
+                    "SET "
+                            + keysOf(threeNodes, c).stream()
+                                    .filter(keysOf(twoNodes, a)::contains)
+                                    .findFirst()
+                                    .orElseThrow()
+                            + " new");
+            call(c, "CLIENT PAUSE 30000 WRITE");
+        };
+        Consumer<Mover> change = mover -> call(a, "RPUSH " + big + " late");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        faults.put(Step.PAUSE, stalled == Step.PAUSE ? stall : mover -> faults.put(stalled, stall));
+        faults.put(Step.CANCEL, mover -> {
+            call(c, "CLIENT UNPAUSE");
+            assertThat(source.current().deadline()).isEmpty();
+        });
+
+        MoveOutcome outcome = move(threeNodes);
+
+        assertThat(outcome.problem()).contains("the big key " + big, "released at the limit", "raise --max-pause");
+        assertThat(outcome.attempts()).isOne();
+        assertThat(call(a, "DEL " + big)).isEqualTo(":1\r\n");
+        assertServes(twoNodes);
+    }
+
+    /** The copy takes 6 s, whereas the estimate would allow less than 4 s. */
+    @Test
+    void defaultPauseLimitGrowsWhileASlowCopyProgresses() throws IOException {
+        routerTimeout = Duration.ofSeconds(1);
+        String big = unusedMovingKey(a, c);
+        call(a, "SETRANGE " + big + " 6000000 x");
+        try (FaultProxy link = FaultProxy.start(servers.get(2).port())) {
+            Consumer<Mover> change = mover -> call(a, "APPEND " + big + " x");
+            faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+            faults.put(
+                    Step.PAUSE,
+                    mover -> assertThatCode(() -> link.setFault(NetworkFault.slow(Duration.ZERO, 1_000_000)))
+                            .doesNotThrowAnyException());
+            MoveOutcome outcome =
+                    assertOutcome(Status.MOVED, move(twoNodes.plus(c.withAddress("127.0.0.1:" + link.port()))));
+            assertThat(outcome.notes()).anyMatch(note -> note.contains("slower than estimated"));
+        }
+    }
+
+    @Test
+    void maxPauseCapsTheDeadlineThatADeadMoverLeaves() {
+        maxPause = Optional.of(Duration.ofSeconds(5));
+        crashMoveAt(Step.SEAL, threeNodes);
+        assertThat(source.current().deadline().orElseThrow())
+                .isBeforeOrEqualTo(Instant.now().plusSeconds(6));
+    }
+
+    @Test
+    void maxPauseLimitsTheHoldOfAReplicatedMove() {
+        maxPause = Optional.of(Duration.ofMillis(1));
+        assertThat(new MovePlan(source, source.current(), twoNodes.withReplicas(2), true)
+                        .preflight(MoveOptions.of("move").withMaxPause(maxPause), false)
+                        .findings())
+                .anyMatch(finding ->
+                        finding.name().equals("max-pause") && finding.level() == PreflightFinding.Level.REFUSED);
+        assertThat(run(source, mover -> mover.replicate(twoNodes, twoNodes.withReplicas(2)))
+                        .problem())
+                .contains("the moving keys were released at the limit of 1 ms");
+        assertServes(twoNodes);
+    }
+
+    /** MONITOR starts only after the first hold has raised the fence. */
+    @Test
+    void aBigHashThatKeepsChangingIsNotPaused() {
+        String big = unusedMovingKey(a, c);
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes())
+                .noneMatch(note -> note.contains("will wait"));
+        assertThat(call(c, "HGET " + big + " late")).isEqualTo("$1\r\n2\r\n");
+
+        underWrites(
+                List.of("HINCRBY " + big + " count 1"),
+                () -> assertThat(assertOutcome(Status.MOVED, move(twoNodes)).notes())
+                        .noneMatch(note -> note.contains("will wait")));
+    }
+
+    /** Source b blocks the mover's reads of a small key until the pause of the big key on source a has ended. */
+    @Test
+    void aBigKeyIsNotPausedForTheCatchUpOfOtherKeys() {
+        call(a, "ACL SETUSER default -monitor");
+        String big = unusedMovingKey(a, c);
+        String small = unusedMovingKey(b, c);
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
+        faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
+        AtomicReference<Revision> afterPause = new AtomicReference<>();
+        faults.put(Step.PAUSE, mover -> {
+            call(b, "RPUSH " + small + " changed"); // a list is read by the script, which the pause stalls
+            call(b, "CLIENT PAUSE 20000 WRITE");
+            long pause = source.current().version() + 1;
+            TopologySource watched = source;
+            new Thread(() -> {
+                        try {
+                            await().atMost(Duration.ofSeconds(15))
+                                    .until(() -> watched.current().version() > pause
+                                            && watched.current().held().isEmpty());
+                            afterPause.set(watched.current());
+                        } finally {
+                            call(b, "CLIENT UNPAUSE");
+                        }
+                    })
+                    .start();
+        });
+        assertOutcome(Status.MOVED, move(threeNodes));
+        assertThat(afterPause.get()).extracting(Revision::state).isEqualTo(Revision.State.COPYING);
+        assertThat(call(c, "LINDEX " + small + " 0")).contains("changed");
+    }
+}

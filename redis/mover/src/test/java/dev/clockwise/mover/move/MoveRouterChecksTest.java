@@ -1,0 +1,139 @@
+package dev.clockwise.mover.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.move.MoveOutcome.Status;
+import dev.clockwise.router.Router;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.reply.ClientName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests moves with routers that lag or cannot reach a server. Named client connections simulate those routers. */
+class MoveRouterChecksTest extends MoveFixture {
+
+    MoveRouterChecksTest() throws Exception {}
+
+    @Test
+    void forcedMoveClosesOnlyOutdatedRouterAndMoverConnections() throws IOException {
+        forced = true;
+        routerTimeout = Duration.ofMillis(10);
+        try (TestClient stopped = connectWithName(0, "stopped/0123abcd,version:0");
+                TestClient slow = connectWithName(
+                        2, "slow/0123abcd,version:" + (source.current().version() + 1));
+                TestClient earlier = connectWithName(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
+                TestClient presence = connectWithName(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
+                TestClient subscriber = connectWithName(0, "stopped/0123abcd")) {
+            assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes())
+                    .anyMatch(note -> note.contains("stopped/0123abcd has not reached"));
+            assertThat(stopped.isClosed()).isTrue();
+            assertThat(slow.isClosed()).isTrue();
+            assertThat(earlier.isClosed()).isTrue();
+            assertThat(presence.call("PING") + subscriber.call("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
+        }
+    }
+
+    /** Simulates a router that receives no topology updates from the given step on. */
+    @ParameterizedTest
+    @EnumSource(names = {"BEGIN", "HOLD"})
+    void routerCutOffFromTheStoreFailsTheMoveAndStaysConnected(Step step) throws IOException {
+        routerTimeout = Duration.ofMillis(300);
+        long lastSeenVersion = source.current().version() + (step == Step.BEGIN ? 0 : 1);
+        try (Router healthy = Router.connect(source, FleetOptions.of(withLongTimeouts(NodeOptions.of("test"))));
+                TestClient atSource = connectWithName(0, "cut/0123abcd,version:" + lastSeenVersion);
+                TestClient atTarget = connectWithName(2, "cut/0123abcd,version:" + lastSeenVersion)) {
+            healthy.send(TestClient.splitArguments("GET k1")).join();
+            MoveOutcome outcome = move(threeNodes);
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
+            assertThat(outcome.problem()).contains("cut/0123abcd", "--force");
+            setClientName(atSource, "gone");
+            setClientName(atTarget, "gone");
+        }
+        assertServes(twoNodes);
+    }
+
+    /**
+     * Simulates swapped BEFORE and AFTER arguments: the routers serve two nodes, but the mover's document has three.
+     */
+    @Test
+    void noServerIsTouchedIfNoRouterFollows() throws IOException {
+        routerTimeout = Duration.ofMillis(10);
+        publish(threeNodes, "a draft");
+        try (TestClient router = connectWithName(0, "elsewhere/0123abcd,version:0")) {
+            MoveOutcome outcome = move(twoNodes);
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
+            assertThat(outcome.problem()).contains("no router follows", "elsewhere/0123abcd");
+            assertThat(router.call("CLIENT SETNAME gone")).isEqualTo("+OK\r\n");
+        }
+        assertThat(call(a, "EXISTS " + Fence.KEY)).isEqualTo(":0\r\n");
+        publish(twoNodes, "what the routers serve");
+        assertServes(twoNodes);
+    }
+
+    @Test
+    void routerThatStartsDuringTheCopyMustReachTheTargets() throws IOException {
+        routerTimeout = Duration.ofMillis(10);
+        try (TestClient router = connectWithName(0, "not-yet")) {
+            faults.put(
+                    Step.COMPARE,
+                    mover -> setClientName(
+                            router,
+                            "walled/0123abcd,version:" + source.current().version()));
+            MoveOutcome outcome = move(threeNodes);
+            assertThat(outcome.notes())
+                    .anyMatch(note -> note.contains("no connection to " + NodeClientFactory.hostAndPort(c)));
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
+            setClientName(router, "gone");
+        }
+        assertServes(twoNodes);
+    }
+
+    @Test
+    void aRouterMustReachTheNewOwners() throws IOException {
+        routerTimeout = Duration.ofMillis(10);
+        try (TestClient router = connectWithName(
+                0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
+            MoveOutcome outcome = move(threeNodes);
+            assertThat(outcome.status()).isEqualTo(Status.FAILED);
+            assertThat(outcome.notes())
+                    .anyMatch(note ->
+                            note.contains("walled/0123abcd has no connection to " + NodeClientFactory.hostAndPort(c)));
+            assertThat(call(c, "EXISTS " + Fence.KEY)).as("c is untouched").isEqualTo(":0\r\n");
+            setClientName(router, "gone");
+        }
+        assertServes(twoNodes);
+    }
+
+    private static void setClientName(TestClient client, String name) {
+        try {
+            client.call("CLIENT SETNAME " + name);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {99, Long.MAX_VALUE})
+    void routerWithANewerVersionFailsTheMove(long version) throws IOException {
+        try (TestClient foreign = connectWithName(0, "foreign/0123abcd,version:" + version)) {
+            assertThat(move(threeNodes).problem()).contains("follows another document");
+            foreign.call("CLIENT SETNAME gone");
+        }
+        assertServes(twoNodes);
+    }
+
+    private TestClient connectWithName(int server, String name) throws IOException {
+        TestClient client = servers.get(server).connect();
+        client.call("CLIENT SETNAME " + name);
+        return client;
+    }
+}
