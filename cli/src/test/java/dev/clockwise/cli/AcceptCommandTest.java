@@ -52,7 +52,7 @@ class AcceptCommandTest {
             assertRefused(command, UNKNOWN);
         }
         assertThat(site.run(1, "accept a").text()).contains("has 50 keys", "a resync overwrites or deletes");
-        assertThat(site.at("a", "DBSIZE")).isEqualTo(":" + FOREIGN_KEYS + "\r\n");
+        assertThat(site.callNode("a", "DBSIZE")).isEqualTo(":" + FOREIGN_KEYS + "\r\n");
 
         assertThat(site.run(0, "accept a --yes --json").json().at("/found").asString())
                 .isEqualTo("unverified");
@@ -80,7 +80,7 @@ class AcceptCommandTest {
 
         assertRefused("move --remove a --yes --force", UNKNOWN);
         assertRefused("audit --remove --yes", UNKNOWN);
-        assertThat(site.at("a", "KEYS foreign*")).startsWith("*" + FOREIGN_KEYS);
+        assertThat(site.callNode("a", "KEYS foreign*")).startsWith("*" + FOREIGN_KEYS);
 
         site.run(0, "accept a --yes");
         await().until(() -> status(router).code() == 0);
@@ -95,7 +95,7 @@ class AcceptCommandTest {
         replaceWithForeignServer("a");
 
         assertRefused("audit --remove --trust-file --yes", UNKNOWN);
-        assertThat(site.at("a", "DBSIZE")).isEqualTo(":" + FOREIGN_KEYS + "\r\n");
+        assertThat(site.callNode("a", "DBSIZE")).isEqualTo(":" + FOREIGN_KEYS + "\r\n");
     }
 
     @Test
@@ -151,7 +151,7 @@ class AcceptCommandTest {
 
             @Override
             public int read() throws IOException {
-                site.at(
+                site.callNode(
                         "new",
                         "MSET "
                                 + ReplicatedSite.keys()
@@ -168,7 +168,7 @@ class AcceptCommandTest {
 
         CommandRun run = CommandRun.typing(lateAnswer, "move", "-t", site.file.toString(), "--replace", "a=" + target);
 
-        assertThat(site.at("new", "KEYS foreign*")).startsWith("*" + ReplicatedSite.KEYS);
+        assertThat(site.callNode("new", "KEYS foreign*")).startsWith("*" + ReplicatedSite.KEYS);
         assertThat(run.err()).contains("changed during the prompt");
     }
 
@@ -185,7 +185,7 @@ class AcceptCommandTest {
     private RoutedFile startRouterAndAwaitMarks() throws IOException {
         RoutedFile router = RoutedFile.start(site.file, resources);
         for (String id : List.of("a", "b", "c")) {
-            await().until(() -> site.at(id, "HVALS clockwise:replication").contains("confirmed"));
+            await().until(() -> site.callNode(id, "HVALS clockwise:replication").contains("confirmed"));
         }
         return router;
     }

@@ -44,7 +44,7 @@ class AuditReplicasTest {
     }
 
     private String callHolder(int holder, String command) {
-        return site.at(site.holders(command.split(" ", -1)[1]).get(holder), command);
+        return site.callNode(site.holders(command.split(" ", -1)[1]).get(holder), command);
     }
 
     @Test
@@ -63,7 +63,7 @@ class AuditReplicasTest {
                 .filter(id -> !site.holders("k5").contains(id))
                 .findFirst()
                 .orElseThrow();
-        site.at(stranger, "SET k5 old");
+        site.callNode(stranger, "SET k5 old");
 
         assertThat(site.run(1, "audit").text())
                 .contains(
@@ -88,7 +88,7 @@ class AuditReplicasTest {
 
     @Test
     void repairSkipsFlushedAndOutOfSyncNodes() throws IOException {
-        site.at("a", "FLUSHALL");
+        site.callNode("a", "FLUSHALL");
         assertThat(site.run(2, "audit --repair --yes --trust-file").err())
                 .contains("was flushed", "0 keys were repaired");
         site.kill("a");
@@ -97,7 +97,7 @@ class AuditReplicasTest {
         Revision failed =
                 present.thenMembers(section.withFailed(section.member("a").orElseThrow(), present.version() + 1));
         Files.writeString(site.file, TopologyDocument.write(failed, DocumentFormat.YAML));
-        site.at(
+        site.callNode(
                 "b",
                 "SET "
                         + ReplicatedSite.keys()

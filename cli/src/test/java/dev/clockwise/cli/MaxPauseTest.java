@@ -11,7 +11,7 @@ class MaxPauseTest {
     @Test
     void preflightWarnsOfALimitBelowTheEstimate(@TempDir Path folder) throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 1, 1)) {
-            site.at("a", "EVAL for\ti=1,20000\tdo\tredis.call('XADD',KEYS[1],'*','f',i)end 1 events");
+            site.callNode("a", "EVAL for\ti=1,20000\tdo\tredis.call('XADD',KEYS[1],'*','f',i)end 1 events");
             String move = "move --all-keys --replace a=" + site.start("b") + " --max-pause ";
             assertThat(site.run(1, move + "150ms").text()).contains("warning (max-pause): the big key events");
             assertThat(site.run(1, move + "1m").text()).doesNotContain("(max-pause)");

@@ -198,7 +198,7 @@ class MoveReplicasTest {
                     .count();
             site.run(0, "move --yes --force --remove a,c");
             assertThat(site.revision().replication().orElseThrow().outages()).isEmpty();
-            assertThat(site.at("d", "KEYS k*")).startsWith("*" + surviving + "\r\n");
+            assertThat(site.callNode("d", "KEYS k*")).startsWith("*" + surviving + "\r\n");
         }
     }
 
@@ -213,8 +213,8 @@ class MoveReplicasTest {
     void preflightChecksReplicationRequirements() throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1);
                 TestClient router = site.connect("a")) {
-            site.at(site.holders("large").get(0), "SETRANGE large 2000000 x");
-            site.at("b", "CONFIG SET maxmemory-policy allkeys-lru");
+            site.callNode(site.holders("large").get(0), "SETRANGE large 2000000 x");
+            site.callNode("b", "CONFIG SET maxmemory-policy allkeys-lru");
             boolean hasFunctions = RedisServer.version().isAtLeast(7, 0);
             try (TestClient direct = site.connect("b")) {
                 direct.send("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('f', function() end)");
@@ -238,9 +238,9 @@ class MoveReplicasTest {
                             "warning zones");
             assertThat(run.text().contains("only the keys that FCALL declares")).isEqualTo(hasFunctions);
             assertThat(run.text()).contains("older release", "split large (string, 1.9 MiB)");
-            site.at("a", "ACL SETUSER default -hincrby -sscan");
+            site.callNode("a", "ACL SETUSER default -hincrby -sscan");
             assertThat(site.run(2, "move --replicas 2").text()).contains("forbids HINCRBY, SSCAN");
-            site.at("a", "ACL SETUSER default +@all resetkeys ~k* ~clockwise:fence");
+            site.callNode("a", "ACL SETUSER default +@all resetkeys ~k* ~clockwise:fence");
             assertThat(site.run(2, "move --replicas 2").text()).contains("forbids the keys clockwise:replication*");
             assertThat(site.revision()).isEqualTo(before);
         }

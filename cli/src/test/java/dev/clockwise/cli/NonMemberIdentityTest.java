@@ -145,14 +145,14 @@ class NonMemberIdentityTest {
 
     private void killDrainBeforeCleanup() {
         site.killMove(DRAIN, Step.REMOVE, topology -> topology.minus("c").plus(nodeC.withWeight(0)));
-        assertThat(site.at("c", "KEYS k*")).doesNotStartWith("*0");
+        assertThat(site.callNode("c", "KEYS k*")).doesNotStartWith("*0");
     }
 
     private TestClient replaceWithServerOfAnotherFleet() throws Exception {
         Path directory = Files.createDirectory(folder.resolve("other"));
         try (ReplicatedSite other = new ReplicatedSite(directory, 2, 1)) {
             other.run(0, "move --replicas 2 --yes");
-            other.at(
+            other.callNode(
                     "a",
                     ReplicatedSite.keys()
                             .map(key -> " foreign" + key + " x")

@@ -115,7 +115,7 @@ class OfferedNamesTest {
                     "audit -t %s", "explain -t %s k", "topology show -t %s", "topology history -t %s")) {
                 addJson(command.replace("%s", site.file.toString()));
             }
-            site.at("a", "FLUSHALL");
+            site.callNode("a", "FLUSHALL");
             addJson("recover -t " + site.file + " --yes");
             addJson("accept a -t " + site.file + " --yes");
         }

@@ -28,8 +28,8 @@ class RecoverCommandTest {
                     .hasLineCount(1);
             site.run(0, "move --replicas 2 --yes");
             assertThat(site.run(0, "recover").text()).contains("Nothing to recover.");
-            site.at("a", "FLUSHALL");
-            site.at("b", "FLUSHALL");
+            site.callNode("a", "FLUSHALL");
+            site.callNode("b", "FLUSHALL");
             Revision before = site.revision();
 
             assertThat(site.run(1, "recover").text()).contains("restarted empty", "are lost");
@@ -46,7 +46,7 @@ class RecoverCommandTest {
             assertThat(run.err()).contains("Accept this loss", "copying");
             for (String key : ReplicatedSite.keys().limit(30).toList()) {
                 List<String> holders = site.holders(key);
-                holders.forEach(id -> assertThat(site.at(id, "EXISTS " + key))
+                holders.forEach(id -> assertThat(site.callNode(id, "EXISTS " + key))
                         .isEqualTo(holders.contains("c") ? ":1\r\n" : ":0\r\n"));
             }
             assertThat(site.run(0, "recover --json").json().at("/end").asString())

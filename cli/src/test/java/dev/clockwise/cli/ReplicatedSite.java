@@ -54,7 +54,7 @@ final class ReplicatedSite implements AutoCloseable {
         file = Files.writeString(folder.resolve("t.yaml"), TopologyDocument.write(topology, DocumentFormat.YAML));
         Placement placement = Placement.of(topology);
         for (String id : servers.keySet()) {
-            at(
+            callNode(
                     id,
                     keys().filter(key -> placement.owner(key).id().equals(id))
                             .map(key -> " " + key + " v")
@@ -85,8 +85,8 @@ final class ReplicatedSite implements AutoCloseable {
 
     /** Stops a node's server after saving all its data in the given directory. */
     void stopWithSnapshot(String id, Path directory) throws Exception {
-        at(id, "SAVE");
-        Path saved = Path.of(at(id, "CONFIG GET dir").lines().toList().get(4), "dump.rdb");
+        callNode(id, "SAVE");
+        Path saved = Path.of(callNode(id, "CONFIG GET dir").lines().toList().get(4), "dump.rdb");
         Files.copy(saved, directory.resolve("dump.rdb"));
         kill(id);
     }
@@ -103,7 +103,7 @@ final class ReplicatedSite implements AutoCloseable {
         router = started;
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> servers.keySet().stream()
-                        .allMatch(id -> at(id, "CLIENT LIST").contains("store:writes")));
+                        .allMatch(id -> callNode(id, "CLIENT LIST").contains("store:writes")));
         return started.clusters().get(0).listener().address().getPort();
     }
 
@@ -112,7 +112,7 @@ final class ReplicatedSite implements AutoCloseable {
     }
 
     /** Sends a command directly to a node's server, bypassing the router. */
-    String at(String id, String command) {
+    String callNode(String id, String command) {
         try (TestClient client = connect(id)) {
             String reply = client.call(command);
             client.call("PING"); // the preflight check reports clients whose last command accessed keys
@@ -162,7 +162,7 @@ final class ReplicatedSite implements AutoCloseable {
         assertThat(revision.storedReplicas()).isEqualTo(copies);
         Placement placement = Placement.of(revision.topology());
         for (String id : servers.keySet()) {
-            assertThat(at(id, "KEYS k*").lines().filter(line -> line.startsWith("k")))
+            assertThat(callNode(id, "KEYS k*").lines().filter(line -> line.startsWith("k")))
                     .as(id)
                     .containsExactlyInAnyOrderElementsOf(keys().filter(key -> placement.owners(key, copies).stream()
                                     .anyMatch(node -> node.id().equals(id)))

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests password authentication, whose replies must match those of Redis. */
 class LoginTest {
 
-    private static final String USERS = ", users: [ { name: default, password: \"" + TestServer.RIGHT
-            + "\" }, { name: ada, password: \"" + TestServer.RIGHT + "\" } ]";
+    private static final String USERS = ", users: [ { name: default, password: \"" + TestServer.PASSWORD_HASH
+            + "\" }, { name: ada, password: \"" + TestServer.PASSWORD_HASH + "\" } ]";
     private static final String WRONGPASS_REPLY = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
     private static final String NOAUTH_REPLY = "-NOAUTH Authentication required.\r\n";
 

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorCommandsTest {
 
     private static final String OK = "+OK\r\n";
-    private static final String USERS = ", users: [ { name: default, password: '" + TestServer.RIGHT
-            + "' }, { name: ops, password: '" + TestServer.RIGHT + "' } ]";
+    private static final String USERS = ", users: [ { name: default, password: '" + TestServer.PASSWORD_HASH
+            + "' }, { name: ops, password: '" + TestServer.PASSWORD_HASH + "' } ]";
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 

@@ -23,7 +23,7 @@ class RouterServerTest {
         return "clockwise: 1\nadmin: off\nthreads: 1\nclusters:\n"
                 + "  - { name: first, listen: 127.0.0.1:" + port + ", topology: topology.yaml }\n"
                 + "  - { name: second, listen: 127.0.0.1:0, topology: topology.yaml, users: [ { name: ada, password: \""
-                + TestServer.RIGHT + "\" } ] }\n";
+                + TestServer.PASSWORD_HASH + "\" } ] }\n";
     }
 
     @Test

@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class TestServer extends TestFleet {
 
     /** The hash of the password "right". */
-    static final String RIGHT =
+    static final String PASSWORD_HASH =
             "pbkdf2-sha256:100000:KsHW2VIcyj/mHJcHPIcgBQ==:" + "BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/Q=";
 
     private final RedisListener listener;
@@ -49,7 +49,7 @@ public final class TestServer extends TestFleet {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 2,
                                 options.apply(options(replyTimeout)))
-                        .withRerouteTtl(STAND_IN_LIFE));
+                        .withRerouteTtl(FALLBACK_TTL));
         closeLater(listener::close);
         attach(listener.router(), listener.address().getPort());
     }
@@ -132,7 +132,7 @@ public final class TestServer extends TestFleet {
     public HttpResponse<String> send(String method, String target) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(admin().url() + target))
                 .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(PATIENCE)
+                .timeout(WAIT_TIMEOUT)
                 .build();
         if (http == null) {
             http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -106,7 +106,7 @@ class TlsTest {
     @Test
     void loginWorksOverTls() throws Exception {
         try (TestServer site = TestServer.ofFields(
-                        folder, TLS + ", users: [ { name: ada, password: \"" + TestServer.RIGHT + "\" } ]");
+                        folder, TLS + ", users: [ { name: ada, password: \"" + TestServer.PASSWORD_HASH + "\" } ]");
                 TestClient client = new TestClient(connect(site.port(), "server.crt"))) {
             assertThat(client.call("GET k")).startsWith("-NOAUTH");
             assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");

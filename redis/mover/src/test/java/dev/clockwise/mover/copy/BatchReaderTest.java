@@ -20,7 +20,7 @@ class BatchReaderTest extends TwoServers {
 
     @Test
     void stringsWithoutExpiryNeedNeitherTheScriptNorTheirExpiries() throws IOException {
-        times(5000, "SET k# #");
+        repeatOnSource(5000, "SET k# #");
         copier.copy().join();
         assertThat(calls("getrange")).isGreaterThan(4900);
         assertThat(calls("type") + calls("pttl") + calls("pexpiretime")).isLessThan(100);
@@ -29,22 +29,22 @@ class BatchReaderTest extends TwoServers {
 
     @Test
     void otherKeysAmongStringsAreCopiedExactly() throws IOException {
-        times(5000, "SET k# #");
-        times(20, "SET empty# ");
-        times(20, "SETRANGE long# 100000 x");
-        times(20, "SET expiring# v EX 100000");
+        repeatOnSource(5000, "SET k# #");
+        repeatOnSource(20, "SET empty# ");
+        repeatOnSource(20, "SETRANGE long# 100000 x");
+        repeatOnSource(20, "SET expiring# v EX 100000");
         run(atSource, "SET distant v PXAT 9000000000000000000");
-        allTypes("small", 10);
+        createKeyOfEachType("small", 10);
         copier.copy().join();
         assertEqualServers("smallstream");
     }
 
     @Test
     void firstExpiryDuringTheCopyIsKept() throws IOException {
-        times(1000, "SET k# #");
+        repeatOnSource(1000, "SET k# #");
         copier.copy().join();
-        times(500, "EXPIRE k# 100000");
-        times(50, "DEL k#");
+        repeatOnSource(500, "EXPIRE k# 100000");
+        repeatOnSource(50, "DEL k#");
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
         assertThat(number(atTarget, "TTL k99")).isBetween(90_000L, 100_000L);
@@ -52,7 +52,7 @@ class BatchReaderTest extends TwoServers {
 
     @Test
     void hugeStringAmongSmallOnesIsNotReadWhole() throws IOException {
-        times(1000, "SET k# #");
+        repeatOnSource(1000, "SET k# #");
         run(atSource, "SETRANGE k700 30000000 x");
         BatchReader reader = new BatchReader(new CopyConnection(nodes.newClient(from), new AbortSignal()), key -> {});
         IntStream.rangeClosed(1, 1000).forEach(i -> reader.add(new Key(("k" + i).getBytes(UTF_8))));

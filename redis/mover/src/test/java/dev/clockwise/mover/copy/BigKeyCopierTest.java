@@ -21,8 +21,8 @@ class BigKeyCopierTest extends TwoServers {
 
     @Test
     void allTypesAreCopiedInChunks() throws IOException {
-        allTypes("", 3_000);
-        times(3, "HSET wide # " + "x".repeat(100_000));
+        createKeyOfEachType("", 3_000);
+        repeatOnSource(3, "HSET wide # " + "x".repeat(100_000));
         run(atSource, "ZADD zset inf top -inf bottom 1e-300 tiny; EXPIRE list 9000; XGROUP CREATE stream late 2500");
         run(atSource, "XREADGROUP GROUP late bob COUNT 300 STREAMS stream >; XGROUP CREATECONSUMER stream g idle");
         run(atSource, "XCLAIM stream g carl 0 900-1; XTRIM stream MINID 300; XDEL stream 700-1 2600-1 3000-1");
@@ -41,7 +41,7 @@ class BigKeyCopierTest extends TwoServers {
     void aKeyThatGrowsBigOrChangesLateNeedsAPause() throws IOException {
         run(atSource, "HSET h old 1");
         copier.copy().join();
-        times(10_000, "HSET h f# #");
+        repeatOnSource(10_000, "HSET h f# #");
         run(atSource, "HDEL h old");
         assertThat(copier.finish().join()).isFalse();
         assertThat(copier.dirtyBigKeys()).extracting(BigKey::name).containsExactly("h");
@@ -54,7 +54,7 @@ class BigKeyCopierTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(strings = {"LSET l 0 new", "SET l small", "PEXPIREAT l 1", "LTRIM l 0 5"})
     void keyModifiedBetweenChunksIsCopiedCorrectly(String change) throws IOException {
-        times(20_000, "RPUSH l #");
+        repeatOnSource(20_000, "RPUSH l #");
         CompletableFuture<Void> copying = copier.copy();
         await().pollInterval(Duration.ofMillis(1))
                 .forever()
@@ -68,7 +68,7 @@ class BigKeyCopierTest extends TwoServers {
 
     @Test
     void aBigCopyIsUnlinkedBeforeItIsOverwritten() throws IOException {
-        times(3_000, "SADD s m#");
+        repeatOnSource(3_000, "SADD s m#");
         copier.copy().join();
         run(atTarget, "CONFIG RESETSTAT");
         run(atSource, "SET s small");
@@ -79,8 +79,8 @@ class BigKeyCopierTest extends TwoServers {
 
     @Test
     void fieldsKeepTheirExpiry() throws IOException {
-        times(3_000, "HSET big f# #");
-        times(10, "HSET small f# #");
+        repeatOnSource(3_000, "HSET big f# #");
+        repeatOnSource(10, "HSET small f# #");
         assumeTrue(atSource.call("HEXPIRE big 9000 FIELDS 1 f7").startsWith("*"), "fields expire since Redis 7.4");
         copier.copy().join();
         run(atSource, "HEXPIRE small 9000 FIELDS 1 f7");
@@ -134,7 +134,7 @@ class BigKeyCopierTest extends TwoServers {
     void idmpChangesAreCopiedWithoutAnInvalidation(int entries) throws IOException {
         assumeCommandExists("XIDMPRECORD");
         // The ids lie in the future. Redis forgets the IDMP state of old ones.
-        times(entries, "XADD s 9000000000000-# f #");
+        repeatOnSource(entries, "XADD s 9000000000000-# f #");
         copier.copy().join();
         for (String change : List.of(
                 "XCFGSET s IDMP-DURATION 3000",
@@ -167,7 +167,7 @@ class BigKeyCopierTest extends TwoServers {
     })
     void unknownTypeIsCopiedWhole(String name, String write, String read) throws IOException {
         assumeCommandExists(name);
-        times(5_000, write);
+        repeatOnSource(5_000, write);
         run(atSource, "EXPIRE k 9000");
         assertThat(BigKey.findAmong(nodes.newClient(from), List.of(command("k")))
                         .join())
@@ -181,7 +181,7 @@ class BigKeyCopierTest extends TwoServers {
     /** Older servers have only known types, so the test labels a hash as an unknown type. */
     @Test
     void unknownTypeIsCopiedInOneCommandWithALongerTimeEstimate() throws IOException {
-        times(3_000, "HSET k f# #");
+        repeatOnSource(3_000, "HSET k f# #");
         BigKey bigKey = new BigKey(RespConversions.toArgument("k"), "unknown", 0, 5_000_000);
         ChunkReader reader = ChunkReader.of(new CopyConnection(nodes.newClient(from), new AbortSignal()), bigKey, 0);
         atTarget.call(reader.next(1).join().get(0));
@@ -206,7 +206,7 @@ class BigKeyCopierTest extends TwoServers {
         assumeCommandExists("ARSET");
         run(atSource, "CONFIG SET rdbcompression no");
         run(atTarget, "CONFIG SET " + limit + " 1mb");
-        times(3_000, "ARSET k # " + "x".repeat(1_000));
+        repeatOnSource(3_000, "ARSET k # " + "x".repeat(1_000));
         assertThat(failure(copier.copy()))
                 .hasMessageContainingAll("\"k\"", "may be too large", limit, ":" + target.port())
                 .matches(error -> !error.isRetryable());
@@ -214,7 +214,7 @@ class BigKeyCopierTest extends TwoServers {
 
     private void createBigStreamAssumingCommand(String name) throws IOException {
         assumeCommandExists(name);
-        times(2_500, "XADD s #-1 f #");
+        repeatOnSource(2_500, "XADD s #-1 f #");
         run(atSource, "XGROUP CREATE s g 0; XREADGROUP GROUP g anna COUNT 5 STREAMS s >");
     }
 

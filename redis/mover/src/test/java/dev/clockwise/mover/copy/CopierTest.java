@@ -25,9 +25,9 @@ class CopierTest extends TwoServers {
 
     @Test
     void copiesAllTypesBinaryKeysAndExpiry() throws IOException {
-        allTypes("", 10);
-        allTypes("medium", 600);
-        times(1_000, "SET k# #");
+        createKeyOfEachType("", 10);
+        createKeyOfEachType("medium", 600);
+        repeatOnSource(1_000, "SET k# #");
         atSource.call(command("MSET", new byte[] {-1, 0, '\r', '\n'}, new byte[] {0, -2}, "", ""));
         run(atSource, "EXPIRE string 9000; EXPIRE hash 9000");
         copier.copy().join();
@@ -50,7 +50,7 @@ class CopierTest extends TwoServers {
 
     @Test
     void finishCopiesAllChangesSinceTheInitialCopy() throws IOException {
-        allTypes("", 10);
+        createKeyOfEachType("", 10);
         run(atSource, "EXPIRE zset 9000");
         copier.copy().join();
         run(atSource, "APPEND string x; DEL set; RENAME hash list; PERSIST zset; SET new 1; EXPIRE stream 9000");
@@ -71,7 +71,7 @@ class CopierTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(ints = {10, 2_100})
     void consumerGroupChangesAreCopiedWithoutAnInvalidation(int entries) throws IOException {
-        times(entries, "XADD s #-1 f #");
+        repeatOnSource(entries, "XADD s #-1 f #");
         copier.copy().join();
         for (String change : List.of(
                 "XGROUP CREATE s g 0",
@@ -150,7 +150,7 @@ class CopierTest extends TwoServers {
     }
 
     private void overfill(String policy) throws IOException {
-        times(1_000, "SETRANGE k# 12000 x");
+        repeatOnSource(1_000, "SETRANGE k# 12000 x");
         run(atTarget, "CONFIG SET maxmemory 8mb; CONFIG SET maxmemory-policy " + policy);
     }
 
@@ -165,19 +165,19 @@ class CopierTest extends TwoServers {
 
     @Test
     void memoryForTrackedKeyNamesIsBounded() throws IOException {
-        times(5_000, "SET k# #");
+        repeatOnSource(5_000, "SET k# #");
         Copier small = copier(Throttle.DEFAULT, 200_000);
         small.copy().join();
         assertThat(small.compare().join().atSource()).isBetween(4_000L, 6_000L);
         assertEqualServers();
         assertThat(small.keysAt(from)).isEmpty();
-        times(5_000, "INCR k#");
+        repeatOnSource(5_000, "INCR k#");
         assertThat(failure(small.finish())).hasMessageContaining("more memory");
     }
 
     @Test
     void throttledCopyEstimatesItsTimeAndStopsWritingAfterClose() throws IOException {
-        times(10_000, "SET k# #");
+        repeatOnSource(10_000, "SET k# #");
         Copier slow = copier(new Throttle(Duration.ofMillis(1), 20, 0), Long.MAX_VALUE);
         CompletableFuture<Void> copying = slow.copy();
         await().forever().until(() -> slow.progress().keys() > 0 || copying.isDone());

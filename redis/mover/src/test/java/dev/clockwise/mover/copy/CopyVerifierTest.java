@@ -19,8 +19,8 @@ class CopyVerifierTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(ints = {10, 2_600})
     void detectsEveryInjectedDifference(int elements) throws IOException {
-        allTypes("", elements);
-        times(3_000, "SET k# # EX 9000");
+        createKeyOfEachType("", elements);
+        repeatOnSource(3_000, "SET k# # EX 9000");
         copier.copy().join();
         run(atTarget, "SETRANGE string 5 !; HSET hash f3 4; SREM set m3; SADD set other; ZINCRBY zset 0.001 m3");
         run(atTarget, "LMOVE list list LEFT RIGHT; XACK stream g 2-1; DEL k1234; SET extra 1");
@@ -31,7 +31,7 @@ class CopyVerifierTest extends TwoServers {
 
     @Test
     void smallBatchesDoNotShrinkTheSample() throws IOException {
-        times(1_000, "SET k# #");
+        repeatOnSource(1_000, "SET k# #");
         Copier throttled = copier(new Throttle(Duration.ofNanos(1_000), 0, 0), Long.MAX_VALUE);
         throttled.copy().join();
         assertThat(throttled.compare().join().sampled()).isGreaterThanOrEqualTo(125);
@@ -47,7 +47,7 @@ class CopyVerifierTest extends TwoServers {
 
     @Test
     void differentEncodingIsNotAMismatch() throws IOException {
-        allTypes("", 100);
+        createKeyOfEachType("", 100);
         run(
                 atTarget,
                 "CONFIG SET hash-max-ziplist-entries 0; CONFIG SET zset-max-ziplist-entries 0; CONFIG SET rdbcompression no");
@@ -57,15 +57,15 @@ class CopyVerifierTest extends TwoServers {
 
     @Test
     void concurrentWritesAreCopiedAndNotReportedAsMismatches() throws IOException {
-        allTypes("", 200);
-        allTypes("big", 2_600);
-        times(2_000, "SET k# #");
+        createKeyOfEachType("", 200);
+        createKeyOfEachType("big", 2_600);
+        repeatOnSource(2_000, "SET k# #");
         Random random = new Random(19);
         writeDuring(copier.copy(), random);
         for (int round = 0; round < 10; round++) {
             writeDuring(copier.compare(), random);
         }
-        times(100, "DEL brief#");
+        repeatOnSource(100, "DEL brief#");
         copier.catchUp().join();
         copier.copyBig(copier.dirtyBigKeys()).join();
         assertThat(copier.finish().join()).isTrue();

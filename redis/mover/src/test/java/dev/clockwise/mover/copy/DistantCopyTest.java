@@ -54,7 +54,7 @@ class DistantCopyTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(strings = {"SET k# #", "SET k# # EX 100000", "HSET k# a # b #"})
     void eachPhaseSendsSeveralBatchesPerDelivery(String write) throws IOException {
-        times(KEYS, write);
+        repeatOnSource(KEYS, write);
         assertBatchesOverlap("copy", toSource, atSource, distant::copy);
         assertEqualServers();
         assertBatchesOverlap("compare", toTarget, atTarget, distant::compare);
@@ -96,7 +96,7 @@ class DistantCopyTest extends TwoServers {
     /** Without backpressure, writes queued for the target would exceed the reply timeout. */
     @Test
     void slowLinkToTheTargetHoldsBackTheReads() throws IOException {
-        times(KEYS, "SETRANGE k# 999 x");
+        repeatOnSource(KEYS, "SETRANGE k# 999 x");
         toSource.setFault(NetworkFault.NONE);
         toTarget.setFault(NetworkFault.slow(Duration.ZERO, 500_000));
         CompletableFuture<?> copying = distant.copy();
@@ -111,7 +111,7 @@ class DistantCopyTest extends TwoServers {
 
     @Test
     void overlappingBatchesLoseNoConcurrentWrite() throws IOException {
-        times(KEYS, "SET k# #");
+        repeatOnSource(KEYS, "SET k# #");
         List<String> writes =
                 List.of("APPEND # x", "DEL #", "HINCRBY # f 1", "SET # v EX 100000", "PERSIST #", "SET # w");
         SplittableRandom random = new SplittableRandom(1);

@@ -37,7 +37,7 @@ class ExpiringFieldsCopyTest extends TwoServers {
     void hashThatWasLostAndRecreatedNeedsAFullCopy(boolean lostAtSource) throws IOException {
         startMonitoring();
         run(lostAtSource ? atSource : atTarget, "PEXPIREAT h 1");
-        times(FIELDS / 2, "HSETEX h EX 9000 FIELDS 2 f# new other# new");
+        repeatOnSource(FIELDS / 2, "HSETEX h EX 9000 FIELDS 2 f# new other# new");
         assertThat(copier.finish().join()).isFalse();
         copier.copyBig(copier.dirtyBigKeys()).join();
         assertThat(copier.finish().join()).isTrue();
@@ -48,7 +48,7 @@ class ExpiringFieldsCopyTest extends TwoServers {
     void rewritingEveryFieldNeedsNoFullCopy() throws IOException {
         startMonitoring();
         run(atSource, "HSET h first 2");
-        times(FIELDS, "HINCRBY h f# 1");
+        repeatOnSource(FIELDS, "HINCRBY h f# 1");
         copier.catchUp().join();
         assertThat(copier.fullCopyReason(new BigKey(new byte[] {'h'}, "hash", 0, 0)))
                 .isEmpty();
@@ -74,7 +74,7 @@ class ExpiringFieldsCopyTest extends TwoServers {
     }
 
     private void startMonitoring() throws IOException {
-        times(FIELDS, "HSETEX h EX 9000 FIELDS 1 f# #");
+        repeatOnSource(FIELDS, "HSETEX h EX 9000 FIELDS 1 f# #");
         copier.copy().join();
         run(atSource, "HSET h first 1");
         copier.catchUp().join();

@@ -147,7 +147,7 @@ class IncrementalCopyTest extends TwoServers {
     void keyThatExpiredAndWasRecreatedNeedsAFullCopy(String write, String reason) throws IOException {
         startMonitoring(copier);
         run(atSource, "PEXPIREAT h 1");
-        times(MEMBERS, write);
+        repeatOnSource(MEMBERS, write);
         assertFullCopy(copier, reason);
     }
 
@@ -197,7 +197,7 @@ class IncrementalCopyTest extends TwoServers {
     void tooManyChangedMembersNeedAFullCopy() throws IOException {
         Copier small = copier(Throttle.DEFAULT, 1 << 20);
         startMonitoring(small);
-        times(MEMBERS, "HSET h m# new");
+        repeatOnSource(MEMBERS, "HSET h m# new");
         assertFullCopy(small, "memory");
     }
 
@@ -213,7 +213,7 @@ class IncrementalCopyTest extends TwoServers {
 
     @Test
     void monitorRunsOnlyWhileAKeyNeedsIt() throws IOException {
-        times(MEMBERS, "SADD late m#");
+        repeatOnSource(MEMBERS, "SADD late m#");
         startMonitoring(copier);
         run(atSource, "DEL h s z");
         await().until(() -> monitors().isEmpty());
@@ -227,9 +227,9 @@ class IncrementalCopyTest extends TwoServers {
     }
 
     private void fill() throws IOException {
-        times(MEMBERS, "HSET h m# #");
-        times(MEMBERS, "SADD s m#");
-        times(MEMBERS, "ZADD z #.1 m#");
+        repeatOnSource(MEMBERS, "HSET h m# #");
+        repeatOnSource(MEMBERS, "SADD s m#");
+        repeatOnSource(MEMBERS, "ZADD z #.1 m#");
         run(atSource, "ZADD z inf top -inf bottom 1e-300 tiny");
     }
 

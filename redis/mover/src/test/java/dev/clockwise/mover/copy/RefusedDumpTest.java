@@ -29,7 +29,7 @@ class RefusedDumpTest extends TwoServers {
     @ParameterizedTest
     @ValueSource(ints = {10, 3000})
     void theCoreTypesAreCopiedByElements(int elements) throws IOException {
-        allTypes("", elements);
+        createKeyOfEachType("", elements);
         run(
                 atSource,
                 "PEXPIRE list 1000000; XDEL stream 2-1; ZADD zset -inf low 1e-320 tiny; XGROUP CREATE empty g $ MKSTREAM");

@@ -96,20 +96,20 @@ abstract class TwoServers {
     }
 
     /** Runs a command {@code count} times at the source, replacing each {@code #} with the 1-based iteration number. */
-    final void times(int count, String line) throws IOException {
+    final void repeatOnSource(int count, String line) throws IOException {
         String words = "'" + line.replace(" ", "','").replace("#", "'..i..'") + "'";
         atSource.send("EVAL", "for i = 1, " + count + " do redis.call(" + words + ") end return 1", "0");
         assertThat(atSource.readNumber()).isOne();
     }
 
     /** Creates one key of each type at the source. Its name is the prefix followed by the type. */
-    final void allTypes(String prefix, int elements) throws IOException {
-        times(elements, "APPEND " + prefix + "string #" + "x".repeat(100));
-        times(elements, "HSET " + prefix + "hash f# #");
-        times(elements, "SADD " + prefix + "set m#");
-        times(elements, "ZADD " + prefix + "zset #.1 m#");
-        times(elements, "RPUSH " + prefix + "list #");
-        times(elements, "XADD " + prefix + "stream #-1 f #");
+    final void createKeyOfEachType(String prefix, int elements) throws IOException {
+        repeatOnSource(elements, "APPEND " + prefix + "string #" + "x".repeat(100));
+        repeatOnSource(elements, "HSET " + prefix + "hash f# #");
+        repeatOnSource(elements, "SADD " + prefix + "set m#");
+        repeatOnSource(elements, "ZADD " + prefix + "zset #.1 m#");
+        repeatOnSource(elements, "RPUSH " + prefix + "list #");
+        repeatOnSource(elements, "XADD " + prefix + "stream #-1 f #");
         run(
                 atSource,
                 "XGROUP CREATE " + prefix + "stream g 0; XREADGROUP GROUP g anna COUNT " + elements / 2 + " STREAMS "

@@ -44,7 +44,7 @@ class RecoveryTest {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2);
                 TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "v");
-            String lostKey = fleet.keyAt("k", "a", "b");
+            String lostKey = fleet.keyStoredOn("k", "a", "b");
             fleet.kill("a");
             fleet.awaitState("a", Member.State.OUT_OF_SYNC);
             fleet.kill("b");

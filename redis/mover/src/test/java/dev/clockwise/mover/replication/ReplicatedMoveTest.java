@@ -98,8 +98,8 @@ class ReplicatedMoveTest {
             }
             assertThat(fleet.router.revision().replication()).isEmpty();
             for (String id : List.of("a", "b", "e")) {
-                assertThat(fleet.at(id, "KEYS clockwise:replication:*")).isEqualTo("*0\r\n");
-                assertThat(fleet.at(id, "HKEYS clockwise:replication").lines())
+                assertThat(fleet.callNode(id, "KEYS clockwise:replication:*")).isEqualTo("*0\r\n");
+                assertThat(fleet.callNode(id, "HKEYS clockwise:replication").lines())
                         .as("only the server's mark may remain")
                         .allMatch(line -> line.matches("([*$]|fleet |node ).*"));
             }
@@ -207,19 +207,19 @@ class ReplicatedMoveTest {
             fleet.awaitState("a", Member.State.OUT_OF_SYNC);
             fleet.start("a", redis8);
             fleet.awaitState("a", Member.State.IN_SYNC);
-            List<String> lists = List.of("list0", "list1", "list2", "list3", fleet.keyAt("newer", "a", "b"));
+            List<String> lists = List.of("list0", "list1", "list2", "list3", fleet.keyStoredOn("newer", "a", "b"));
             for (String list : lists) {
                 assertThat(client.call("RPUSH " + list + " x y")).isEqualTo(":2\r\n");
             }
             for (String write : List.of("SADD % 7", "ZADD % 1.5 m -inf n", "HSET % f v", "XADD % * f v")) {
-                String key = fleet.keyAt(write.substring(0, 4), "a", "b");
+                String key = fleet.keyStoredOn(write.substring(0, 4), "a", "b");
                 assertThat(client.call(write.replace("%", key))).doesNotStartWith("-");
             }
 
             move(fleet, topology -> topology.withReplicas(3));
             assertThat(lists)
                     .allSatisfy(
-                            list -> assertThat(fleet.at("c", "LLEN " + list)).isEqualTo(client.call("LLEN " + list)));
+                            list -> assertThat(fleet.callNode("c", "LLEN " + list)).isEqualTo(client.call("LLEN " + list)));
         }
     }
 }

@@ -26,7 +26,7 @@ class BackendChangeTest {
             assertThat(subscriber.call("SUBSCRIBE news")).endsWith(":1\r\n");
             blocked.send("BLMOVE", "{q}todo", "{q}done", "LEFT", "LEFT", "0");
             String owner = fleet.router.owner("{q}todo");
-            ReplicatedFleet.await(() -> fleet.at(owner, "INFO clients").contains("blocked_clients:1"));
+            ReplicatedFleet.await(() -> fleet.callNode(owner, "INFO clients").contains("blocked_clients:1"));
 
             fleet.startReplication(topology -> topology.withReplicas(2));
 
@@ -34,8 +34,8 @@ class BackendChangeTest {
             assertThat(other.call("RPUSH {q}todo job")).isEqualTo(":1\r\n");
             assertThat(blocked.read()).asString().isEqualTo(ReplicatedFleet.bulk("job"));
             for (String node : List.of("a", "b")) {
-                assertThat(fleet.at(node, "GET k")).isEqualTo(ReplicatedFleet.bulk("v"));
-                assertThat(fleet.at(node, "LINDEX {q}done 0")).isEqualTo(ReplicatedFleet.bulk("job"));
+                assertThat(fleet.callNode(node, "GET k")).isEqualTo(ReplicatedFleet.bulk("v"));
+                assertThat(fleet.callNode(node, "LINDEX {q}done 0")).isEqualTo(ReplicatedFleet.bulk("job"));
             }
             assertThat(other.call("WAIT 1 0")).isEqualTo(":1\r\n");
             assertThat(other.call("PUBLISH news hello")).isEqualTo(":1\r\n");

@@ -141,7 +141,7 @@ class CommandExecutorTest {
                     defaults.policy(),
                     defaults.checks(),
                     defaults.events());
-            RedisRouter router = new RedisRouter(openSource(), loops, longTimeout, STAND_IN_LIFE);
+            RedisRouter router = new RedisRouter(openSource(), loops, longTimeout, FALLBACK_TTL);
             closeLater(router::close);
             attach(router, 0);
         }

@@ -95,7 +95,7 @@ class DemotedPrimaryTest {
                 TestClient producer = fleet.openClient();
                 TestClient consumer = fleet.openClient()) {
             producer.call("SET where old");
-            fleet.awaitDone("a");
+            fleet.awaitRepliesFrom("a");
             call(successor, "SET where new");
             address.setTarget(successor.port());
 
@@ -130,7 +130,7 @@ class DemotedPrimaryTest {
                 TestClient direct = oldPrimary.connect()) {
             blocked.send("BLPOP", "jobs", "0");
             eventually(() -> assertThat(direct.call("INFO clients")).contains("blocked_clients:1"));
-            fleet.awaitDone("a");
+            fleet.awaitRepliesFrom("a");
 
             address.setTarget(successor.port());
             for (String line : direct.call("CLIENT LIST").split("\n", -1)) {

@@ -218,7 +218,7 @@ class FieldFailuresTest {
             long before = fleet.requests();
             client.send(TestClient.request(TestClient.splitArguments(second.replace("%s", key))));
             await().until(() -> fleet.requests() > before);
-            fleet.awaitDone("a");
+            fleet.awaitRepliesFrom("a");
             assertThat(a.call("EXISTS " + key))
                     .as("the second command stays behind")
                     .isEqualTo(":0\r\n");

@@ -136,7 +136,7 @@ class NodesTest {
                 TestClient direct = two.connect()) {
             Topology withNodeB = fleet.topology().plus(TestFleet.node('b', two.port()));
             Topology superseded = withNodeB.plus(TestFleet.node('c', silent.port()));
-            fleet.begin(superseded);
+            fleet.startChange(superseded);
             await().until(() -> silent.asked().size() > 1);
             fleet.change(superseded.minus("c"));
             await().untilAsserted(() -> assertThat(direct.call("CLIENT LIST").lines())

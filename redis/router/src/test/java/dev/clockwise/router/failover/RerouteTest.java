@@ -140,13 +140,13 @@ class RerouteTest {
         stopOwner();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         long ttlMillis = number(client.call("PTTL " + key));
-        assertThat(ttlMillis).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        assertThat(ttlMillis).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
         assertThat(client.call("SET " + key + " 1 PX 100")).isEqualTo(OK);
         assertThat(number(client.call("PTTL " + key))).isBetween(-2L, 100L);
         assertThat(client.call("SET " + key + " 1 EX 1000")).isEqualTo(OK);
-        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
         assertThat(client.call("MSET " + key + " 2 x 3 y 4")).isEqualTo(OK);
-        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.STAND_IN_LIFE.toMillis());
+        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
     }
 
     private static long number(String reply) {

@@ -57,7 +57,7 @@ class StalledHandshakeTest {
                     .filter(candidate -> fleet.owner(candidate).equals("a"))
                     .findFirst()
                     .orElseThrow();
-            fleet.awaitDone("a");
+            fleet.awaitRepliesFrom("a");
             int sharedConnections = toA.acceptedCount();
             toA.setFault(NetworkFault.STALLED);
             if (watch) {

@@ -59,9 +59,9 @@ class ReplicatedIdentityTest {
         restartFromSnapshot("a");
 
         assertRejected("a", "not known to belong to this fleet");
-        assertThat(fleet.at("a", "DBSIZE")).isEqualTo(":500\r\n");
+        assertThat(fleet.callNode("a", "DBSIZE")).isEqualTo(":500\r\n");
 
-        fleet.at("a", "FLUSHALL");
+        fleet.callNode("a", "FLUSHALL");
         fleet.awaitAllInSync();
         fleet.assertPlaced(KEYS, "v");
     }
@@ -129,7 +129,7 @@ class ReplicatedIdentityTest {
 
             fleet.awaitAllInSync();
             try (TestClient client = former.connect()) {
-                assertThat(client.call("GET " + fleet.keyAt("k", "b", "a"))).contains("new");
+                assertThat(client.call("GET " + fleet.keyStoredOn("k", "b", "a"))).contains("new");
             }
         }
     }

@@ -97,7 +97,7 @@ class StandaloneIdentityTest {
         fleet.change(fleet.topology().plus(TestFleet.node('c', serverC.port())));
 
         awaitMark(serverC, "c");
-        assertThatThrownBy(() -> fleet.awaitDone("a")).hasMessageContaining("has the data of node \"b\"");
+        assertThatThrownBy(() -> fleet.awaitRepliesFrom("a")).hasMessageContaining("has the data of node \"b\"");
     }
 
     @ParameterizedTest

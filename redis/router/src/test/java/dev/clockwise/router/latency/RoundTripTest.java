@@ -42,7 +42,7 @@ class RoundTripTest extends GatedRouterTestBase {
         assertCommonPatterns(2);
         assertSplitTransactions(2);
         for (String holder : fleet.holders("a7")) {
-            assertThat(fleet.at(holder, "GET a7")).isEqualTo("$1\r\n1\r\n");
+            assertThat(fleet.callNode(holder, "GET a7")).isEqualTo("$1\r\n1\r\n");
         }
     }
 

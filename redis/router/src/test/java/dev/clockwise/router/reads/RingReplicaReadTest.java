@@ -26,7 +26,7 @@ class RingReplicaReadTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 3, 3, ReadPolicy.ofZone("zone1"));
                 TestClient client = fleet.router.openClient()) {
             fleet.fill(100, "v");
-            fleet.atAll("CONFIG RESETSTAT");
+            fleet.callAllNodes("CONFIG RESETSTAT");
             for (int i = 0; i < 100; i++) {
                 assertThat(client.call("GET k" + i)).isEqualTo(bulk("v" + i));
                 assertThat(client.call("MGET k0 k" + i + " absent"))
@@ -64,7 +64,7 @@ class RingReplicaReadTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 2, 2, REPLICA);
                 TestClient client = fleet.router.openClient()) {
             client.call("SADD k primary");
-            fleet.at(fleet.holders("k").get(1), "DEL k");
+            fleet.callNode(fleet.holders("k").get(1), "DEL k");
             assertThat(client.call("SCARD k")).isEqualTo(":0\r\n");
             assertThat(client.call("SSCAN k 0")).contains("primary");
             assertThat(client.call("TOUCH k")).isEqualTo(":1\r\n");
@@ -96,14 +96,14 @@ class RingReplicaReadTest {
     void aFailedReplicaReadFallsBackBeforeTheClientsNextWrite() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 3, 2, REPLICA);
                 TestClient client = fleet.router.openClient()) {
-            String key = fleet.keyAt("k", "a", "b");
+            String key = fleet.keyStoredOn("k", "a", "b");
             client.call("SET " + key + " old");
-            fleet.at("b", "ACL SETUSER default -get -exists");
+            fleet.callNode("b", "ACL SETUSER default -get -exists");
             // With more than 512 arguments, the retry must rebuild the argument index.
             pipeline(
                     client,
                     "GET " + key,
-                    "EXISTS" + (" " + key + " " + fleet.keyAt("k", "a", "c")).repeat(300),
+                    "EXISTS" + (" " + key + " " + fleet.keyStoredOn("k", "a", "c")).repeat(300),
                     "DEL " + key);
             assertThat(nextReply(client) + nextReply(client) + nextReply(client))
                     .isEqualTo(bulk("old") + ":300\r\n:1\r\n");

@@ -93,7 +93,7 @@ class AvailabilityTest {
     void keysWithALiveCopyAreWrittenAfterMostNodesHaveCrashed() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
                 TestClient client = fleet.router.openClient()) {
-            String key = fleet.keyAt("k", "a", "c");
+            String key = fleet.keyStoredOn("k", "a", "c");
             client.call("SET " + key + " 1");
             List<String> dead = List.of("a", "b", "d", "e");
             dead.forEach(fleet::kill);
@@ -127,7 +127,7 @@ class AvailabilityTest {
     void nodesRejoinWhileTheLastInSyncNodeStaysSilent() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
                 TestClient client = fleet.router.openClient()) {
-            String key = fleet.keyAt("k", "a", "b");
+            String key = fleet.keyStoredOn("k", "a", "b");
             client.call("SET " + key + " 1");
             for (String id : List.of("a", "b")) {
                 fleet.server(id).signal("STOP");
@@ -157,7 +157,7 @@ class AvailabilityTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
             fleet.kill("a");
             fleet.awaitState("a", State.OUT_OF_SYNC);
-            assertThat(fleet.at("d", "ACL SETUSER default -client|list")).isEqualTo("+OK\r\n");
+            assertThat(fleet.callNode("d", "ACL SETUSER default -client|list")).isEqualTo("+OK\r\n");
             fleet.kill("b");
 
             await(() -> !fleet.member("b").isInSync()
@@ -165,7 +165,7 @@ class AvailabilityTest {
                             .contains("cannot be listed"));
             assertThat(fleet.member("b").isInSync()).isTrue();
 
-            fleet.at("d", "ACL SETUSER default +@all");
+            fleet.callNode("d", "ACL SETUSER default +@all");
             fleet.awaitState("b", State.OUT_OF_SYNC);
         }
     }
@@ -201,7 +201,7 @@ class AvailabilityTest {
             fleet.fill(KEYS, "old");
             fleet.snapshot("a", disk);
             fleet.fill(KEYS, "new");
-            String lost = fleet.keyAt("k", "a", "b");
+            String lost = fleet.keyStoredOn("k", "a", "b");
             List.of("a", "b").forEach(fleet::kill);
             List.of("a", "b").forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
             assertThat(client.call("GET " + lost)).startsWith("-NODEDOWN");
@@ -246,8 +246,8 @@ class AvailabilityTest {
                 TestClient single = fleet.router.openClient();
                 TestClient split = fleet.router.openClient();
                 TestClient costly = fleet.router.openClient()) {
-            String key = fleet.keyAt("k", "a", "b");
-            String other = fleet.keyAt("k", "c");
+            String key = fleet.keyStoredOn("k", "a", "b");
+            String other = fleet.keyStoredOn("k", "c");
             single.call("MSET " + key + " 1 " + other + " 2");
             fleet.server("a").signal("STOP");
             try {
@@ -262,7 +262,7 @@ class AvailabilityTest {
                 assertThat(new String(split.read(), ISO_8859_1))
                         .isEqualTo("*601\r\n" + bulk("2") + bulk("1").repeat(600));
                 assertThat(new String(costly.read(), ISO_8859_1)).startsWith("-");
-                assertThat(fleet.at("b", "INFO commandstats")).doesNotContain("cmdstat_lcs");
+                assertThat(fleet.callNode("b", "INFO commandstats")).doesNotContain("cmdstat_lcs");
             } finally {
                 fleet.server("a").signal("CONT");
             }

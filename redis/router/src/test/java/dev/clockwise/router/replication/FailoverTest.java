@@ -39,7 +39,7 @@ class FailoverTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
                 TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
-            String key = fleet.keyAt("w", "b");
+            String key = fleet.keyStoredOn("w", "b");
             assertThat(client.call("WAIT 1 0")).isEqualTo(":1\r\n");
             fleet.kill("b");
             for (int i = 0; i < KEYS; i++) {
@@ -57,7 +57,7 @@ class FailoverTest {
                 assertThat(client.call("GET " + key)).isEqualTo(bulk("" + writes));
                 assertThat(client.call("INCR " + key)).isEqualTo(":" + ++writes + "\r\n");
             }
-            assertThat(fleet.at("b", "GET " + key)).isEqualTo(bulk("" + writes));
+            assertThat(fleet.callNode("b", "GET " + key)).isEqualTo(bulk("" + writes));
             assertThat(client.call("WAIT 1 0"))
                     .as("the node has the writes of its absence")
                     .isEqualTo(":1\r\n");
@@ -74,8 +74,8 @@ class FailoverTest {
                 TestClient client = fleet.router.openClient()) {
             fleet.startReplication(topology -> topology.withReplicas(2));
             fleet.fill(KEYS, "old");
-            String deleted = fleet.keyAt("d", "b");
-            String counter = fleet.keyAt("c", "a", "b");
+            String deleted = fleet.keyStoredOn("d", "b");
+            String counter = fleet.keyStoredOn("c", "a", "b");
             client.call("SET " + deleted + " v");
             fleet.server("b").signal("STOP");
             try {
@@ -92,7 +92,7 @@ class FailoverTest {
             }
             fleet.awaitState("b", Member.State.IN_SYNC);
             assertThat(client.call("GET " + deleted)).isEqualTo("$-1\r\n");
-            assertThat(fleet.at("b", "GET " + counter)).isEqualTo(bulk("1"));
+            assertThat(fleet.callNode("b", "GET " + counter)).isEqualTo(bulk("1"));
             assertThat(history(fleet)).anyMatch(line -> line.contains("got 2 keys by hinted handoff"));
         }
     }
@@ -106,7 +106,7 @@ class FailoverTest {
                     TestClient stale = fleet.server("b").connect()) {
                 live.call(name + (version + 100));
                 stale.call(name + version);
-                fleet.at("b", "FLUSHALL");
+                fleet.callNode("b", "FLUSHALL");
 
                 await(() -> String.valueOf(
                                 fleet.router.router().replicationMeter().problem())
@@ -128,7 +128,7 @@ class FailoverTest {
             try {
                 fleet.awaitState("b", Member.State.OUT_OF_SYNC);
                 fleet.fill(KEYS, "new");
-                assertThat(fleet.at("a", "DEL clockwise:replication:hints")).isEqualTo(":1\r\n");
+                assertThat(fleet.callNode("a", "DEL clockwise:replication:hints")).isEqualTo(":1\r\n");
             } finally {
                 fleet.server("b").signal("CONT");
             }
@@ -136,7 +136,7 @@ class FailoverTest {
             fleet.assertPlaced(KEYS, "new");
 
             String incarnation = fleet.member("c").incarnation();
-            fleet.at("c", "FLUSHALL");
+            fleet.callNode("c", "FLUSHALL");
             await(() -> fleet.member("c").isInSync()
                     && !fleet.member("c").incarnation().equals(incarnation));
             fleet.assertPlaced(KEYS, "new");
@@ -148,7 +148,7 @@ class FailoverTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
                 TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
-            String deleted = fleet.keyAt("d", "b");
+            String deleted = fleet.keyStoredOn("d", "b");
             client.call("SET " + deleted + " v");
             fleet.snapshot("b", disk);
             client.call("DEL " + deleted);
@@ -156,12 +156,12 @@ class FailoverTest {
             String incarnation = fleet.member("b").incarnation();
             fleet.kill("b");
             fleet.start("b", "--dir", disk.toString());
-            assertThat(fleet.at("b", "GET " + deleted)).isEqualTo(bulk("v"));
+            assertThat(fleet.callNode("b", "GET " + deleted)).isEqualTo(bulk("v"));
             while (!fleet.member("b").isInSync()
                     || fleet.member("b").incarnation().equals(incarnation)) {
                 assertThat(client.call("GET " + deleted)).isEqualTo("$-1\r\n");
             }
-            assertThat(fleet.at("b", "GET " + deleted)).isEqualTo("$-1\r\n");
+            assertThat(fleet.callNode("b", "GET " + deleted)).isEqualTo("$-1\r\n");
             fleet.assertPlaced(KEYS, "new");
         }
     }
@@ -171,11 +171,11 @@ class FailoverTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 3, 2, new ReplicationOptions(Acknowledge.ALL, 2, Reads.QUORUM, 1 << 20));
                 TestClient client = fleet.router.openClient()) {
-            String key = fleet.keyAt("k", "a", "b");
-            String other = fleet.keyAt("k", "a", "c");
-            fleet.at("a", "SET " + key + " unconfirmed");
+            String key = fleet.keyStoredOn("k", "a", "b");
+            String other = fleet.keyStoredOn("k", "a", "c");
+            fleet.callNode("a", "SET " + key + " unconfirmed");
             assertThat(client.call("GET " + key)).isEqualTo(bulk("unconfirmed"));
-            assertThat(fleet.at("b", "GET " + key))
+            assertThat(fleet.callNode("b", "GET " + key))
                     .as("a quorum read writes back")
                     .isEqualTo(bulk("unconfirmed"));
             fleet.kill("b");
@@ -183,7 +183,7 @@ class FailoverTest {
             assertThat(client.call("SET " + key + " v"))
                     .startsWith("-NOREPLICAS 1 of this key's 2 copies are in sync, and a write needs 2");
             assertThat(client.call("GET " + key)).startsWith("-NOREPLICAS");
-            assertThat(fleet.at("a", "GET " + key)).isEqualTo(bulk("unconfirmed"));
+            assertThat(fleet.callNode("a", "GET " + key)).isEqualTo(bulk("unconfirmed"));
             assertThat(client.call("SET " + other + " v")).isEqualTo("+OK\r\n");
         }
     }
@@ -193,7 +193,7 @@ class FailoverTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 2, 2, new ReplicationOptions(Acknowledge.PRIMARY, 0, Reads.PRIMARY, 1 << 20));
                 TestClient client = fleet.router.openClient()) {
-            String key = fleet.keyAt("k", "a", "b");
+            String key = fleet.keyStoredOn("k", "a", "b");
             fleet.server("b").signal("STOP");
             try {
                 assertThat(client.call("SET " + key + " v")).isEqualTo("+OK\r\n");
@@ -203,7 +203,7 @@ class FailoverTest {
                 fleet.server("b").signal("CONT");
             }
             assertThat(client.call("WAIT 1 0")).isEqualTo(":1\r\n");
-            assertThat(fleet.at("b", "GET " + key)).isEqualTo(bulk("v"));
+            assertThat(fleet.callNode("b", "GET " + key)).isEqualTo(bulk("v"));
         }
     }
 
@@ -212,14 +212,14 @@ class FailoverTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 2, 2, new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1024));
                 TestClient client = fleet.router.openClient()) {
-            String hash = fleet.keyAt("h", "a");
-            String text = fleet.keyAt("t", "a");
-            fleet.at("b", "ACL SETUSER default -restore");
+            String hash = fleet.keyStoredOn("h", "a");
+            String text = fleet.keyStoredOn("t", "a");
+            fleet.callNode("b", "ACL SETUSER default -restore");
             client.send(("HSET " + hash + " f v\r\nSET " + text + " v\r\n").getBytes(StandardCharsets.UTF_8));
             assertThat(new String(client.read(), StandardCharsets.UTF_8)).startsWith("-OUTCOMEUNKNOWN");
             assertThat(new String(client.read(), StandardCharsets.UTF_8)).isEqualTo("+OK\r\n");
-            fleet.at("b", "ACL SETUSER default +restore");
-            await(() -> fleet.at("b", "HGET " + hash + " f").equals(bulk("v")));
+            fleet.callNode("b", "ACL SETUSER default +restore");
+            await(() -> fleet.callNode("b", "HGET " + hash + " f").equals(bulk("v")));
 
             assertThat(client.call("SET " + text + " " + "x".repeat(1025))).startsWith("-KEYTOOLARGE");
         }

@@ -36,8 +36,8 @@ class IsolationTest {
     void routerRefusesOnlyTheKeysThatCouldBeStaleUntilTheStoreReturns() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
                 TestClient client = fleet.router.openClient()) {
-            String possiblyStaleKey = fleet.keyAt("k", "a", "c");
-            String safeKey = fleet.keyAt("k", "a", "b");
+            String possiblyStaleKey = fleet.keyStoredOn("k", "a", "c");
+            String safeKey = fleet.keyStoredOn("k", "a", "b");
             assertThat(client.call("MSET " + possiblyStaleKey + " 1 " + safeKey + " 2"))
                     .isEqualTo("+OK\r\n");
             Path store = fleet.router.file();
@@ -78,7 +78,7 @@ class IsolationTest {
 
             Awaitility.await()
                     .during(Duration.ofSeconds(5))
-                    .atMost(ReplicatedFleet.PATIENCE)
+                    .atMost(ReplicatedFleet.WAIT_TIMEOUT)
                     .until(() -> client.call("GET k").equals(bulk("1")));
         }
     }

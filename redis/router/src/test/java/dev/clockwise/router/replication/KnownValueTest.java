@@ -27,13 +27,13 @@ class KnownValueTest {
                 TestClient client = fleet.router.openClient()) {
             String replica = fleet.holders("k").get(1);
             client.call("SET k first");
-            fleet.atAll("CONFIG RESETSTAT");
+            fleet.callAllNodes("CONFIG RESETSTAT");
             for (String set : List.of("SET k v ex 900", "SET k v PX 900000", "SETEX k 900 v", "PSETEX k 900000 v")) {
                 assertThat(client.call(set)).isEqualTo("+OK\r\n");
-                assertThat(fleet.at(replica, "GET k") + fleet.at(replica, "TTL k"))
+                assertThat(fleet.callNode(replica, "GET k") + fleet.callNode(replica, "TTL k"))
                         .matches("(?s).*v\r\n:(8..|900)\r\n");
                 client.call("SET k plain");
-                assertThat(fleet.at(replica, "GET k") + fleet.at(replica, "TTL k"))
+                assertThat(fleet.callNode(replica, "GET k") + fleet.callNode(replica, "TTL k"))
                         .isEqualTo(bulk("plain") + ":-1\r\n");
             }
             assertThat(ReadProbe.calls(fleet.server(fleet.holders("k").get(0)).port(), "mget"))
@@ -50,9 +50,9 @@ class KnownValueTest {
                 ReadProbe.pipeline(client, "SET k a", second);
                 client.read();
                 client.read();
-                assertThat(fleet.at("a", "GET k"))
+                assertThat(fleet.callNode("a", "GET k"))
                         .as(second)
-                        .isEqualTo(fleet.at("b", "GET k"))
+                        .isEqualTo(fleet.callNode("b", "GET k"))
                         .isNotEqualTo(bulk("b"));
             }
         }
@@ -73,7 +73,7 @@ class KnownValueTest {
             ReadProbe.pipeline(client, "SET k older", "FCALL overtake 1 {k}other");
             client.read();
             client.read();
-            assertThat(List.of(fleet.at("a", "GET k"), fleet.at("b", "GET k"))).containsOnly(bulk("newer"));
+            assertThat(List.of(fleet.callNode("a", "GET k"), fleet.callNode("b", "GET k"))).containsOnly(bulk("newer"));
         }
     }
 }

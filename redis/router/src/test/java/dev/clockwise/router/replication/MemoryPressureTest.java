@@ -34,7 +34,7 @@ class MemoryPressureTest {
     Path folder;
 
     private static long info(ReplicatedFleet fleet, String id, String field) throws IOException {
-        return Long.parseLong(fleet.at(id, "INFO").replaceFirst("(?s).*\n" + field + ":(\\d+).*", "$1"));
+        return Long.parseLong(fleet.callNode(id, "INFO").replaceFirst("(?s).*\n" + field + ":(\\d+).*", "$1"));
     }
 
     /** Makes a server evict one key, so that its counters show eviction. */
@@ -44,7 +44,7 @@ class MemoryPressureTest {
                 "CONFIG SET maxmemory-policy volatile-random",
                 "CONFIG SET maxmemory 1",
                 "CONFIG SET maxmemory 0")) {
-            fleet.at(id, line);
+            fleet.callNode(id, line);
         }
         assertThat(info(fleet, id, "evicted_keys")).isPositive();
     }
@@ -57,8 +57,8 @@ class MemoryPressureTest {
                 TestClient client = fleet.router.openClient()) {
             List<Member> members =
                     fleet.router.revision().replication().orElseThrow().members();
-            fleet.atAll("CONFIG SET maxmemory-policy " + policy);
-            fleet.atAll("CONFIG SET maxmemory 3mb");
+            fleet.callAllNodes("CONFIG SET maxmemory-policy " + policy);
+            fleet.callAllNodes("CONFIG SET maxmemory 3mb");
             Map<String, String> latest = new HashMap<>();
             Random random = new Random(1);
             for (int round = 0; round < 800; round++) {
@@ -90,26 +90,26 @@ class MemoryPressureTest {
             evictOnce(fleet, "a");
             for (String suffix : List.of("", ":floors", ":guards", "")) {
                 fleet.fill(20, "old");
-                assertThat(fleet.at("a", "DEL " + STATE_KEY + suffix)).isEqualTo(":1\r\n");
+                assertThat(fleet.callNode("a", "DEL " + STATE_KEY + suffix)).isEqualTo(":1\r\n");
                 fleet.fill(20, "new");
             }
             assertThat(fleet.router.revision().version())
                     .as("a backup needs no new version")
                     .isEqualTo(version);
 
-            fleet.at("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
+            fleet.callNode("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
             fleet.fill(20, "newer");
             fleet.assertPlaced(20, "newer");
             assertThat(fleet.router.revision().version()).isGreaterThan(version);
             assertThat(fleet.member("a")).isEqualTo(before);
 
-            fleet.at("a", "FLUSHALL");
+            fleet.callNode("a", "FLUSHALL");
             await(() -> !fleet.member("a").incarnation().equals(before.incarnation()));
             fleet.awaitAllInSync();
             fleet.assertPlaced(20, "newer");
 
             Member afterFlush = fleet.member("a");
-            fleet.at("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
+            fleet.callNode("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
             fleet.fill(20, "newest");
             assertThat(fleet.member("a")).as("an earlier flush does not count").isEqualTo(afterFlush);
         }
@@ -120,8 +120,8 @@ class MemoryPressureTest {
     void writesThatWouldGrowAFullReplicaAreRefusedUntilItHasRoom(String write) throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
                 TestClient client = fleet.router.openClient()) {
-            String prefix = "{" + fleet.keyAt("t", "a", "b") + "}";
-            fleet.at("b", "CONFIG SET maxmemory 3mb");
+            String prefix = "{" + fleet.keyStoredOn("t", "a", "b") + "}";
+            fleet.callNode("b", "CONFIG SET maxmemory 3mb");
             String reply = OK;
             int keys = 0;
             for (; reply.equals(OK) && keys < 1000; keys++) {
@@ -134,7 +134,7 @@ class MemoryPressureTest {
 
             assertThat(reply).startsWith("-").contains("OOM command not allowed", "replica");
             assertThat(info(fleet, "b", "used_memory")).isLessThan(3_500_000);
-            assertThat(fleet.at("a", "EXISTS " + prefix + (keys - 1))).isEqualTo(":0\r\n");
+            assertThat(fleet.callNode("a", "EXISTS " + prefix + (keys - 1))).isEqualTo(":0\r\n");
             for (int i = 0; i < keys - 1; i++) {
                 assertThat(client.call("DEL " + prefix + i)).isEqualTo(":1\r\n");
             }
@@ -155,7 +155,7 @@ class MemoryPressureTest {
             await(() ->
                     source.history().stream().anyMatch(entry -> entry.command().contains("far above its maxmemory")));
             assertThat(info(fleet, "b", "used_memory")).isLessThan(8_000_000);
-            fleet.at("b", "CONFIG SET maxmemory 0");
+            fleet.callNode("b", "CONFIG SET maxmemory 0");
             fleet.awaitAllInSync();
             fleet.assertPlaced(1500, PADDING.repeat(10));
         }

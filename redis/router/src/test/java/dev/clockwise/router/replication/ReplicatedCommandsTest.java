@@ -51,9 +51,9 @@ class ReplicatedCommandsTest {
         Set<String> replies = new HashSet<>();
         for (String id : List.of("a", "b", "c")) {
             if (fleet.holders(key).contains(id)) {
-                replies.add(fleet.at(id, line));
+                replies.add(fleet.callNode(id, line));
             } else {
-                assertThat(fleet.at(id, "EXISTS " + key)).isEqualTo(":0\r\n");
+                assertThat(fleet.callNode(id, "EXISTS " + key)).isEqualTo(":0\r\n");
             }
         }
         assertThat(replies).as(line).hasSize(1);
@@ -79,7 +79,7 @@ class ReplicatedCommandsTest {
             assertThat(client.call(write)).doesNotStartWith("-");
             assertThat(readAllCopies(key, read)).contains(bulk(part));
             assertThat(client.call("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
-            assertThat(fleet.at(fleet.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
+            assertThat(fleet.callNode(fleet.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
             assertThat(client.call("PERSIST " + key)).isEqualTo(":1\r\n");
             assertThat(readAllCopies(key, "PTTL " + key)).isEqualTo(":-1\r\n");
             assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
@@ -120,7 +120,7 @@ class ReplicatedCommandsTest {
                 TestClient worker = fleet.router.openClient()) {
             worker.send("BLMOVE", "{q}jobs", "{q}taken", "LEFT", "RIGHT", "0");
             await(() ->
-                    fleet.at(fleet.holders("{q}jobs").get(0), "INFO clients").contains("blocked_clients:1"));
+                    fleet.callNode(fleet.holders("{q}jobs").get(0), "INFO clients").contains("blocked_clients:1"));
             for (String line : List.of("WATCH {q}count", "MULTI", "INCR {q}count", "RPUSH {q}jobs one two")) {
                 assertThat(client.call(line)).startsWith("+");
             }
@@ -209,7 +209,7 @@ class ReplicatedCommandsTest {
     @Test
     void subscriberGetsOneNotificationPerWrite() throws IOException {
         for (String id : List.of("a", "b", "c")) {
-            fleet.at(id, "CONFIG SET notify-keyspace-events KA");
+            fleet.callNode(id, "CONFIG SET notify-keyspace-events KA");
         }
         try (TestClient client = fleet.router.openClient();
                 TestClient listener = fleet.router.openClient()) {

@@ -49,7 +49,7 @@ class ReplicatedScriptsTest {
     }
 
     private static String atReplica(String key, String line) throws IOException {
-        return fleet.at(fleet.holders(key).get(1), line);
+        return fleet.callNode(fleet.holders(key).get(1), line);
     }
 
     private static String sha(String reply) {
@@ -207,7 +207,7 @@ class ReplicatedScriptsTest {
             later.startReplication(topology -> topology.withReplicas(2));
 
             assertThat(client.call("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
-            assertThat(later.at(later.holders("{q}").get(1), "HGET {q}job1 data"))
+            assertThat(later.callNode(later.holders("{q}").get(1), "HGET {q}job1 data"))
                     .isEqualTo(bulk("data"));
         }
     }

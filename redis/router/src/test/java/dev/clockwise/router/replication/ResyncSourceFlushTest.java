@@ -38,10 +38,10 @@ class ResyncSourceFlushTest {
                 "c", fleet.member("c").incarnation(), Member.State.JOINING, inSync.version(), Member.Missing.ALL);
         Membership membership = Membership.of(inSync.withReplication(
                 Optional.of(inSync.replication().orElseThrow().with(joiner))));
-        String key = fleet.keyAt("k", "a");
+        String key = fleet.keyStoredOn("k", "a");
         fleet.router.close(); // it would detect the flush, too
-        fleet.at("a", "SET " + key + " v");
-        fleet.at("b", "SET " + key + " v");
+        fleet.callNode("a", "SET " + key + " v");
+        fleet.callNode("b", "SET " + key + " v");
         Resync resync = new Resync(
                 membership,
                 holder -> clientThatFlushesA(fleet, holder.node().id()),
@@ -53,7 +53,7 @@ class ResyncSourceFlushTest {
                 .thenComposeAsync(started -> started.run(loop, System::nanoTime), loop);
         Throwable failure = catchThrowable(result::join);
 
-        assertThat(fleet.at("c", "EXISTS " + key)).isEqualTo(":0\r\n");
+        assertThat(fleet.callNode("c", "EXISTS " + key)).isEqualTo(":0\r\n");
         assertThat(failure).as("the failure of the incomplete resync").isNotNull();
         assertThat(ReplicationException.of(failure).kind()).isEqualTo(ReplicationException.Kind.DATA_LOST);
     }

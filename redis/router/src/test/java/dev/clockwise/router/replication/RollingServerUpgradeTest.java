@@ -37,11 +37,11 @@ class RollingServerUpgradeTest {
 
     private static void assertCopiesAgree(ReplicatedFleet fleet, String read) throws IOException {
         List<String> holders = fleet.holders(read.split(" ", -1)[1]);
-        assertThat(fleet.at(holders.get(1), read))
+        assertThat(fleet.callNode(holders.get(1), read))
                 .as(read)
                 .doesNotStartWith("*0")
                 .doesNotStartWith("-")
-                .isEqualTo(fleet.at(holders.get(0), read));
+                .isEqualTo(fleet.callNode(holders.get(0), read));
     }
 
     private static void writeAll(TestClient client) throws IOException {
@@ -86,7 +86,7 @@ class RollingServerUpgradeTest {
                         for (List<String> each : TRAFFIC) {
                             assertCopiesAgree(fleet, each.get(1).replace("%", "" + i));
                         }
-                        assertThat(fleet.at(fleet.holders("hash" + i).get(1), "TTL hash" + i))
+                        assertThat(fleet.callNode(fleet.holders("hash" + i).get(1), "TTL hash" + i))
                                 .matches(":[1-9]\\d{3}\r\n");
                     }
                     for (String read : List.of("XPENDING jobs g", "XRANGE jobs - +", "LRANGE long 0 -1")) {
@@ -110,13 +110,13 @@ class RollingServerUpgradeTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
                 TestClient client = fleet.router.openClient()) {
             upgrade(fleet, "a", redis8, client);
-            String key = fleet.keyAt("h", "a", "b");
+            String key = fleet.keyStoredOn("h", "a", "b");
             client.call("HSET " + key + " f old");
 
             assertThat(ask(client, "EVAL", "return redis.call('HEXPIRE', KEYS[1], 100, 'FIELDS', 1, 'f')", "1", key))
                     .startsWith("-OUTCOMEUNKNOWN")
                     .contains("node \"b\"", "cannot store key " + key + ", which needs HPEXPIRE");
-            assertThat(fleet.at("b", "HGET " + key + " f")).isEqualTo(bulk("old"));
+            assertThat(fleet.callNode("b", "HGET " + key + " f")).isEqualTo(bulk("old"));
 
             assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
         }

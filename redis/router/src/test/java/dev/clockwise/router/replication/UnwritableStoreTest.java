@@ -72,7 +72,7 @@ class UnwritableStoreTest {
     }
 
     private static void awaitCauses(Router router, HealthCause... causes) {
-        await().atMost(ReplicatedFleet.PATIENCE)
+        await().atMost(ReplicatedFleet.WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(router.health().problems())
                         .extracting(HealthProblem::cause)
                         .isEqualTo(List.of(causes)));

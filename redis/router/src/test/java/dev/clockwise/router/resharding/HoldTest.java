@@ -128,7 +128,7 @@ class HoldTest extends OnTwoServers {
             old.setFault(NetworkFault.STALLED);
             submit(client, "SET " + stayingKey + " 1", "MSET " + stayingKey + " 2 " + movingKey + " 2");
             fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
-            fleet.awaitDone("a");
+            fleet.awaitRepliesFrom("a");
             assertThat(first.call("GET " + stayingKey))
                     .as("the held command stays behind")
                     .isEqualTo(NULL);

@@ -36,7 +36,7 @@ import org.awaitility.Awaitility;
 /** Real servers, named a, b, c and so on, behind one router that follows a file. */
 public final class ReplicatedFleet implements AutoCloseable {
 
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     public final TestFleet router;
 
@@ -137,7 +137,7 @@ public final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** Sends a command directly to a node's server and returns the reply. */
-    public String at(String id, String line) throws IOException {
+    public String callNode(String id, String line) throws IOException {
         try (TestClient direct = server(id).connect()) {
             return direct.call(line);
         }
@@ -145,8 +145,8 @@ public final class ReplicatedFleet implements AutoCloseable {
 
     /** Saves a server, and copies its snapshot into a folder. */
     public void snapshot(String id, Path into) throws IOException {
-        assertThat(at(id, "SAVE")).isEqualTo("+OK\r\n");
-        Path dataDir = Path.of(at(id, "CONFIG GET dir").lines().toList().get(4));
+        assertThat(callNode(id, "SAVE")).isEqualTo("+OK\r\n");
+        Path dataDir = Path.of(callNode(id, "CONFIG GET dir").lines().toList().get(4));
         Files.copy(dataDir.resolve("dump.rdb"), into.resolve("dump.rdb"));
     }
 
@@ -160,7 +160,7 @@ public final class ReplicatedFleet implements AutoCloseable {
         }
         router.serve(copying.withReplication(
                 Optional.of(Replication.of(before, 1, members).movingTo(members))));
-        router.serve(router.revision().thenHolding(Instant.now().plus(PATIENCE)));
+        router.serve(router.revision().thenHolding(Instant.now().plus(WAIT_TIMEOUT)));
         router.serve(router.revision().thenSwitched());
     }
 
@@ -190,14 +190,14 @@ public final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** Sends a command directly to each running server and asserts that it succeeds. */
-    public void atAll(String line) throws IOException {
+    public void callAllNodes(String line) throws IOException {
         for (String id : servers.keySet()) {
-            assertThat(at(id, line)).doesNotStartWith("-");
+            assertThat(callNode(id, line)).doesNotStartWith("-");
         }
     }
 
     public static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition);
+        Awaitility.await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition);
     }
 
     /** Returns the IDs of the nodes that store the key, starting with its owner. */
@@ -218,7 +218,7 @@ public final class ReplicatedFleet implements AutoCloseable {
     }
 
     /** A key whose preference list begins with these nodes. */
-    public String keyAt(String prefix, String... ids) {
+    public String keyStoredOn(String prefix, String... ids) {
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> prefix + i)
                 .filter(key -> holders(key).subList(0, ids.length).equals(List.of(ids)))

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 public class TestFleet implements AutoCloseable, FleetEvents {
 
     /** The TTL of keys on a fallback node, short enough for tests to wait for their expiry. */
-    public static final Duration STAND_IN_LIFE = Duration.ofSeconds(3);
+    public static final Duration FALLBACK_TTL = Duration.ofSeconds(3);
 
-    protected static final Duration PATIENCE = Duration.ofSeconds(30);
+    protected static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path file;
 
@@ -80,7 +80,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
             throws IOException {
         this(folder, first);
         TestListener listener =
-                new TestListener(openSource(), options.apply(options(replyTimeout)), STAND_IN_LIFE, nearCache);
+                new TestListener(openSource(), options.apply(options(replyTimeout)), FALLBACK_TTL, nearCache);
         closeLater(listener::close);
         attach(listener.router(), listener.port());
     }
@@ -88,7 +88,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     private TestFleet(Path folder, ClusterSource cluster, @Nullable NearCacheOptions nearCache) throws IOException {
         this(folder, cluster.current().topology());
         closeLater(cluster::close);
-        TestListener listener = new TestListener(cluster, options(Duration.ofSeconds(20)), STAND_IN_LIFE, nearCache);
+        TestListener listener = new TestListener(cluster, options(Duration.ofSeconds(20)), FALLBACK_TTL, nearCache);
         closeLater(listener::close);
         attach(listener.router(), listener.port());
     }
@@ -164,18 +164,18 @@ public class TestFleet implements AutoCloseable, FleetEvents {
         return onNewServers(count, ports -> of(folder, ports));
     }
 
-    protected interface Start<T extends TestFleet> {
-        T at(List<Integer> ports) throws IOException;
+    protected interface Factory<T extends TestFleet> {
+        T start(List<Integer> ports) throws IOException;
     }
 
-    protected static <T extends TestFleet> T onNewServers(int count, Start<T> start)
+    protected static <T extends TestFleet> T onNewServers(int count, Factory<T> factory)
             throws IOException, InterruptedException {
         List<RedisServer> servers = new ArrayList<>();
         try {
             while (servers.size() < count) {
                 servers.add(RedisServer.start());
             }
-            T fleet = start.at(servers.stream().map(RedisServer::port).toList());
+            T fleet = factory.start(servers.stream().map(RedisServer::port).toList());
             servers.forEach(each -> ((TestFleet) fleet).cleanups.addLast(each::close));
             return fleet;
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -206,12 +206,12 @@ public class TestFleet implements AutoCloseable, FleetEvents {
 
     /** Replaces the topology file and waits until the router has adopted it. */
     public void change(Topology next) throws IOException, InterruptedException {
-        begin(next);
+        startChange(next);
         await(() -> epoch >= next.epoch(), "epoch " + next.epoch());
     }
 
     /** Replaces the topology file and triggers a reload, without waiting for the router. */
-    public void begin(Topology next) throws IOException {
+    public void startChange(Topology next) throws IOException {
         Path fresh = write(file.resolveSibling("next.yaml"), next);
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         requireNonNull(source, "only a fleet that started from options tells of changes")
@@ -243,7 +243,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     }
 
     /** Waits until a node has answered all commands sent to its current address. */
-    public void awaitDone(String id) {
+    public void awaitRepliesFrom(String id) {
         Node node = topology.node(id).orElseThrow();
         router().fleet()
                 .inEachLoop(loop -> {
@@ -269,7 +269,7 @@ public class TestFleet implements AutoCloseable, FleetEvents {
     }
 
     private synchronized void await(BooleanSupplier condition, String what) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + WAIT_TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             long left = (deadline - System.nanoTime()) / 1_000_000;
             if (left <= 0) {
