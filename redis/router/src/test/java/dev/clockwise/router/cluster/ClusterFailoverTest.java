@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -124,6 +125,10 @@ class ClusterFailoverTest {
             awaitReplica();
             primary.close();
             until(() -> failFastClient.call("GET b").startsWith("-NODEDOWN"));
+            // A write has an unknown outcome if its event loop has not yet seen the primary's connection close.
+            for (TestClient client : List.of(waitingClient, transaction, blocked)) {
+                assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
+            }
 
             waitingClient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
             until(() -> waiting.router().fleet().statuses().stream()
