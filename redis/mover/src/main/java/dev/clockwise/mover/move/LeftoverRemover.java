@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 
@@ -44,7 +45,7 @@ final class LeftoverRemover {
      * The servers on which the operator allows deletes.
      *
      * @param knownTopologies topologies whose servers are known to belong to the fleet
-     * @param forced whether to delete on any server, and without checking that the new owners still have the keys
+     * @param forced whether to delete on any server, and even if a new owner lost its keys before the cleanup began
      */
     record DeletionScope(List<Topology> knownTopologies, boolean forced) {
         static DeletionScope of(Topology... knownTopologies) {
@@ -194,6 +195,10 @@ final class LeftoverRemover {
                     .filter(client -> isReachable(client) && needsCleanup(client, fenceNeedsCleanup))
                     .toList();
             boolean ownersHoldSoleCopy = afterCutover && leaving.copiesAfter() == 1;
+            FlushDetector flushDetector = new FlushDetector(
+                    waiter,
+                    ownersHoldSoleCopy && !sources.isEmpty() ? reachableOwners() : List.of(),
+                    lastMoveRevision.version());
             // Check for data loss first, so that an operator sees it before using --force for another reason.
             if (ownersHoldSoleCopy && !(sources.isEmpty() && skipReasons.isEmpty())) {
                 requireOwnersIntact();
@@ -207,14 +212,9 @@ final class LeftoverRemover {
                 }
                 if (afterCutover) {
                     waiter.setPeriodicTask(servers::keepAlive);
-                    new TargetReplicas(
-                                    job,
-                                    servers.targets().stream()
-                                            .filter(client -> !unreachable.containsKey(client))
-                                            .toList())
-                            .await();
+                    new TargetReplicas(job, reachableOwners()).await();
                 }
-                deleteLeftovers(sources, known);
+                deleteLeftovers(sources, known, flushDetector);
             }
             if (!skipReasons.isEmpty()) {
                 throw new MoveException(skipReasons.get(0));
@@ -274,6 +274,12 @@ final class LeftoverRemover {
             return failure.isEmpty();
         }
 
+        private List<AsyncNodeClient> reachableOwners() {
+            return servers.targets().stream()
+                    .filter(client -> !unreachable.containsKey(client))
+                    .toList();
+        }
+
         private Optional<MoveException> firstUnreachableOwner() {
             return servers.targets().stream()
                     .filter(unreachable::containsKey)
@@ -306,7 +312,7 @@ final class LeftoverRemover {
             }
         }
 
-        private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known) {
+        private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known, FlushDetector flushDetector) {
             job.stats().beginStep(Step.REMOVE);
             List<AsyncNodeClient> owners = afterCutover ? servers.targets() : List.of();
             waiter.awaitAll(owners, client -> client.execute("PING"));
@@ -317,14 +323,21 @@ final class LeftoverRemover {
                 job.stats().addRemoved(deleted.getAndSet(0));
                 publisher.requireCurrent(stable);
                 servers.keepAlive();
+                CompletableFuture<?> unused = flushDetector.poll(); // the next batch checks the result
             });
             try {
+                waiter.await(flushDetector.poll());
                 servers.deleteLeavingKeys(sources, leaving, known, stable, batch -> {
                     deleted.addAndGet(batch);
                     owners.forEach(LeftoverRemover::requireConnected);
+                    flushDetector.failIfDetected();
                 });
+                waiter.await(flushDetector.poll());
             } finally {
                 job.stats().addRemoved(deleted.getAndSet(0));
+                if (flushDetector.hasDetectedFlush()) {
+                    job.stats().keepOriginals();
+                }
             }
             if (!afterCutover) {
                 CopyClaim claim = CopyClaim.of(lastMoveRevision.topology(), lastMoveRevision.version());

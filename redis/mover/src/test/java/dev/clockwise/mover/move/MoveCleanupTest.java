@@ -20,6 +20,7 @@ import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,25 +182,62 @@ class MoveCleanupTest extends MoveFixture {
 
     @Test
     void targetCrashStopsTheDeletionOfOriginals() throws Exception {
-        RedisServer target = RedisServer.start();
-        MoveListener killing = new MoveListener() {
-            @Override
-            public void onRemoved(long keys) {
-                target.close();
-            }
-        };
-        Topology after = twoNodes.plus(c.withAddress("127.0.0.1:" + target.port()));
-        MoveOptions slow = MoveOptions.of("move")
-                .withThrottle(new Throttle(Throttle.DEFAULT.delay(), 2, 0))
-                .withListener(killing)
-                .withNodeOptions(MoveFixture::withLongTimeouts);
-        try (target;
-                Mover mover = Mover.open(source, slow)) {
-            crashMoveAt(Step.REMOVE, after);
-            MoveOutcome outcome = mover.cancel();
+        try (RedisServer target = RedisServer.start()) {
+            crashMoveAt(Step.REMOVE, twoNodes.plus(c.withAddress("127.0.0.1:" + target.port())));
+            MoveOutcome outcome = cleanUpSlowly(target::close);
             assertThat(outcome.problem()).contains("node \"c\"");
             assertThat(outcome.removed()).isLessThan(keysOf(threeNodes, c).size());
         }
+    }
+
+    @Test
+    void targetFlushStopsTheDeletionOfOriginals() {
+        crashMoveAt(Step.REMOVE, threeNodes);
+        MoveOutcome outcome = cleanUpSlowly(() -> call(c, "FLUSHALL"));
+        assertThat(outcome.problem()).contains("node \"c\"", "flushed");
+        assertThat(outcome.originalsKept()).isTrue();
+        assertThat(outcome.removed()).isLessThan(keysOf(threeNodes, c).size());
+    }
+
+    /** Finishes the last move's cleanup at two keys per second, and injects the fault at each progress report. */
+    private MoveOutcome cleanUpSlowly(Runnable fault) {
+        MoveListener faultInjector = new MoveListener() {
+            @Override
+            public void onRemoved(long keys) {
+                fault.run();
+            }
+        };
+        MoveOptions slow = MoveOptions.of("move")
+                .withThrottle(new Throttle(Throttle.DEFAULT.delay(), 2, 0))
+                .withListener(faultInjector)
+                .withNodeOptions(MoveFixture::withLongTimeouts);
+        try (Mover mover = Mover.open(source, slow)) {
+            return mover.cancel();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FLUSHALL", "FLUSHDB", "SWAPDB 0 1"})
+    void targetFlushJustBeforeTheDeletionKeepsAllOriginals(String flush) {
+        faults.put(Step.REMOVE, mover -> call(c, flush));
+        MoveOutcome outcome = move(threeNodes);
+        assertThat(outcome.removed()).isZero();
+        assertThat(outcome.originalsKept()).isTrue();
+    }
+
+    @Test
+    void flushOfAnotherDatabaseDoesNotStopTheDeletion() {
+        faults.put(
+                Step.REMOVE, mover -> List.of("SELECT 1", "FLUSHDB", "SELECT 0").forEach(line -> call(c, line)));
+        assertOutcome(Status.MOVED, move(threeNodes));
+        assertServes(threeNodes);
+    }
+
+    @Test
+    void evictedFenceDoesNotStopTheDeletion() {
+        faults.put(Step.REMOVE, mover -> evictAllKeysOfTheTarget());
+        assertThat(assertOutcome(Status.MOVED, move(threeNodes)).removed())
+                .isEqualTo(keysOf(threeNodes, c).size());
     }
 
     @Test

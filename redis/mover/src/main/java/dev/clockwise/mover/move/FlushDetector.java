@@ -1,0 +1,71 @@
+package dev.clockwise.mover.move;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that a new owner is flushed after a cutover. Unlike a restart, a flush leaves the mover's connection open.
+ * Thread-safe.
+ *
+ * <p>A server counts as flushed if it has run a command that can discard its keys, and has lost the cutover's fence.
+ * Neither is enough alone: the command may apply to another database, and a cache may evict its fence.
+ */
+final class FlushDetector {
+
+    private static final List<String> FLUSH_COMMANDS = List.of("flushall", "flushdb", "swapdb", "replicaof", "slaveof");
+
+    private final List<AsyncNodeClient> owners;
+    private final long fenceVersion;
+    private final List<Long> initialCounts;
+    private volatile @Nullable AsyncNodeClient flushedOwner;
+
+    /** Records how often each owner has run such commands. Earlier flushes are not detected. */
+    FlushDetector(MoveWaiter waiter, List<AsyncNodeClient> owners, long fenceVersion) {
+        this.owners = owners;
+        this.fenceVersion = fenceVersion;
+        this.initialCounts = waiter.awaitAll(owners, FlushDetector::readFlushCount);
+    }
+
+    /** Checks each owner once. The future fails if an owner has been flushed or cannot be read. */
+    CompletableFuture<Void> poll() {
+        return CompletableFuture.allOf(IntStream.range(0, owners.size())
+                        .mapToObj(i -> poll(owners.get(i), initialCounts.get(i)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenRun(this::failIfDetected);
+    }
+
+    private CompletableFuture<Void> poll(AsyncNodeClient owner, long initialCount) {
+        return readFlushCount(owner)
+                .thenCompose(count -> count == initialCount
+                        ? CompletableFuture.completedFuture(true)
+                        : owner.hasFenceSinceRestart(fenceVersion))
+                .thenAccept(intact -> {
+                    if (!intact) {
+                        flushedOwner = owner;
+                    }
+                });
+    }
+
+    boolean hasDetectedFlush() {
+        return flushedOwner != null;
+    }
+
+    /** Throws if an earlier poll has detected a flush. */
+    void failIfDetected() {
+        AsyncNodeClient owner = flushedOwner;
+        if (owner != null) {
+            throw new MoveException("node " + owner.node().quotedId() + " was flushed after the cutover");
+        }
+    }
+
+    private static CompletableFuture<Long> readFlushCount(AsyncNodeClient owner) {
+        return owner.info("commandstats")
+                .thenApply(info -> FLUSH_COMMANDS.stream()
+                        .mapToLong(command -> info.number("cmdstat_" + command))
+                        .sum());
+    }
+}
