@@ -128,8 +128,7 @@ final class CopySource {
                 .thenCompose(unused -> server.execute("DBSIZE")
                         .thenAcceptBoth(server.info("memory"), (keys, memory) -> {
                             totalKeys = numberOf(keys);
-                            cache = memory.number("maxmemory") != 0
-                                    && memory.text("maxmemory_policy").startsWith("allkeys-");
+                            cache = EvictionScope.of(memory) == EvictionScope.ALL_KEYS;
                         }))
                 .thenCompose(known -> concurrently(
                         shared.targets().values(),

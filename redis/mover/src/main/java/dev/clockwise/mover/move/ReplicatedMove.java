@@ -46,6 +46,7 @@ final class ReplicatedMove implements Cutover.Copy {
     private final MoveConnections servers;
     private final ReplicationSteps replicationSteps;
     private final FenceBarrier barrier;
+    private final EvictionDetector evictionDetector;
 
     /**
      * Whether this move turns replication on. If so, routers that are still on the previous version do not replicate at
@@ -64,6 +65,7 @@ final class ReplicatedMove implements Cutover.Copy {
         // Ignore --force when enabling replication: a lagging router may be too old to parse the document, and could
         // then use a server that has lost its fence (its minimum topology version).
         this.barrier = new FenceBarrier(enablesReplication ? job.withoutForce() : job, servers);
+        this.evictionDetector = new EvictionDetector(job, servers);
     }
 
     /** Runs the attempt, and returns after the cutover. */
@@ -176,6 +178,7 @@ final class ReplicatedMove implements Cutover.Copy {
 
     @Override
     public Duration catchUp() {
+        evictionDetector.check();
         return DRAIN_TIME;
     }
 

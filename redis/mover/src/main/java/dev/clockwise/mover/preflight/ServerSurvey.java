@@ -6,6 +6,7 @@ import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.EvictionScope;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
@@ -150,12 +151,12 @@ record ServerSurvey(
     }
 
     boolean hasEvictionPolicy() {
-        return number("maxmemory") > 0 && !text("maxmemory_policy").equals("noeviction");
+        return EvictionScope.of(info) != EvictionScope.NONE;
     }
 
     /** Returns whether the server may evict keys that have no expiry. */
     boolean isCache() {
-        return hasEvictionPolicy() && text("maxmemory_policy").startsWith("allkeys-");
+        return EvictionScope.of(info) == EvictionScope.ALL_KEYS;
     }
 
     String productAndVersion() {
