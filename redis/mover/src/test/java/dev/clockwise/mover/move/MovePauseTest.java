@@ -129,8 +129,7 @@ class MovePauseTest extends MoveFixture {
         call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
         Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
-        assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes())
-                .noneMatch(note -> note.contains("will wait"));
+        assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes()).noneMatch(note -> note.contains("will wait"));
         assertThat(call(c, "HGET " + big + " late")).isEqualTo("$1\r\n2\r\n");
 
         underWrites(

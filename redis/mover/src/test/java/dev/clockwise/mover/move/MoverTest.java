@@ -40,8 +40,7 @@ class MoverTest extends MoveFixture {
             MoveOutcome joined = assertOutcome(Status.MOVED, move(threeNodes));
             assertThat(joined.removed()).isEqualTo(joined.keys()).isPositive();
             assertThat(joined.hold()).isPositive();
-            assertOutcome(
-                    Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
+            assertOutcome(Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
         });
         twoNodes.nodes().forEach(node -> call(node, "DEL " + String.join(" ", counters)));
         assertServes(twoNodes);

@@ -218,8 +218,8 @@ class ReplicatedMoveTest {
 
             move(fleet, topology -> topology.withReplicas(3));
             assertThat(lists)
-                    .allSatisfy(
-                            list -> assertThat(fleet.callNode("c", "LLEN " + list)).isEqualTo(client.call("LLEN " + list)));
+                    .allSatisfy(list ->
+                            assertThat(fleet.callNode("c", "LLEN " + list)).isEqualTo(client.call("LLEN " + list)));
         }
     }
 }

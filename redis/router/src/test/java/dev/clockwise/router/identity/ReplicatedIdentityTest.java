@@ -129,7 +129,8 @@ class ReplicatedIdentityTest {
 
             fleet.awaitAllInSync();
             try (TestClient client = former.connect()) {
-                assertThat(client.call("GET " + fleet.keyStoredOn("k", "b", "a"))).contains("new");
+                assertThat(client.call("GET " + fleet.keyStoredOn("k", "b", "a")))
+                        .contains("new");
             }
         }
     }

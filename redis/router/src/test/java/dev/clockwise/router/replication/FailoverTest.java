@@ -128,7 +128,8 @@ class FailoverTest {
             try {
                 fleet.awaitState("b", Member.State.OUT_OF_SYNC);
                 fleet.fill(KEYS, "new");
-                assertThat(fleet.callNode("a", "DEL clockwise:replication:hints")).isEqualTo(":1\r\n");
+                assertThat(fleet.callNode("a", "DEL clockwise:replication:hints"))
+                        .isEqualTo(":1\r\n");
             } finally {
                 fleet.server("b").signal("CONT");
             }

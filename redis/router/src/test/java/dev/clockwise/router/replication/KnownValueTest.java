@@ -73,7 +73,8 @@ class KnownValueTest {
             ReadProbe.pipeline(client, "SET k older", "FCALL overtake 1 {k}other");
             client.read();
             client.read();
-            assertThat(List.of(fleet.callNode("a", "GET k"), fleet.callNode("b", "GET k"))).containsOnly(bulk("newer"));
+            assertThat(List.of(fleet.callNode("a", "GET k"), fleet.callNode("b", "GET k")))
+                    .containsOnly(bulk("newer"));
         }
     }
 }

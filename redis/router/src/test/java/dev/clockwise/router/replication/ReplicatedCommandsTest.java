@@ -119,8 +119,8 @@ class ReplicatedCommandsTest {
         try (TestClient client = fleet.router.openClient();
                 TestClient worker = fleet.router.openClient()) {
             worker.send("BLMOVE", "{q}jobs", "{q}taken", "LEFT", "RIGHT", "0");
-            await(() ->
-                    fleet.callNode(fleet.holders("{q}jobs").get(0), "INFO clients").contains("blocked_clients:1"));
+            await(() -> fleet.callNode(fleet.holders("{q}jobs").get(0), "INFO clients")
+                    .contains("blocked_clients:1"));
             for (String line : List.of("WATCH {q}count", "MULTI", "INCR {q}count", "RPUSH {q}jobs one two")) {
                 assertThat(client.call(line)).startsWith("+");
             }

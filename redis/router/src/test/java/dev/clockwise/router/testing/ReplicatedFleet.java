@@ -197,7 +197,10 @@ public final class ReplicatedFleet implements AutoCloseable {
     }
 
     public static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition);
+        Awaitility.await()
+                .atMost(WAIT_TIMEOUT)
+                .pollInterval(Duration.ofMillis(10))
+                .until(condition);
     }
 
     /** Returns the IDs of the nodes that store the key, starting with its owner. */
