@@ -69,7 +69,7 @@ final class RendezvousFlows {
 
     /** Returns the flows between different nodes. */
     List<Flow> flows() {
-        // A removed node has an infinite ratio, represented by null.
+        // A ratio is a node's weight before, divided by its weight after. For a removed node it is infinite: null.
         List<@Nullable Share> ratioOf = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
             ratioOf.add(weightsAfter.get(i).signum() == 0 ? null : Share.of(weightsBefore.get(i), weightsAfter.get(i)));
