@@ -44,7 +44,9 @@ final class EvictionDetector {
         }
         previousInfo = currentInfo;
         if (total > 0) {
-            job.stats().reportNotice("the servers evicted " + Formatting.plural(total, "key") + " during the copy");
+            job.stats()
+                    .reportNotice("the servers evicted " + Formatting.plural(total, "key")
+                            + " during the copy: give them more memory");
         }
     }
 

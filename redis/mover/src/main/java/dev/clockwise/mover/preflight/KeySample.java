@@ -54,6 +54,11 @@ final class KeySample {
         this.total = total;
     }
 
+    /** Returns whether the server may have more keys than the default sample covers. */
+    boolean mayBePartial() {
+        return total >= DEFAULT_SAMPLE_KEYS;
+    }
+
     /** Takes the sample. {@code bytes} is the server's dataset size. */
     void scan(long bytes, boolean allKeys) {
         List<byte[]> first = client.nextKeys();

@@ -7,7 +7,6 @@ import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.TargetCluster;
@@ -34,8 +33,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +122,7 @@ public record Preflight(
         Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
         Set<String> unknownServers = new HashSet<>();
+        OnlyCopyCheck onlyCopies = new OnlyCopyCheck(source, current, participants.targets(), options);
         boolean claimed = false;
         try (NodeClientFactory clientFactory = NodeClientFactory.open(
                 participants.all(),
@@ -134,7 +132,7 @@ public record Preflight(
             BlockingNodeClient.forEachConcurrently(participants.all(), node -> {
                 String server = MovingKeys.server(node);
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
-                    surveys.put(server, ServerSurvey.of(client, current, moving, participants, allKeys));
+                    surveys.put(server, ServerSurvey.of(client, current, moving, participants, allKeys, onlyCopies));
                 } catch (MoveException e) {
                     boolean standalone =
                             cluster == null || participants.sources().contains(node);
@@ -175,7 +173,7 @@ public record Preflight(
                         sources,
                         targets,
                         node -> !unknownServers.contains(MovingKeys.server(node)) && wasInFleet(node, source, current),
-                        () -> dataLossRisk(source, current, participants.targets(), options))
+                        onlyCopies::risk)
                 .run());
         if (cluster != null) {
             findings.addAll(ClusterChecks.check(cluster, claimed, moving.before(), sources, targets));
@@ -253,108 +251,6 @@ public record Preflight(
                 .filter(revision -> revision.version()
                         >= (current.replication().isPresent() ? lastChange + 1 : current.version()) - RECENT_VERSIONS)
                 .anyMatch(includesServer);
-    }
-
-    /**
-     * Returns the reason, if any, why moving keys that already exist on the targets might be the only copies. Such keys
-     * are safe to delete only if a move left them behind and their owners have lost no data since.
-     */
-    private static Optional<String> dataLossRisk(
-            TopologySource source, Revision current, List<Node> targets, UnaryOperator<NodeOptions> options) {
-        String rollback = ": to serve them again, use topology rollback";
-        if (changedWithoutMove(source)) {
-            return Optional.of("the last topology change did not move any data" + rollback);
-        }
-        Optional<Revision> hold = lastHold(source);
-        if (hold.isEmpty() && !wasCopiedTo(targets, source, current, options)) {
-            return Optional.of("no earlier move is known to have left them there: check that the routers follow "
-                    + source.name() + ", and the order of BEFORE and AFTER");
-        }
-        Set<String> targetServers = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
-        return hold.filter(last -> last.nextStoredReplicas() == 1
-                        && !ClusterReference.isCluster(last.next().orElseThrow()))
-                .flatMap(last -> lossSince(last, current, targetServers, options))
-                .map(loss -> loss + rollback);
-    }
-
-    /**
-     * Returns whether a move has set the fence (minimum topology version) of any target, as a mover does before it
-     * copies keys.
-     */
-    private static boolean wasCopiedTo(
-            List<Node> targets, TopologySource source, Revision current, UnaryOperator<NodeOptions> options) {
-        try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, current.version(), options)) {
-            return targets.stream()
-                    .map(clientFactory::newClient)
-                    .anyMatch(target -> NodeClientFactory.wasFencedByMove(
-                                    source,
-                                    target.readFence()
-                                            .exceptionally(unreachable -> -1L)
-                                            .join())
-                            || CopyClaim.read(target, source, current.version())
-                                    .exceptionally(unreachable -> Optional.empty())
-                                    .join()
-                                    .isPresent());
-        }
-    }
-
-    /**
-     * Returns the last completed move's hold revision, which paused commands for its cutover. Later canceled moves are
-     * ignored.
-     */
-    private static Optional<Revision> lastHold(TopologySource source) {
-        List<Revision> all =
-                source.history().stream().map(HistoryEntry::revision).toList();
-        return IntStream.range(1, all.size())
-                .filter(i -> all.get(i).completes(all.get(i - 1)))
-                .mapToObj(i -> all.get(i - 1))
-                .reduce((earlier, later) -> later);
-    }
-
-    /**
-     * Describes a target of the last move that may have lost data, because it no longer has the fence set at that
-     * move's cutover. Returns empty unless one of {@code targetServers} may still have that move's original keys.
-     */
-    private static Optional<String> lossSince(
-            Revision last, Revision current, Set<String> targetServers, UnaryOperator<NodeOptions> options) {
-        long holdVersion = last.version();
-        Participants participants = Participants.of(
-                        MovingKeys.of(last.topology(), last.next().orElseThrow())
-                                .withCopies(last.storedReplicas(), 1))
-                .excludingOutOfSync(last);
-        try (NodeClientFactory clientFactory = NodeClientFactory.open(participants.all(), current.version(), options)) {
-            boolean originalsLeft = current.version() == holdVersion + 1
-                    || participants.sources().stream()
-                            .filter(node -> targetServers.contains(MovingKeys.server(node)))
-                            .anyMatch(node -> clientFactory
-                                            .newClient(node)
-                                            .readFence()
-                                            .exceptionally(unreachable -> holdVersion)
-                                            .join()
-                                    <= holdVersion);
-            if (!originalsLeft) {
-                return Optional.empty();
-            }
-            return participants.targets().stream()
-                    .filter(node -> !clientFactory
-                            .newClient(node)
-                            .hasFenceSinceRestart(holdVersion)
-                            .exceptionally(unreachable -> false)
-                            .join())
-                    .findFirst()
-                    .map(node -> "node " + node.quotedId() + " may have been restarted or flushed since the last move");
-        }
-    }
-
-    /** Returns whether the topology has changed since the last move, or since the start of the history. */
-    private static boolean changedWithoutMove(TopologySource source) {
-        List<HistoryEntry> history = new ArrayList<>(source.history());
-        Collections.reverse(history);
-        return history.stream()
-                .map(HistoryEntry::revision)
-                .takeWhile(revision -> revision.state() == Revision.State.PLAIN)
-                .anyMatch(
-                        revision -> !revision.topology().equals(source.current().topology()));
     }
 
     /** Returns a copy with additional findings. */

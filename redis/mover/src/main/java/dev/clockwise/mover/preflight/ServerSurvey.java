@@ -56,7 +56,8 @@ record ServerSurvey(
             Revision current,
             MovingKeys moving,
             Participants participants,
-            boolean allKeys) {
+            boolean allKeys,
+            OnlyCopyCheck onlyCopies) {
         boolean isTarget = participants.targets().stream()
                 .map(MovingKeys::server)
                 .anyMatch(MovingKeys.server(connection.node())::equals);
@@ -72,7 +73,9 @@ record ServerSurvey(
         if (permissions.forbidden().isEmpty()
                 && (info.number("cluster_enabled") == 0 || connection.async().isClusterMember())) {
             clients = connection.await("CLIENT", clientList);
-            keys.scan(info.number("used_memory_dataset"), allKeys);
+            keys.scan(
+                    info.number("used_memory_dataset"),
+                    allKeys || (isTarget && keys.mayBePartial() && onlyCopies.needsFullScan()));
         }
         return new ServerSurvey(
                 connection.node(),

@@ -10,6 +10,7 @@ import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +119,32 @@ class MoveCleanupTest extends MoveFixture {
         crashMoveAt(Step.CLEAN, threeNodes.minus("b"));
         publish(threeNodes, "cancel");
         assertThat(findingsOfMoveTo(twoNodes)).contains("only copies");
+    }
+
+    /** An interrupted deletion leaves only the keys at the end of the SCAN order, which a sample does not reach. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void preflightFindsAnOnlyCopyOutsideItsSample(boolean afterMove) {
+        if (afterMove) {
+            crashMoveAt(Step.REMOVE, threeNodes);
+            call(c, "FLUSHALL");
+        } else {
+            publish(threeNodes, "apply");
+        }
+        twoNodes.nodes().forEach(node -> call(node, "DEL " + String.join(" ", KEYS)));
+        MovingKeys moving = MovingKeys.of(twoNodes, threeNodes);
+        IntStream.range(0, 20_000)
+                .mapToObj(i -> "extra" + i)
+                .filter(key -> moving.before().owner(key).equals(a))
+                .forEach(key -> call(a, "SET " + key + " value"));
+        List<String> originalsInScanOrder = call(a, "SCAN 0 COUNT 100000")
+                .lines()
+                .filter(key ->
+                        key.startsWith("extra") && moving.after().owner(key).equals(c))
+                .toList();
+        originalsInScanOrder.subList(0, originalsInScanOrder.size() - 1).forEach(key -> call(a, "DEL " + key));
+
+        assertThat(findingsOfMoveTo(twoNodes)).contains("the move deletes 1 key", "only copies");
     }
 
     @Test
