@@ -136,6 +136,13 @@ class AuditCommandTest {
     }
 
     @Test
+    void suggestionToRemoveWarnsAboutOnlyCopies() {
+        CommandRun found = run("audit", "");
+        assertThat(found.text()).contains("Add --remove");
+        assertThat(found.err()).contains("3,200 stray keys are missing from the owning node");
+    }
+
+    @Test
     void removePromptsAndDetectsConcurrentTopologyChange() throws IOException {
         assertThat(run("audit", "--remove").err()).contains("add --yes; nothing was removed");
         CommandRun no = removeWithAnswer("no", () -> {});

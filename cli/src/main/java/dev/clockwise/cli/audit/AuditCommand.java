@@ -195,10 +195,14 @@ public final class AuditCommand extends ReportCommand {
         }
     }
 
-    private boolean confirmRemoval(AuditReport report) {
+    private void warnAboutOnlyCopies(AuditReport report) {
         if (report.strayKeysMissingOnOwner() > 0) {
             terminal.warn(AuditText.onlyCopyWarning(report));
         }
+    }
+
+    private boolean confirmRemoval(AuditReport report) {
+        warnAboutOnlyCopies(report);
         return yes || terminal.confirm("Delete " + Formatting.plural(report.strayKeys(), "stray key") + "?");
     }
 
@@ -213,6 +217,7 @@ public final class AuditCommand extends ReportCommand {
             terminal.printIgnoringBrokenPipe(
                     () -> Json.write(terminal.out(), out -> AuditJson.write(report, removal, repaired, out)));
         } else if (report.strayKeys() > 0 && !remove) {
+            warnAboutOnlyCopies(report);
             terminal.printIgnoringBrokenPipe(() -> terminal.println(
                     report.isReplicated() ? "Add --remove to delete the stray keys." : "Add --remove to delete them."));
         } else if (report.strayKeys() > 0 && removal.stopReason() == null && repaired.stopReason() == null) {
