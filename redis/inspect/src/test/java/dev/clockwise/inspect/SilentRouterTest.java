@@ -23,7 +23,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the reported state of a router whose connections are open but idle, for example after its host has died. */
+/**
+ * Tests the reported state of a router whose connections are open but idle, for example after its host has died. The
+ * current topology version is 5, and a connection counts as idle after 15 seconds.
+ */
 class SilentRouterTest {
     private static final String ROUTER = "router/0123abcd";
     private static final Node NODE = Node.of("a").withAddress("127.0.0.1:1");
@@ -77,6 +80,7 @@ class SilentRouterTest {
     @Test
     void routerWithoutHealthChecksSendsHeartbeats() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "subcommands are counted separately since Redis 7.0");
+        // A null period disables health checks.
         try (RedisServer server = RedisServer.start();
                 TestClient direct = server.connect();
                 Router router = Router.connect(
@@ -85,6 +89,7 @@ class SilentRouterTest {
                 PresenceAnnouncer announcer = new PresenceAnnouncer(router.fleet(), Duration.ZERO)) {
             announcer.start(Duration.ofMillis(10));
 
+            // Count the CLIENT SETNAME calls, which serve as heartbeats.
             await().until(() ->
                     InfoReply.parse(direct.call("INFO commandstats")).number("cmdstat_client|setname") > 20);
             assertThat(direct.call("INFO commandstats")).doesNotContain("cmdstat_ping");

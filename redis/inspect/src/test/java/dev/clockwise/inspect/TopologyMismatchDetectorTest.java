@@ -30,21 +30,21 @@ class TopologyMismatchDetectorTest {
         try (RedisServer server = RedisServer.start();
                 TestClient direct = server.connect()) {
             String address = "127.0.0.1:" + server.port();
-            try (Router one = Router.connect(new FixedTopologySource(Topology.of(
+            try (Router firstRouter = Router.connect(new FixedTopologySource(Topology.of(
                             Node.of("a").withAddress(address), Node.of("z").withAddress("127.0.0.1:1"))));
-                    Router two = Router.connect(
+                    Router secondRouter = Router.connect(
                             new FixedTopologySource(Topology.of(
                                     Node.of(id).withAddress(address),
                                     Node.of("z").withAddress(addressOfZ))),
                             FleetOptions.of(NodeOptions.of("two")));
-                    PresenceAnnouncer first = new PresenceAnnouncer(one.fleet(), Duration.ZERO);
-                    PresenceAnnouncer second = new PresenceAnnouncer(two.fleet(), Duration.ZERO, log::add)) {
-                first.start();
+                    PresenceAnnouncer firstAnnouncer = new PresenceAnnouncer(firstRouter.fleet(), Duration.ZERO);
+                    PresenceAnnouncer secondAnnouncer = new PresenceAnnouncer(secondRouter.fleet(), Duration.ZERO, log::add)) {
+                firstAnnouncer.start();
                 await().until(() -> direct.call("CLIENT LIST").contains(",serves:"));
-                second.start(Duration.ofMillis(10));
+                secondAnnouncer.start(Duration.ofMillis(10));
                 await().atMost(Duration.ofSeconds(30)).until(() -> !log.isEmpty());
                 assertThat(log.get(0))
-                        .contains(one.fleet().options().nodes().name(), "a different topology with the same version 1");
+                        .contains(firstRouter.fleet().options().nodes().name(), "a different topology with the same version 1");
             }
         }
     }
@@ -54,14 +54,14 @@ class TopologyMismatchDetectorTest {
     void lastingVersionMismatchIsLoggedByBothRouters() throws Exception {
         try (RedisServer server = RedisServer.start()) {
             Topology topology = Topology.of(Node.of("a").withAddress("127.0.0.1:" + server.port()));
-            try (Router late = Router.connect(
+            try (Router lateRouter = Router.connect(
                             new FixedTopologySource(topology.withEpoch(4)), FleetOptions.of(NodeOptions.of("late")));
-                    Router ahead = Router.connect(
+                    Router aheadRouter = Router.connect(
                             new FixedTopologySource(topology.withEpoch(5)), FleetOptions.of(NodeOptions.of("ahead")));
-                    PresenceAnnouncer first = new PresenceAnnouncer(late.fleet(), Duration.ZERO, log::add);
-                    PresenceAnnouncer second = new PresenceAnnouncer(ahead.fleet(), Duration.ZERO, log::add)) {
-                first.start(Duration.ofMillis(10));
-                second.start(Duration.ofMillis(10));
+                    PresenceAnnouncer lateAnnouncer = new PresenceAnnouncer(lateRouter.fleet(), Duration.ZERO, log::add);
+                    PresenceAnnouncer aheadAnnouncer = new PresenceAnnouncer(aheadRouter.fleet(), Duration.ZERO, log::add)) {
+                lateAnnouncer.start(Duration.ofMillis(10));
+                aheadAnnouncer.start(Duration.ofMillis(10));
                 await().atMost(Duration.ofSeconds(60)).until(() -> log.size() >= 2);
                 assertThat(log)
                         .satisfiesExactlyInAnyOrder(
@@ -76,14 +76,15 @@ class TopologyMismatchDetectorTest {
     @Test
     void versionMismatchIsLoggedOnceAfterGracePeriod() {
         TopologyMismatchDetector detector = new TopologyMismatchDetector("self", log::add);
+        // The first three arguments are the router's name, the node's role and the topology version.
         List<Presence> presences = List.of(
                 new Presence("self", "x", 5, 0, "", null, true),
                 new Presence("same", "x", 5, 0, "", null, true),
                 new Presence("changes", Presence.CHANGING, 5, 0, "", null, true),
                 new Presence("late", "y", 4, 0, "", null, true));
-        for (int second = 0; second < 60; second += 10) {
-            detector.check(Node.of("a"), presences, second);
-            assertThat(log).hasSize(second < TopologyMismatchDetector.GRACE_PERIOD_SECONDS ? 0 : 1);
+        for (int nowSeconds = 0; nowSeconds < 60; nowSeconds += 10) {
+            detector.check(Node.of("a"), presences, nowSeconds);
+            assertThat(log).hasSize(nowSeconds < TopologyMismatchDetector.GRACE_PERIOD_SECONDS ? 0 : 1);
         }
         assertThat(log.get(0)).contains("router late", "version 4 for 30 s", "version 5");
     }

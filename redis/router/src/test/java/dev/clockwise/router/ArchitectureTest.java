@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** The rules of construction of the router. */
+/** Enforces the dependency rules of the router module. */
 class ArchitectureTest extends ModuleArchitecture {
 
     ArchitectureTest() {

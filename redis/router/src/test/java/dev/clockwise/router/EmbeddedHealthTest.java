@@ -83,14 +83,15 @@ class EmbeddedHealthTest {
     }
 
     private void assertSharesMatchProbeKeys(Health health) {
+        // A share sampled with 2,000 keys has a standard error of about 0.01.
         assertThat(health.readableShare()).isCloseTo(shareServed(router::get), within(0.04));
         assertThat(health.writableShare()).isCloseTo(shareServed(key -> router.set(key, "v")), within(0.04));
     }
 
     private static double shareServed(Function<String, CompletableFuture<?>> command) {
-        List<CompletableFuture<Integer>> served = IntStream.range(0, PROBE_KEYS)
+        List<CompletableFuture<Integer>> successFlags = IntStream.range(0, PROBE_KEYS)
                 .mapToObj(i -> command.apply("key:" + i).handle((reply, error) -> error == null ? 1 : 0))
                 .toList();
-        return served.stream().mapToInt(CompletableFuture::join).average().orElseThrow();
+        return successFlags.stream().mapToInt(CompletableFuture::join).average().orElseThrow();
     }
 }

@@ -29,11 +29,11 @@ import redis.clients.jedis.Jedis;
 /** TLS to the nodes, configured with a JDK {@link SSLContext}. */
 class EmbeddedTlsTest {
 
-    private static final Path FILES =
+    private static final Path TLS_DIRECTORY =
             Path.of("../server/src/test/resources/tls").toAbsolutePath();
 
     /** Valid for localhost and 127.0.0.1. */
-    private static final Path CERTIFICATE = FILES.resolve("server.crt");
+    private static final Path CERTIFICATE = TLS_DIRECTORY.resolve("server.crt");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -70,7 +70,7 @@ class EmbeddedTlsTest {
     @Test
     void untrustedNodeIsRejected() throws Exception {
         startServer();
-        assertThatThrownBy(() -> connect(topologyWith("localhost"), FILES.resolve("other.crt"))
+        assertThatThrownBy(() -> connect(topologyWith("localhost"), TLS_DIRECTORY.resolve("other.crt"))
                         .get("k"))
                 .hasMessageContainingAll("NODEDOWN", "TLS");
     }
@@ -93,7 +93,7 @@ class EmbeddedTlsTest {
         options.addAll(List.of("--bind", "127.0.0.1", "127.0.0.2", "--tls-port", "" + port));
         options.addAll(List.of("--tls-auth-clients", "no", "--tls-ca-cert-file", CERTIFICATE.toString()));
         options.addAll(List.of("--tls-cert-file", CERTIFICATE.toString()));
-        options.addAll(List.of("--tls-key-file", FILES.resolve("server.key").toString()));
+        options.addAll(List.of("--tls-key-file", TLS_DIRECTORY.resolve("server.key").toString()));
         return resources.add(RedisServer.start(options.toArray(String[]::new)));
     }
 
@@ -103,16 +103,16 @@ class EmbeddedTlsTest {
     }
 
     private Jedis connect(String topology, Path trustedCertificate) throws Exception {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        trusted.setCertificateEntry(
+        KeyStore trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
+        trustStore.load(null, null);
+        trustStore.setCertificateEntry(
                 "ca",
                 PemPair.parseCertificates(Files.readAllBytes(trustedCertificate))
                         .get(0));
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
+        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trustManagerFactory.init(trustStore);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(null, trustManagerFactory.getTrustManagers(), null);
         FleetOptions options = FleetOptions.of(NodeOptions.of("test")
                 .withConnectTimeout(TIMEOUT)
                 .withReplyTimeout(TIMEOUT)

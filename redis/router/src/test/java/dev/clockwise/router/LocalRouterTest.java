@@ -28,9 +28,9 @@ import redis.clients.jedis.Jedis;
 class LocalRouterTest {
 
     private static final String OK = "+OK\r\n";
-    private static final String SLOTS = "type: slots, tag: '{}', tagPrefixes: ['bull:']";
+    private static final String SLOTS_PLACEMENT = "type: slots, tag: '{}', tagPrefixes: ['bull:']";
 
-    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
     private final List<RedisServer> servers = new ArrayList<>();
 
     @TempDir
@@ -44,13 +44,13 @@ class LocalRouterTest {
 
     @AfterEach
     void closeAll() throws Exception {
-        while (!opened.isEmpty()) {
-            opened.remove(opened.size() - 1).close();
+        while (!resources.isEmpty()) {
+            resources.remove(resources.size() - 1).close();
         }
     }
 
     private <T extends AutoCloseable> T closeAfterTest(T resource) {
-        opened.add(resource);
+        resources.add(resource);
         return resource;
     }
 
@@ -101,15 +101,15 @@ class LocalRouterTest {
 
     @Test
     void onlyClientsWithTheUriPasswordAreServed() throws Exception {
-        LocalRouter router = start(SLOTS, 2);
+        LocalRouter router = start(SLOTS_PLACEMENT, 2);
         try (Jedis jedis = new Jedis(router.uri());
                 RedisClient lettuce = RedisClient.create(router.uri().toString());
                 StatefulRedisConnection<String, String> connection = lettuce.connect();
-                TestClient unauthenticated = new TestClient(router.uri().getPort())) {
+                TestClient unauthenticatedClient = new TestClient(router.uri().getPort())) {
             jedis.set("user:42", "Ada");
             assertThat(connection.sync().get("user:42")).isEqualTo("Ada");
-            assertThat(unauthenticated.call("GET user:42")).startsWith("-NOAUTH");
-            assertThat(unauthenticated.call("AUTH guess")).startsWith("-WRONGPASS");
+            assertThat(unauthenticatedClient.call("GET user:42")).startsWith("-NOAUTH");
+            assertThat(unauthenticatedClient.call("AUTH guess")).startsWith("-WRONGPASS");
         }
         router.close();
         assertThatThrownBy(() -> new TestClient(router.uri().getPort()).close()).isInstanceOf(ConnectException.class);
@@ -117,7 +117,7 @@ class LocalRouterTest {
 
     @Test
     void keysWithATagPrefixShareANode() throws Exception {
-        TestClient client = connect(start(SLOTS, 2));
+        TestClient client = connect(start(SLOTS_PLACEMENT, 2));
         assertThat(client.call("SET bull:0 v")).isEqualTo(OK);
         for (int i = 0; i < 20; i++) {
             assertThat(client.call("RENAME bull:" + i + " bull:" + (i + 1))).isEqualTo(OK);
@@ -136,74 +136,75 @@ class LocalRouterTest {
 
     @Test
     void aSplitTransactionAnswersInOrder() throws Exception {
-        LocalRouter router = start(SLOTS, 2, Option.SPLIT_TRANSACTIONS);
-        String a = keyOf(router, 0);
-        String b = keyOf(router, 1);
+        LocalRouter router = start(SLOTS_PLACEMENT, 2, Option.SPLIT_TRANSACTIONS);
+        String keyOnNode0 = keyOf(router, 0);
+        String keyOnNode1 = keyOf(router, 1);
         TestClient client = connect(router);
         for (String protocol : List.of("2", "3")) {
             client.call("HELLO " + protocol);
             assertThat(exec(
                             client,
                             "PING",
-                            "MSET " + a + " 1 " + b + " 5",
-                            "INCR " + b,
-                            "INCR " + a,
-                            "MGET " + b + " " + a,
-                            "SSCAN " + a + "x 0",
-                            "DEL " + a + " " + b))
+                            "MSET " + keyOnNode0 + " 1 " + keyOnNode1 + " 5",
+                            "INCR " + keyOnNode1,
+                            "INCR " + keyOnNode0,
+                            "MGET " + keyOnNode1 + " " + keyOnNode0,
+                            "SSCAN " + keyOnNode0 + "x 0",
+                            "DEL " + keyOnNode0 + " " + keyOnNode1))
                     .isEqualTo(
                             "*7\r\n+PONG\r\n+OK\r\n:6\r\n:2\r\n*2\r\n$1\r\n6\r\n$1\r\n2\r\n*2\r\n$1\r\n0\r\n*0\r\n:2\r\n");
         }
         assertThat(callServer(0, "INFO commandstats") + callServer(1, "INFO commandstats"))
                 .as("one probe and one transaction for each protocol")
                 .containsPattern("(?s)cmdstat_exec:calls=4,.*cmdstat_exec:calls=4,");
-        assertThat(exec(client, "SET " + a + " 1", "INCR " + a)).isEqualTo("*2\r\n+OK\r\n:2\r\n");
+        assertThat(exec(client, "SET " + keyOnNode0 + " 1", "INCR " + keyOnNode0)).isEqualTo("*2\r\n+OK\r\n:2\r\n");
     }
 
     @Test
     void neitherAWatchedTransactionNorOneCommandIsSplit() throws Exception {
-        LocalRouter router = start(SLOTS, 2, Option.SPLIT_TRANSACTIONS);
-        String a = keyOf(router, 0);
-        String b = keyOf(router, 1);
+        LocalRouter router = start(SLOTS_PLACEMENT, 2, Option.SPLIT_TRANSACTIONS);
+        String keyOnNode0 = keyOf(router, 0);
+        String keyOnNode1 = keyOf(router, 1);
         TestClient client = connect(router);
-        assertThat(client.call("WATCH " + a) + client.call("MULTI")).isEqualTo(OK + OK);
-        assertThat(client.call("SET " + b + " 1"))
+        assertThat(client.call("WATCH " + keyOnNode0) + client.call("MULTI")).isEqualTo(OK + OK);
+        assertThat(client.call("SET " + keyOnNode1 + " 1"))
                 .startsWith("-CROSSNODE")
                 .contains("transaction=False", "docs/reference/frameworks.md");
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
-        assertThat(client.call("MULTI") + client.call("SET " + a + " 1")).isEqualTo(OK + "+QUEUED\r\n");
-        assertThat(client.call("RENAME " + a + " " + b)).startsWith("-CROSSNODE");
+        assertThat(client.call("MULTI") + client.call("SET " + keyOnNode0 + " 1")).isEqualTo(OK + "+QUEUED\r\n");
+        assertThat(client.call("RENAME " + keyOnNode0 + " " + keyOnNode1)).startsWith("-CROSSNODE");
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
-        assertThat(client.call("EXISTS " + a + " " + b)).isEqualTo(":0\r\n");
+        assertThat(client.call("EXISTS " + keyOnNode0 + " " + keyOnNode1)).isEqualTo(":0\r\n");
     }
 
     @Test
     void splitTransactionFailsPartlyOnRejectionAndAbortsIfANodeIsDown() throws Exception {
-        LocalRouter router = start(SLOTS, 2, Option.SPLIT_TRANSACTIONS);
-        String[] both = {"INCR " + keyOf(router, 0), "INCR " + keyOf(router, 1)};
+        LocalRouter router = start(SLOTS_PLACEMENT, 2, Option.SPLIT_TRANSACTIONS);
+        String[] incrementOnEachNode = {"INCR " + keyOf(router, 0), "INCR " + keyOf(router, 1)};
         TestClient client = connect(router);
         assertThat(callServer(1, "CONFIG SET maxmemory 1")).isEqualTo(OK);
-        assertThat(exec(client, both))
+        assertThat(exec(client, incrementOnEachNode))
                 .startsWith("*2\r\n:1\r\n-ERR this command's node")
                 .contains("OOM")
                 .doesNotContain("EXECABORT");
         servers.get(1).close();
         await().until(() -> client.call("GET " + keyOf(router, 1)).startsWith("-NODEDOWN"));
-        assertThat(exec(client, both)).startsWith("-EXECABORT").contains("NODEDOWN");
+        assertThat(exec(client, incrementOnEachNode)).startsWith("-EXECABORT").contains("NODEDOWN");
         assertThat(client.call("GET " + keyOf(router, 0))).isEqualTo("$1\r\n1\r\n");
     }
 
     @Test
     void exactSubscribersAreCountedOnceAlsoWhenTheirChannelMoves() throws Exception {
-        String channel = keyOf(start(SLOTS, 2), 1);
-        LocalRouter router = start(SLOTS, 1, Option.EXACT_SUBSCRIBERS);
+        // Use a two-node router to find a channel that moves to n1 when that node joins.
+        String channel = keyOf(start(SLOTS_PLACEMENT, 2), 1);
+        LocalRouter router = start(SLOTS_PLACEMENT, 1, Option.EXACT_SUBSCRIBERS);
         List<TestClient> subscribers = List.of(connect(router), connect(router), connect(router));
         for (TestClient subscriber : subscribers) {
             assertThat(subscriber.call("SUBSCRIBE " + channel)).endsWith(":1\r\n");
         }
         TestClient client = connect(router);
         assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
-        writeTopology(SLOTS, 2, 2);
+        writeTopology(SLOTS_PLACEMENT, 2, 2);
         await().until(() -> router.fleet().table().topology().epoch() == 2);
         assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":3\r\n");
         assertThat(client.call("PUBLISH " + channel + " hello")).isEqualTo(":3\r\n");
@@ -217,13 +218,14 @@ class LocalRouterTest {
 
     @Test
     void configGetRequiresIdenticalNodesAndConfigSetChangesNothing() throws Exception {
-        TestClient client = connect(start(SLOTS, 2));
+        TestClient client = connect(start(SLOTS_PLACEMENT, 2));
         assertThat(client.call("CONFIG GET notify-keyspace-events"))
                 .isEqualTo(callServer(0, "CONFIG GET notify-keyspace-events"));
         assertThat(client.call("CONFIG GET port")).startsWith("-ERR the nodes differ in port (n0 and n1)");
         assertThat(client.call("CONFIG SET notify-keyspace-events Egx")).isEqualTo(OK);
         assertThat(client.call("CONFIG SET notify-keyspace-events KEA"))
                 .startsWith("-ERR CONFIG SET cannot change settings");
+        // Redis reports the original flags, Egx, in its own order.
         assertThat(callServer(0, "CONFIG GET notify-keyspace-events")).contains("gxE");
         assertThat(callServer(0, "CONFIG SET masterauth sesame") + callServer(1, "CONFIG SET masterauth sesame"))
                 .isEqualTo(OK + OK);
@@ -241,7 +243,7 @@ class LocalRouterTest {
 
     @Test
     void routerPresentsItselfAsOneStandaloneServer() throws Exception {
-        TestClient client = connect(start(SLOTS, 2));
+        TestClient client = connect(start(SLOTS_PLACEMENT, 2));
         assertThat(client.call("READONLY")).isEqualTo("-ERR This instance has cluster support disabled\r\n");
         String version = callServer(0, "INFO server").replaceFirst("(?s).*redis_version:(\\S+).*", "$1");
         assertThat(client.call("INFO"))

@@ -105,6 +105,7 @@ class VirtualClockTest implements Environment {
                 .bind(new LocalAddress("a"))
                 .channel();
         advanceMinutes(0);
+        // A null period disables health checks.
         FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofHours(1)))
                 .withChecks(new Checks(null, 3, 3));
         try (TopologySource source = new FixedTopologySource(Topology.of(RingRule.NATIVE, List.of(Node.of("a"))));
@@ -112,15 +113,15 @@ class VirtualClockTest implements Environment {
             FleetLoop fleetLoop = router.fleet().controlLoop();
             Connection client = new Connection(new InProcessClient(
                     fleetLoop, router.newCommandHandler(fleetLoop, ClientPolicy.OPEN), Limits.DEFAULT));
-            CompletableFuture<Value> answered = client.send("GET", "user:42");
-            CompletableFuture<String> unanswered =
+            CompletableFuture<Value> getReply = client.send("GET", "user:42");
+            CompletableFuture<String> incrFailure =
                     client.send("INCR", "n").handle((value, problem) -> String.valueOf(problem));
             advanceMinutes(0);
-            assertThat(answered).isCompletedWithValue(new Value.Nothing());
+            assertThat(getReply).isCompletedWithValue(new Value.Nothing());
             advanceMinutes(59);
-            assertThat(unanswered).isNotDone();
+            assertThat(incrFailure).isNotDone();
             advanceMinutes(2);
-            assertThat(unanswered.getNow("")).contains("OUTCOMEUNKNOWN");
+            assertThat(incrFailure.getNow("")).contains("OUTCOMEUNKNOWN");
         } finally {
             ChannelFuture unused = node.close();
             advanceMinutes(0);

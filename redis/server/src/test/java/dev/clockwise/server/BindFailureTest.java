@@ -31,8 +31,8 @@ class BindFailureTest {
     void messageHasOsReasonAndMatchingRemedy(int port, String message, String reason, String remedy)
             throws UnknownHostException {
         InetAddress host = InetAddress.getByAddress(new byte[] {10, 0, 0, 5});
-        BindFailure refusal = new BindFailure(new InetSocketAddress(host, port), new BindException(message));
-        assertThat(refusal).hasToString("cannot listen on 10.0.0.5:" + port + " (" + reason + "): " + remedy);
+        BindFailure failure = new BindFailure(new InetSocketAddress(host, port), new BindException(message));
+        assertThat(failure).hasToString("cannot listen on 10.0.0.5:" + port + " (" + reason + "): " + remedy);
     }
 
     @ParameterizedTest
@@ -41,8 +41,8 @@ class BindFailureTest {
         byte[] host = new byte[16];
         host[0] = 0x20;
         host[1] = 1;
-        InetSocketAddress at = new InetSocketAddress(InetAddress.getByAddress(host), 7379);
-        assertThat(new BindFailure(at, new SocketException(reason)).toString())
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getByAddress(host), 7379);
+        assertThat(new BindFailure(address, new SocketException(reason)).toString())
                 .startsWith("cannot listen on [2001:0:0:0:0:0:0:0]:7379 (" + reason + "): ");
     }
 }

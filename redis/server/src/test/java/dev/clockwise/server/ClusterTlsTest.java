@@ -55,8 +55,8 @@ class ClusterTlsTest {
         return "cluster://localhost:" + port + "?ca=" + certificate;
     }
 
-    private String countKeys(String cluster) {
-        try (ClusterSource source = ClusterSource.open(cluster);
+    private String countKeys(String clusterUri) {
+        try (ClusterSource source = ClusterSource.open(clusterUri);
                 Router router = Router.connect(source)) {
             return router.send("DBSIZE").join().toString();
         }
@@ -64,9 +64,9 @@ class ClusterTlsTest {
 
     @Test
     void certificateForTheSeedIsAcceptedOnlyOnRequest() throws Exception {
-        String cluster = startCluster("127.0.0.2", "");
-        assertThat(countKeys(cluster + "&verify=seed")).isEqualTo("0");
-        assertThatThrownBy(() -> countKeys(cluster))
+        String clusterUri = startCluster("127.0.0.2", "");
+        assertThat(countKeys(clusterUri + "&verify=seed")).isEqualTo("0");
+        assertThatThrownBy(() -> countKeys(clusterUri))
                 .hasMessageContainingAll("No subject alternative names", "verify=seed");
     }
 
@@ -82,7 +82,7 @@ class ClusterTlsTest {
 
     @Test
     void certificateForNeitherNameIsRejected() throws Exception {
-        String cluster = startCluster("127.0.0.2", "node-1.localhost");
-        assertThatThrownBy(() -> countKeys(cluster)).hasMessageContaining("No subject alternative");
+        String clusterUri = startCluster("127.0.0.2", "node-1.localhost");
+        assertThatThrownBy(() -> countKeys(clusterUri)).hasMessageContaining("No subject alternative");
     }
 }

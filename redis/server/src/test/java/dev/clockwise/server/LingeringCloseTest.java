@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a client which is still sending receives the reply to every executed command when the router disconnects it. */
 class LingeringCloseTest {
-    private static final Path FILES = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final String PLAINTEXT = "plaintext";
     private static final String POP = "LPOP jobs\r\n";
     private static final int IN_FLIGHT = 100;
@@ -55,22 +55,24 @@ class LingeringCloseTest {
     @Test
     @Tag("long")
     void slowWorkerHasUntilTheDrainDeadline() throws Exception {
+        // Outside a drain, the router waits at most ten seconds for a client to read its replies.
         assertReceivesEveryJob(PLAINTEXT, "", Duration.ofSeconds(11));
     }
 
-    private void assertReceivesEveryJob(String protocol, String lastRequest, Duration firstJob) throws Exception {
-        try (TestServer site = startRouter(protocol);
+    private void assertReceivesEveryJob(String protocol, String lastRequest, Duration firstJobDuration) throws Exception {
+        try (TestServer router = startRouter(protocol);
                 TestClient direct = redis.connect()) {
             direct.call("RPUSH jobs" + (" " + "j".repeat(JOB_BYTES)).repeat(IN_FLIGHT));
-            CompletableFuture<Void> drained;
-            try (Socket worker = connect(site, protocol)) {
+            CompletableFuture<Void> drainCompletion;
+            try (Socket worker = connect(router, protocol)) {
                 worker.getOutputStream().write((POP.repeat(IN_FLIGHT) + lastRequest + "\r\n").getBytes(US_ASCII));
                 await().until(() -> direct.call("LLEN jobs").equals(":0\r\n"));
+                // This job must stay in the list, because the router must not run commands sent during the close.
                 direct.call("RPUSH jobs late");
-                drained = drain(site);
-                await().until(() -> site.listener().clients().all().stream()
+                drainCompletion = drain(router);
+                await().until(() -> router.listener().clients().all().stream()
                         .allMatch(client -> client.session().isClosing()));
-                Thread.sleep(firstJob.toMillis());
+                Thread.sleep(firstJobDuration.toMillis());
 
                 for (int job = 0; job < IN_FLIGHT; job++) {
                     worker.getOutputStream().write(POP.getBytes(US_ASCII));
@@ -80,36 +82,36 @@ class LingeringCloseTest {
                         .asString(US_ASCII)
                         .matches("|\\+OK\r\n|-ERR Protocol error.*\r\n");
             }
-            drained.get(1, TimeUnit.MINUTES);
+            drainCompletion.get(1, TimeUnit.MINUTES);
             assertThat(direct.call("LLEN jobs")).isEqualTo(":1\r\n");
         }
     }
 
     @Test
     void drainEndsAlthoughAnIdleClientStaysConnected() throws Exception {
-        try (TestServer site = startRouter("TLSv1.3");
-                TestClient idle = new TestClient(connect(site, "TLSv1.3"))) {
-            idle.send("CLIENT SETNAME pool\r\nSELECT 0\r\n".getBytes(US_ASCII));
-            idle.read();
-            idle.read();
-            assertThat(idle.call("SET k v")).isEqualTo("+OK\r\n");
-            assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
+        try (TestServer router = startRouter("TLSv1.3");
+                TestClient idleClient = new TestClient(connect(router, "TLSv1.3"))) {
+            idleClient.send("CLIENT SETNAME pool\r\nSELECT 0\r\n".getBytes(US_ASCII));
+            idleClient.read();
+            idleClient.read();
+            assertThat(idleClient.call("SET k v")).isEqualTo("+OK\r\n");
+            assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
 
-            drain(site).get(1, TimeUnit.MINUTES);
+            drain(router).get(1, TimeUnit.MINUTES);
 
-            assertThat(idle.isClosed()).isTrue();
+            assertThat(idleClient.isClosed()).isTrue();
         }
     }
 
-    private static CompletableFuture<Void> drain(TestServer site) {
-        return CompletableFuture.runAsync(() -> site.server().drain(Duration.ofHours(1)));
+    private static CompletableFuture<Void> drain(TestServer router) {
+        return CompletableFuture.runAsync(() -> router.server().drain(Duration.ofHours(1)));
     }
 
     private TestServer startRouter(String protocol) throws IOException {
         String tls = protocol.equals(PLAINTEXT)
                 ? ""
                 : ", tls: { certificate: %s, key: %s }"
-                        .formatted(FILES.resolve("server.crt"), FILES.resolve("server.key"));
+                        .formatted(TLS_DIRECTORY.resolve("server.crt"), TLS_DIRECTORY.resolve("server.key"));
         return TestServer.ofDocument(folder, """
                 clockwise: 1
                 admin: off
@@ -117,8 +119,8 @@ class LingeringCloseTest {
                 """.formatted(tls), List.of(redis.port()));
     }
 
-    private static Socket connect(TestServer site, String protocol) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port());
+    private static Socket connect(TestServer router, String protocol) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
         socket.setSoTimeout(30_000);
         socket.setTcpNoDelay(true);
         if (protocol.equals(PLAINTEXT)) {
@@ -126,11 +128,11 @@ class LingeringCloseTest {
         }
         JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
-                .trustManager(FILES.resolve("server.crt").toFile())
+                .trustManager(TLS_DIRECTORY.resolve("server.crt").toFile())
                 .build();
-        SSLSocket secure =
-                (SSLSocket) tls.context().getSocketFactory().createSocket(socket, "localhost", site.port(), true);
-        secure.setEnabledProtocols(new String[] {protocol});
-        return secure;
+        SSLSocket tlsSocket =
+                (SSLSocket) tls.context().getSocketFactory().createSocket(socket, "localhost", router.port(), true);
+        tlsSocket.setEnabledProtocols(new String[] {protocol});
+        return tlsSocket;
     }
 }

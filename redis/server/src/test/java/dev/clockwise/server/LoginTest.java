@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests password authentication, whose replies must match those of Redis. */
+/** Tests password authentication, whose replies must match those of Redis. Every user has the password "right". */
 class LoginTest {
 
     private static final String USERS = ", users: [ { name: default, password: \"" + TestServer.PASSWORD_HASH
@@ -28,8 +28,8 @@ class LoginTest {
 
     @Test
     void nothingIsServedBeforeALogin() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient client = site.openClient()) {
+        try (TestServer router = TestServer.ofFields(folder, USERS);
+                TestClient client = router.openClient()) {
             assertThat(client.call("GET k")).isEqualTo(NOAUTH_REPLY);
             assertThat(client.call("PING")).isEqualTo(NOAUTH_REPLY);
             assertThat(client.call("CLIENT LIST")).isEqualTo(NOAUTH_REPLY);
@@ -50,8 +50,8 @@ class LoginTest {
 
     @Test
     void usersLogInByTheirPassword() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient client = site.openClient()) {
+        try (TestServer router = TestServer.ofFields(folder, USERS);
+                TestClient client = router.openClient()) {
             assertThat(client.call("AUTH wrong")).isEqualTo(WRONGPASS_REPLY);
             assertThat(client.call("AUTH ada wrong")).isEqualTo(WRONGPASS_REPLY);
             assertThat(client.call("AUTH nobody right")).isEqualTo(WRONGPASS_REPLY);
@@ -63,50 +63,52 @@ class LoginTest {
             assertThat(client.call("CLIENT GETNAME")).isEqualTo("$2\r\nme\r\n");
             assertThat(client.call("AUTH wrong")).isEqualTo(WRONGPASS_REPLY);
             assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
-            assertThat(site.count(RejectionReason.PASSWORD)).isEqualTo(6);
+            // One rejection for each WRONGPASS reply above.
+            assertThat(router.count(RejectionReason.PASSWORD)).isEqualTo(6);
         }
     }
 
     @Test
     void commandsPipelinedAfterAuthWaitForIt() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient client = site.openClient()) {
-            StringBuilder large = new StringBuilder("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$40000\r\n");
-            large.append("x".repeat(40_000)).append("\r\n");
-            client.send(("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*3\r\n$4\r\nAUTH\r\n$3\r\nada\r\n$5\r\nright\r\n" + large
+        try (TestServer router = TestServer.ofFields(folder, USERS);
+                TestClient client = router.openClient()) {
+            StringBuilder largeSet = new StringBuilder("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$40000\r\n");
+            largeSet.append("x".repeat(40_000)).append("\r\n");
+            client.send(("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*3\r\n$4\r\nAUTH\r\n$3\r\nada\r\n$5\r\nright\r\n" + largeSet
                             + "*2\r\n$6\r\nSTRLEN\r\n$1\r\nk\r\n")
                     .getBytes(StandardCharsets.US_ASCII));
-            assertThat(text(client)).isEqualTo(NOAUTH_REPLY);
-            assertThat(text(client)).isEqualTo("+OK\r\n");
-            assertThat(text(client)).isEqualTo("+OK\r\n");
-            assertThat(text(client)).isEqualTo(":40000\r\n");
+            assertThat(readReply(client)).isEqualTo(NOAUTH_REPLY);
+            assertThat(readReply(client)).isEqualTo("+OK\r\n");
+            assertThat(readReply(client)).isEqualTo("+OK\r\n");
+            assertThat(readReply(client)).isEqualTo(":40000\r\n");
         }
     }
 
     @Test
     void unauthenticatedRequestsAreLimitedInSize() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient large = site.openClient();
-                TestClient many = site.openClient()) {
-            large.send("*2\r\n$4\r\nAUTH\r\n$16384\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertThat(text(large)).startsWith("-ERR Protocol error: ");
-            assertThat(large.isClosed()).isTrue();
-            many.send("*11\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertThat(text(many)).startsWith("-ERR Protocol error: ");
-            assertThat(many.isClosed()).isTrue();
+        try (TestServer router = TestServer.ofFields(folder, USERS);
+                TestClient largeRequestClient = router.openClient();
+                TestClient manyArgumentsClient = router.openClient()) {
+            // Before login, a request is limited to 16 KiB, including its framing, and to ten arguments.
+            largeRequestClient.send("*2\r\n$4\r\nAUTH\r\n$16384\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(readReply(largeRequestClient)).startsWith("-ERR Protocol error: ");
+            assertThat(largeRequestClient.isClosed()).isTrue();
+            manyArgumentsClient.send("*11\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(readReply(manyArgumentsClient)).startsWith("-ERR Protocol error: ");
+            assertThat(manyArgumentsClient.isClosed()).isTrue();
         }
     }
 
     @Test
     void wrongPasswordDoesNotLockOutTheClientAddress() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient wrong = site.openClient();
-                TestClient right = site.openClient()) {
+        try (TestServer router = TestServer.ofFields(folder, USERS);
+                TestClient wrongPasswordClient = router.openClient();
+                TestClient rightPasswordClient = router.openClient()) {
             for (int i = 0; i < 100; i++) {
-                assertThat(wrong.call("AUTH old")).isEqualTo(WRONGPASS_REPLY);
+                assertThat(wrongPasswordClient.call("AUTH old")).isEqualTo(WRONGPASS_REPLY);
             }
-            assertThat(right.call("AUTH right")).isEqualTo("+OK\r\n");
-            assertThat(site.count(RejectionReason.PASSWORD)).isEqualTo(100);
+            assertThat(rightPasswordClient.call("AUTH right")).isEqualTo("+OK\r\n");
+            assertThat(router.count(RejectionReason.PASSWORD)).isEqualTo(100);
         }
     }
 
@@ -114,17 +116,17 @@ class LoginTest {
     @Tag("long")
     void correctPasswordIsAcceptedDuringConcurrentGuessing() throws Exception {
         List<TestClient> guessers = new ArrayList<>();
-        try (TestServer site = TestServer.ofFields(folder, USERS);
-                TestClient first = site.openClient()) {
-            assertThat(first.call("AUTH right")).isEqualTo("+OK\r\n");
+        try (TestServer router = TestServer.ofFields(folder, USERS);
+                TestClient firstClient = router.openClient()) {
+            assertThat(firstClient.call("AUTH right")).isEqualTo("+OK\r\n");
             for (int i = 0; i < 300; i++) {
-                guessers.add(site.openClient());
+                guessers.add(router.openClient());
                 for (int guess = 0; guess < 10; guess++) {
                     guessers.get(i).send("AUTH", i + "." + guess);
                 }
             }
             for (String user : List.of("default", "ada")) {
-                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), site.port());
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
                         TestClient client = new TestClient(socket)) {
                     // A first login waits behind twenty slow hashes, which take long on a busy machine.
                     socket.setSoTimeout(300_000);
@@ -140,9 +142,9 @@ class LoginTest {
 
     @Test
     void previouslyVerifiedPasswordIsAcceptedAgain() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, USERS)) {
+        try (TestServer router = TestServer.ofFields(folder, USERS)) {
             for (int i = 0; i < 200; i++) {
-                try (TestClient client = site.openClient()) {
+                try (TestClient client = router.openClient()) {
                     assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
                     assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
                 }
@@ -152,8 +154,8 @@ class LoginTest {
 
     @Test
     void defaultUserNeedsNoPasswordIfNoUsersAreConfigured() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, "");
-                TestClient client = site.openClient()) {
+        try (TestServer router = TestServer.ofFields(folder, "");
+                TestClient client = router.openClient()) {
             assertThat(client.call("AUTH any"))
                     .isEqualTo("-ERR AUTH <password> called without any password configured for the default user."
                             + " Are you sure your configuration is correct?\r\n");
@@ -165,17 +167,17 @@ class LoginTest {
 
     @Test
     void aClientThatDoesNotLogInIsClosed() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, USERS + ", limits: { handshake: 200ms }");
-                TestClient silent = site.openClient();
-                TestClient busy = site.openClient()) {
-            assertThat(busy.call("GET k")).isEqualTo(NOAUTH_REPLY);
-            assertThat(silent.isClosed()).isTrue();
-            assertThat(busy.isClosed()).isTrue();
-            assertThat(site.count(RejectionReason.HANDSHAKE)).isEqualTo(2);
+        try (TestServer router = TestServer.ofFields(folder, USERS + ", limits: { handshake: 200ms }");
+                TestClient silentClient = router.openClient();
+                TestClient activeClient = router.openClient()) {
+            assertThat(activeClient.call("GET k")).isEqualTo(NOAUTH_REPLY);
+            assertThat(silentClient.isClosed()).isTrue();
+            assertThat(activeClient.isClosed()).isTrue();
+            assertThat(router.count(RejectionReason.HANDSHAKE)).isEqualTo(2);
         }
     }
 
-    private static String text(TestClient client) throws IOException {
+    private static String readReply(TestClient client) throws IOException {
         return new String(client.read(), StandardCharsets.ISO_8859_1);
     }
 }

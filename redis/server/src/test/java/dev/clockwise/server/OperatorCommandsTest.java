@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SLOWLOG, ROLE, ACL WHOAMI, MODULE LIST and CONFIG GET on each backend, in RESP2 and RESP3. */
+/**
+ * SLOWLOG, ROLE, ACL WHOAMI, MODULE LIST and CONFIG GET on each backend, in RESP2 and RESP3. Tests that close a {@link
+ * TestServer} immediately use it only to write {@code topology.yaml}.
+ */
 @Tag("long")
 class OperatorCommandsTest {
 
@@ -41,7 +44,7 @@ class OperatorCommandsTest {
     @TempDir
     private Path folder;
 
-    private <T extends AutoCloseable> T manage(T resource) {
+    private <T extends AutoCloseable> T closeAfterTest(T resource) {
         resources.push(resource);
         return resource;
     }
@@ -95,7 +98,7 @@ class OperatorCommandsTest {
 
     @Test
     void redisClusterServesAllCommands() throws Exception {
-        LocalCluster cluster = manage(LocalCluster.start(RedisServer.version(), 3, 0));
+        LocalCluster cluster = closeAfterTest(LocalCluster.start(RedisServer.version(), 3, 0));
         assertCommands(
                 cluster.name(),
                 cluster.primaries().stream().map(LocalRedis::port).toList());
@@ -103,7 +106,7 @@ class OperatorCommandsTest {
 
     @Test
     void slowlogIsDeniedByDefaultAndTheErrorNamesTheRemedy() throws Exception {
-        TestClient client = manage(manage(TestServer.ofFields(folder, "")).openClient());
+        TestClient client = closeAfterTest(closeAfterTest(TestServer.ofFields(folder, "")).openClient());
         for (String command : List.of("SLOWLOG GET", "slowlog len", "SLOWLOG RESET")) {
             assertThat(client.call(command)).startsWith("-NOPERM ").contains("slowlogUsers", "--allow-slowlog");
         }
@@ -111,8 +114,8 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void slowlogRightFollowsTheLastSuccessfulLogin() throws Exception {
-        TestClient client = manage(manage(TestServer.ofFields(folder, USERS + ", slowlogUsers: [ops]"))
+    void slowlogPermissionFollowsTheLastSuccessfulLogin() throws Exception {
+        TestClient client = closeAfterTest(closeAfterTest(TestServer.ofFields(folder, USERS + ", slowlogUsers: [ops]"))
                 .openClient());
         assertThat(client.call("ACL WHOAMI")).startsWith("-NOAUTH");
         client.call("HELLO 3 AUTH ops right");
@@ -138,7 +141,7 @@ class OperatorCommandsTest {
 
     @Test
     void aDeadNodeFailsSlowlogButNotTheRoutersOwnAnswers() throws Exception {
-        TestServer.of(folder, List.of(manage(RedisServer.start()).port(), FreePorts.take()))
+        TestServer.of(folder, List.of(closeAfterTest(RedisServer.start()).port(), FreePorts.take()))
                 .close();
         TestClient client = connect("topology.yaml");
         assertThat(client.call("SLOWLOG GET")).startsWith("-NODEDOWN node \"b\"");
@@ -148,14 +151,14 @@ class OperatorCommandsTest {
     }
 
     @Test
-    void moduleListHasTheModulesOfAllNodesAndNeedsNoAdminRight() throws Exception {
-        RedisServer first = manage(RedisServer.start(OtherServers.redis8()));
-        RedisServer second = manage(RedisServer.start(OtherServers.redis8()));
-        RedisServer valkey = manage(RedisServer.start(OtherServers.valkey()));
-        assertThat(manage(first.connect()).call("ACL SETUSER default -module")).isEqualTo(OK);
-        try (TestServer fleet = TestServer.of(folder, List.of(first.port(), second.port()));
+    void moduleListHasTheModulesCommonToAllNodesAndNeedsNoAdminPermission() throws Exception {
+        RedisServer serverA = closeAfterTest(RedisServer.start(OtherServers.redis8()));
+        RedisServer serverB = closeAfterTest(RedisServer.start(OtherServers.redis8()));
+        RedisServer valkey = closeAfterTest(RedisServer.start(OtherServers.valkey()));
+        assertThat(closeAfterTest(serverA.connect()).call("ACL SETUSER default -module")).isEqualTo(OK);
+        try (TestServer fleet = TestServer.of(folder, List.of(serverA.port(), serverB.port()));
                 TestClient client = fleet.openClient();
-                TestClient direct = second.connect()) {
+                TestClient direct = serverB.connect()) {
             for (String hello : List.of("HELLO 2", "HELLO 3")) {
                 client.call(hello);
                 direct.call(hello);
@@ -169,8 +172,8 @@ class OperatorCommandsTest {
 
     private List<Integer> startServers() throws Exception {
         return List.of(
-                manage(RedisServer.start()).port(),
-                manage(RedisServer.start("--databases", "4")).port());
+                closeAfterTest(RedisServer.start()).port(),
+                closeAfterTest(RedisServer.start("--databases", "4")).port());
     }
 
     private ServerDocument document(String topology, String fields) {
@@ -181,8 +184,8 @@ class OperatorCommandsTest {
     }
 
     private TestClient connect(String topology) throws IOException {
-        RouterServer server = manage(RouterServer.start(document(topology, ", slowlogUsers: [default]")));
-        return manage(
+        RouterServer server = closeAfterTest(RouterServer.start(document(topology, ", slowlogUsers: [default]")));
+        return closeAfterTest(
                 new TestClient(server.clusters().get(0).listener().address().getPort()));
     }
 
@@ -194,10 +197,10 @@ class OperatorCommandsTest {
             assertThat(client.call("ROLE")).isEqualTo("*3\r\n$6\r\nmaster\r\n:0\r\n*0\r\n");
             assertThat(client.call("ACL WHOAMI")).isEqualTo("$7\r\ndefault\r\n");
             assertThat(client.call("MODULE LIST")).startsWith("*");
-            String head = protocol == 2 ? "*2" : "%1";
+            String replyHeader = protocol == 2 ? "*2" : "%1";
             for (String pattern : List.of("databases", "DATABASES", "datab*")) {
                 assertThat(client.call("CONFIG GET " + pattern))
-                        .isEqualToIgnoringCase(head + "\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
+                        .isEqualToIgnoringCase(replyHeader + "\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
             }
             for (String pattern : List.of("cluster-enabled", "cluster-enable?")) {
                 assertThat(value(client, "CONFIG GET " + pattern)).hasToString("[cluster-enabled, no]");
@@ -208,27 +211,28 @@ class OperatorCommandsTest {
     }
 
     private void assertSlowlog(TestClient client, List<Integer> ports) throws IOException {
-        long total = 0;
+        long entryCount = 0;
         for (int port : ports) {
-            TestClient node = manage(new TestClient(port));
+            TestClient node = closeAfterTest(new TestClient(port));
             assertThat(node.call("CONFIG SET slowlog-log-slower-than 0")).isEqualTo(OK);
             for (int i = 0; i < 8; i++) {
                 node.call("ECHO at-" + port);
             }
             node.call("CONFIG SET slowlog-log-slower-than -1");
-            total += ((Value.Number) value(node, "SLOWLOG LEN")).number();
+            entryCount += ((Value.Number) value(node, "SLOWLOG LEN")).number();
         }
-        assertThat(value(client, "SLOWLOG LEN")).hasToString("" + total);
-        List<Value> all = items(value(client, "SLOWLOG GET -1"));
-        assertThat(all).hasSize((int) total);
-        assertThat(all.stream()
+        assertThat(value(client, "SLOWLOG LEN")).hasToString("" + entryCount);
+        List<Value> allEntries = items(value(client, "SLOWLOG GET -1"));
+        assertThat(allEntries).hasSize((int) entryCount);
+        // Field 5 is the client name, to which the router appends @ and the node ID.
+        assertThat(allEntries.stream()
                         .map(entry -> items(entry).get(5).toString().replaceFirst(".*@", ""))
                         .distinct())
                 .hasSameSizeAs(ports);
-        ports.forEach(port -> assertThat(all.toString()).contains("[ECHO, at-" + port + "]"));
-        assertThat(items(value(client, "SLOWLOG GET"))).isEqualTo(all.subList(0, 10));
-        assertThat(items(value(client, "SLOWLOG GET 3"))).isEqualTo(all.subList(0, 3));
-        assertThat(items(value(client, "SLOWLOG GET " + Long.MAX_VALUE))).isEqualTo(all);
+        ports.forEach(port -> assertThat(allEntries.toString()).contains("[ECHO, at-" + port + "]"));
+        assertThat(items(value(client, "SLOWLOG GET"))).isEqualTo(allEntries.subList(0, 10));
+        assertThat(items(value(client, "SLOWLOG GET 3"))).isEqualTo(allEntries.subList(0, 3));
+        assertThat(items(value(client, "SLOWLOG GET " + Long.MAX_VALUE))).isEqualTo(allEntries);
         assertThat(client.call("SLOWLOG GET 0")).isEqualTo("*0\r\n");
         for (String count : List.of("x", "1 2", "9".repeat(30))) {
             assertThat(client.call("SLOWLOG GET " + count)).startsWith("-ERR ");
@@ -242,10 +246,11 @@ class OperatorCommandsTest {
         List<Integer> ports = startServers();
         TestServer.of(folder, ports).close();
         for (int port : ports) {
-            TestClient node = manage(new TestClient(port));
+            TestClient node = closeAfterTest(new TestClient(port));
             node.call("CONFIG SET slowlog-log-slower-than 0");
-            Value second = newestTimestamp(node);
-            await().until(() -> !newestTimestamp(node).equals(second));
+            // Timestamps are in seconds. Wait for the next one, so that node b ends up with the newest entries.
+            Value initialTimestamp = newestTimestamp(node);
+            await().until(() -> !newestTimestamp(node).equals(initialTimestamp));
             node.call("CONFIG SET slowlog-log-slower-than -1");
         }
         assertThat(items(value(connect("topology.yaml"), "SLOWLOG GET 2")))

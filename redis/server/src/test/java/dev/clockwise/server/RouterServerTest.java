@@ -28,29 +28,30 @@ class RouterServerTest {
 
     @Test
     void eachClusterHasAListenerOfItsOwn() throws Exception {
-        try (TestServer site = TestServer.ofDocument(folder, document(0))) {
-            int second = site.server().clusters().get(1).listener().address().getPort();
-            try (TestClient one = site.openClient();
-                    TestClient two = new TestClient(second)) {
-                assertThat(one.call("SET k v")).isEqualTo("+OK\r\n");
-                assertThat(two.call("GET k")).isEqualTo("-NOAUTH Authentication required.\r\n");
-                assertThat(two.call("AUTH ada right")).isEqualTo("+OK\r\n");
-                assertThat(two.call("GET k")).isEqualTo("$1\r\nv\r\n");
-                assertThat(one.call("CLIENT LIST").split("id=", -1)).hasSize(2);
+        try (TestServer router = TestServer.ofDocument(folder, document(0))) {
+            int secondPort = router.server().clusters().get(1).listener().address().getPort();
+            try (TestClient firstClusterClient = router.openClient();
+                    TestClient secondClusterClient = new TestClient(secondPort)) {
+                assertThat(firstClusterClient.call("SET k v")).isEqualTo("+OK\r\n");
+                assertThat(secondClusterClient.call("GET k")).isEqualTo("-NOAUTH Authentication required.\r\n");
+                assertThat(secondClusterClient.call("AUTH ada right")).isEqualTo("+OK\r\n");
+                assertThat(secondClusterClient.call("GET k")).isEqualTo("$1\r\nv\r\n");
+                // Two parts mean one entry: the other cluster's client is not listed.
+                assertThat(firstClusterClient.call("CLIENT LIST").split("id=", -1)).hasSize(2);
             }
         }
     }
 
     @Test
     void secondServerOnSamePortFailsWithoutAffectingTheFirst() throws Exception {
-        try (TestServer site = TestServer.ofDocument(folder, document(0))) {
-            int port = site.port();
+        try (TestServer router = TestServer.ofDocument(folder, document(0))) {
+            int port = router.port();
             assertThatThrownBy(() -> TestServer.ofDocument(folder, document(port)))
                     .isInstanceOf(IOException.class)
                     .hasMessage("cannot listen on 127.0.0.1:" + port
                             + " (Address already in use): stop the process that is using the port, or"
                             + " choose another port, or 0 for any free one");
-            try (TestClient connection = site.openClient()) {
+            try (TestClient connection = router.openClient()) {
                 assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
             }
         }
@@ -58,20 +59,20 @@ class RouterServerTest {
 
     @Test
     void missingTopologyFailsStartup() {
-        String missing = document(0).replace("topology.yaml, users", "none.yaml, users");
-        assertThatThrownBy(() -> TestServer.ofDocument(folder, missing))
+        String documentWithMissingTopology = document(0).replace("topology.yaml, users", "none.yaml, users");
+        assertThatThrownBy(() -> TestServer.ofDocument(folder, documentWithMissingTopology))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining("none.yaml: cannot be read: no such file");
     }
 
     @Test
     void anAddressThatIsNotOfThisMachineIsRefused() {
-        String elsewhere = """
+        String documentWithForeignAddress = """
                 clockwise: 1
                 clusters:
                   - { name: a, listen: 192.0.2.1:7379, topology: topology.yaml, insecure: true }
                 """;
-        assertThatThrownBy(() -> TestServer.ofDocument(folder, elsewhere))
+        assertThatThrownBy(() -> TestServer.ofDocument(folder, documentWithForeignAddress))
                 .isInstanceOf(IOException.class)
                 .hasMessage("cannot listen on 192.0.2.1:7379 (Cannot assign requested address): use an address of"
                         + " this machine");
@@ -79,8 +80,8 @@ class RouterServerTest {
 
     @Test
     void untaggedKeysOnSameNodeAreAllowedIfConfigured() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, ", together: same-node");
-                TestClient client = site.openClient()) {
+        try (TestServer router = TestServer.ofFields(folder, ", together: same-node");
+                TestClient client = router.openClient()) {
             List<String> replies = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
                 replies.add(client.call("SINTER a b" + i)
@@ -99,8 +100,8 @@ class RouterServerTest {
                 nodes: [{ id: "127.0.0.1:1", order: 0 }, { id: "127.0.0.1:2", order: 1 }]
                 """);
         String document = "clockwise: 1\nclusters: [{ name: a, listen: 127.0.0.1:0, topology: imported.yaml }]";
-        try (TestServer site = TestServer.ofDocument(folder, document);
-                TestClient client = site.openClient()) {
+        try (TestServer router = TestServer.ofDocument(folder, document);
+                TestClient client = router.openClient()) {
             assertThat(client.call("RENAME a b"))
                     .startsWith("-CROSSNODE")
                     .doesNotContain("type: slots")

@@ -38,25 +38,25 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a TLS listener, including certificate reloading and clients that do not use TLS. */
 class TlsTest {
 
-    private static final Path FILES = Path.of("src", "test", "resources", "tls").toAbsolutePath();
-    private static final String TLS =
-            ", tls: { certificate: " + FILES.resolve("server.crt") + ", key: " + FILES.resolve("server.key") + " }";
+    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final String TLS_FIELDS =
+            ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: " + TLS_DIRECTORY.resolve("server.key") + " }";
 
     @TempDir
     private Path folder;
 
-    /** Connects with host name verification, trusting only the given certificate. */
+    /** Connects and completes the handshake, trusting only the given certificate. */
     private static SSLSocket connect(int port, String certificate, String... protocols) throws Exception {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null);
-        trusted.setCertificateEntry(
+        KeyStore trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
+        trustStore.load(null);
+        trustStore.setCertificateEntry(
                 "server",
                 CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(FILES.resolve(certificate)))));
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
+                        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(TLS_DIRECTORY.resolve(certificate)))));
+        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trustManagerFactory.init(trustStore);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(null, trustManagerFactory.getTrustManagers(), null);
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
         if (protocols.length > 0) {
             socket.setEnabledProtocols(protocols);
@@ -67,13 +67,14 @@ class TlsTest {
 
     @Test
     void supportsTls12And13() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, TLS)) {
+        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS)) {
             for (String protocol : new String[] {"TLSv1.2", "TLSv1.3"}) {
-                try (TestClient client = new TestClient(connect(site.port(), "server.crt", protocol))) {
+                try (TestClient client = new TestClient(connect(router.port(), "server.crt", protocol))) {
                     assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
-                    byte[] large = new byte[3 << 20];
-                    assertThat(client.call(bytes("SET"), bytes("large"), large)).isEqualTo(bytes("+OK\r\n"));
-                    assertThat(client.call("GET large")).hasSize(large.length + 12);
+                    byte[] largeValue = new byte[3 << 20];
+                    assertThat(client.call(bytes("SET"), bytes("large"), largeValue)).isEqualTo(bytes("+OK\r\n"));
+                    // The framing adds 12 bytes: "$3145728" and two CRLFs.
+                    assertThat(client.call("GET large")).hasSize(largeValue.length + 12);
                     assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
                     assertThat(client.isClosed()).isTrue();
                 }
@@ -83,19 +84,19 @@ class TlsTest {
 
     @Test
     void allCommandsRunIfClientClosesWithoutReading() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, TLS)) {
-            try (SSLSocket socket = connect(site.port(), "server.crt")) {
+        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS)) {
+            try (SSLSocket socket = connect(router.port(), "server.crt")) {
                 // The reply proves that the router has finished the handshake. An earlier reset would abort it, as in
                 // Redis.
                 assertThat(new TestClient(socket).call("PING")).isEqualTo("+PONG\r\n");
                 socket.setSoLinger(true, 0);
                 socket.getOutputStream().write(bytes("INCR n\r\n".repeat(1000)));
             }
-            try (TestClient client = new TestClient(connect(site.port(), "server.crt"))) {
+            try (TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
                 OnTwoServers.eventually(() -> assertThat(client.call("GET n")).contains("1000"));
             }
             OnTwoServers.eventually(
-                    () -> assertThat(site.listener().clients().all()).isEmpty());
+                    () -> assertThat(router.listener().clients().all()).isEmpty());
         }
     }
 
@@ -105,9 +106,9 @@ class TlsTest {
 
     @Test
     void loginWorksOverTls() throws Exception {
-        try (TestServer site = TestServer.ofFields(
-                        folder, TLS + ", users: [ { name: ada, password: \"" + TestServer.PASSWORD_HASH + "\" } ]");
-                TestClient client = new TestClient(connect(site.port(), "server.crt"))) {
+        try (TestServer router = TestServer.ofFields(
+                        folder, TLS_FIELDS + ", users: [ { name: ada, password: \"" + TestServer.PASSWORD_HASH + "\" } ]");
+                TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
             assertThat(client.call("GET k")).startsWith("-NOAUTH");
             assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
             assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
@@ -116,14 +117,14 @@ class TlsTest {
 
     @Test
     void plaintextClientIsDisconnected() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, TLS);
-                Socket plain = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
-            plain.getOutputStream().write(TestClient.request(bytes("PING")));
-            while (plain.getInputStream().read() >= 0) {
+        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS);
+                Socket plaintextSocket = new Socket(InetAddress.getLoopbackAddress(), router.port())) {
+            plaintextSocket.getOutputStream().write(TestClient.request(bytes("PING")));
+            while (plaintextSocket.getInputStream().read() >= 0) {
                 // An alert may come first.
             }
-            await().until(() -> site.count(RejectionReason.HANDSHAKE) == 1);
-            try (TestClient client = new TestClient(connect(site.port(), "server.crt"))) {
+            await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
+            try (TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
                 assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             }
         }
@@ -131,12 +132,12 @@ class TlsTest {
 
     @Test
     void clientWithoutHandshakeIsDisconnected() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, TLS + ", limits: { handshake: 200ms }");
-                Socket silent = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
-            while (silent.getInputStream().read() >= 0) {
+        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS + ", limits: { handshake: 200ms }");
+                Socket silentSocket = new Socket(InetAddress.getLoopbackAddress(), router.port())) {
+            while (silentSocket.getInputStream().read() >= 0) {
                 // An alert may come first.
             }
-            await().until(() -> site.count(RejectionReason.HANDSHAKE) == 1);
+            await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
         }
     }
 
@@ -152,7 +153,7 @@ class TlsTest {
     void mismatchedCertificateAndKeyFailStartup() {
         assertThatThrownBy(() -> TestServer.ofFields(
                         folder,
-                        ", tls: { certificate: " + FILES.resolve("server.crt") + ", key: " + FILES.resolve("other.key")
+                        ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: " + TLS_DIRECTORY.resolve("other.key")
                                 + " }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("the private key does not match the certificate");
@@ -161,7 +162,7 @@ class TlsTest {
                 .hasMessageContaining("none.crt cannot be read");
         assertThatThrownBy(() -> TestServer.ofFields(
                         folder,
-                        ", tls: { certificate: " + FILES.resolve("server.crt") + ", key: " + FILES.resolve("server.crt")
+                        ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: " + TLS_DIRECTORY.resolve("server.crt")
                                 + " }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no unencrypted PKCS #8 key");
@@ -169,16 +170,16 @@ class TlsTest {
 
     @Test
     void supportsEd25519Certificates() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, TLS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
-            connect(site.port(), "ed25519.crt").close();
+        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
+            connect(router.port(), "ed25519.crt").close();
         }
     }
 
     @Test
-    void anotherCertificateIsNotTrustedByItsClients() throws Exception {
-        try (TestServer site = TestServer.ofFields(folder, TLS)) {
-            assertThatThrownBy(() -> connect(site.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);
-            await().until(() -> site.count(RejectionReason.HANDSHAKE) == 1);
+    void handshakeFailsIfTheClientTrustsAnotherCertificate() throws Exception {
+        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS)) {
+            assertThatThrownBy(() -> connect(router.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);
+            await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
         }
     }
 
@@ -186,8 +187,8 @@ class TlsTest {
     void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
         Path certificate = folder.resolve("tls.crt");
         Path key = folder.resolve("tls.key");
-        Files.copy(FILES.resolve("server.crt"), certificate);
-        Files.copy(FILES.resolve("server.key"), key);
+        Files.copy(TLS_DIRECTORY.resolve("server.crt"), certificate);
+        Files.copy(TLS_DIRECTORY.resolve("server.key"), key);
         TlsFiles tls = TlsFiles.open(certificate, key);
         Path topology = folder.resolve("topology.yaml");
         Files.writeString(topology, "clockwise: 1\nnodes: []\n");
@@ -209,11 +210,12 @@ class TlsTest {
                                         List.of()),
                                 HotKeyOptions.DEFAULT))) {
             int port = listener.address().getPort();
-            Files.copy(FILES.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(TLS_DIRECTORY.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
+            // Changed files are reloaded once two consecutive polls see the same contents.
             tls.files().poll();
             tls.files().poll();
             connect(port, "server.crt").close();
-            Files.copy(FILES.resolve("other.key"), key, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(TLS_DIRECTORY.resolve("other.key"), key, StandardCopyOption.REPLACE_EXISTING);
             tls.files().poll();
             tls.files().poll();
             connect(port, "other.crt").close();

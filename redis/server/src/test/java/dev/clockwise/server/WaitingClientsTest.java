@@ -25,7 +25,7 @@ class WaitingClientsTest {
     @TempDir
     private Path folder;
 
-    private TestServer site(RedisServer redis, String fields) throws Exception {
+    private TestServer startRouter(RedisServer redis, String fields) throws Exception {
         return TestServer.ofDocument(
                 folder,
                 "clockwise: 1\nadmin: off\nthreads: 1\nclusters:\n"
@@ -33,7 +33,7 @@ class WaitingClientsTest {
                 List.of(redis.port()));
     }
 
-    private static String text(TestClient client) throws Exception {
+    private static String readReply(TestClient client) throws Exception {
         return new String(client.read(), StandardCharsets.ISO_8859_1);
     }
 
@@ -45,17 +45,17 @@ class WaitingClientsTest {
     @Test
     void blockedClientIsNotIdle() throws Exception {
         try (RedisServer redis = RedisServer.start();
-                TestServer site = site(redis, ", limits: { idle: 200ms }");
+                TestServer router = startRouter(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
-                TestClient waiting = site.openClient();
-                TestClient idle = site.openClient()) {
-            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
+                TestClient blockedClient = router.openClient();
+                TestClient idleClient = router.openClient()) {
+            blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
             awaitBlocked(direct, 1);
-            assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
-            assertThat(idle.isClosed()).isTrue();
-            assertThat(site.count(RejectionReason.IDLE)).isEqualTo(1);
+            assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
+            assertThat(idleClient.isClosed()).isTrue();
+            assertThat(router.count(RejectionReason.IDLE)).isEqualTo(1);
             assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
-            assertThat(text(waiting)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
+            assertThat(readReply(blockedClient)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
         }
     }
 
@@ -66,50 +66,51 @@ class WaitingClientsTest {
         "PSUBSCRIBE, PUNSUBSCRIBE, PUBLISH",
         "SSUBSCRIBE, SUNSUBSCRIBE, SPUBLISH"
     })
-    void subscribedClientIsNotIdle(String begin, String end, String publish) throws Exception {
-        assumeTrue(!begin.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
+    void subscribedClientIsNotIdle(String subscribe, String unsubscribe, String publish) throws Exception {
+        assumeTrue(!subscribe.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
         try (RedisServer redis = RedisServer.start();
-                TestServer site = site(redis, ", limits: { idle: 200ms }");
+                TestServer router = startRouter(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
-                TestClient listening = site.openClient()) {
-            assertThat(listening.call(begin + " news")).contains("news");
-            try (TestClient idle = site.openClient()) {
-                assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
-                assertThat(idle.isClosed()).isTrue();
+                TestClient subscriber = router.openClient()) {
+            assertThat(subscriber.call(subscribe + " news")).contains("news");
+            // Two clients time out in turn, which shows that the subscriber has outlasted the idle timeout.
+            try (TestClient idleClient = router.openClient()) {
+                assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
+                assertThat(idleClient.isClosed()).isTrue();
             }
-            try (TestClient later = site.openClient()) {
-                assertThat(later.isClosed()).isTrue();
+            try (TestClient secondIdleClient = router.openClient()) {
+                assertThat(secondIdleClient.isClosed()).isTrue();
             }
-            assertThat(site.count(RejectionReason.IDLE)).isEqualTo(2);
+            assertThat(router.count(RejectionReason.IDLE)).isEqualTo(2);
             assertThat(direct.call(publish + " news hello")).isEqualTo(":1\r\n");
-            assertThat(text(listening)).contains("hello");
-            assertThat(listening.call(end + " news")).contains("news");
-            assertThat(listening.isClosed())
+            assertThat(readReply(subscriber)).contains("hello");
+            assertThat(subscriber.call(unsubscribe + " news")).contains("news");
+            assertThat(subscriber.isClosed())
                     .as("it listens to nothing any more")
                     .isTrue();
-            assertThat(site.count(RejectionReason.IDLE)).isEqualTo(3);
+            assertThat(router.count(RejectionReason.IDLE)).isEqualTo(3);
         }
     }
 
     @Test
     void drainWaitsOnlyForPendingReplies() throws Exception {
         try (RedisServer redis = RedisServer.start();
-                TestServer site = site(redis, "");
+                TestServer router = startRouter(redis, "");
                 TestClient direct = new TestClient(redis.port());
-                TestClient served = site.openClient();
-                TestClient waiting = site.openClient();
-                TestClient idle = site.openClient()) {
-            assertThat(idle.call("PING")).isEqualTo("+PONG\r\n");
-            served.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
-            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP none 0")));
+                TestClient servedClient = router.openClient();
+                TestClient blockedClient = router.openClient();
+                TestClient idleClient = router.openClient()) {
+            assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
+            servedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
+            blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP none 0")));
             awaitBlocked(direct, 2);
-            CompletableFuture<Void> drained =
-                    CompletableFuture.runAsync(() -> site.server().drain(Duration.ofSeconds(2)));
-            assertThat(idle.isClosed()).isTrue();
+            CompletableFuture<Void> drainCompletion =
+                    CompletableFuture.runAsync(() -> router.server().drain(Duration.ofSeconds(2)));
+            assertThat(idleClient.isClosed()).isTrue();
             assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
-            assertThat(text(served)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
-            assertThat(served.isClosed()).isTrue();
-            drained.get();
+            assertThat(readReply(servedClient)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
+            assertThat(servedClient.isClosed()).isTrue();
+            drainCompletion.get();
             awaitBlocked(direct, 0);
         }
     }

@@ -113,7 +113,7 @@ class BackendBoundaryTest {
 
     @ParameterizedTest
     @ValueSource(classes = {ClusterCheck.class, ReplicationCheck.class, TypeCheck.class})
-    void aModeTestViolatesTheBoundary(Class<?> offender) {
+    void checkingTheBackendTypeViolatesTheBoundary(Class<?> offender) {
         assertThat(violates(NO_IMPLEMENTATION, offender)).isTrue();
     }
 

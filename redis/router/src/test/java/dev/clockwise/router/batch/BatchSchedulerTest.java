@@ -24,28 +24,28 @@ class BatchSchedulerTest {
     private long roundTripMicros = 2_000;
     private long serviceMicros = BATCH_MICROS;
     private long busyUntilMicros;
-    private int started;
+    private int batchesStarted;
     private int queuedAtServer;
-    private int inFlight;
+    private int batchesInFlight;
 
     BatchSchedulerTest() {
         channel.freezeTime();
     }
 
     private CompletableFuture<?> sendBatch() {
-        started++;
-        inFlight++;
+        batchesStarted++;
+        batchesInFlight++;
         queuedAtServer += busyUntilMicros > nowMicros ? 1 : 0;
         busyUntilMicros = Math.max(busyUntilMicros, nowMicros) + serviceMicros;
         return scheduler
-                .track(after(busyUntilMicros - nowMicros + roundTripMicros))
-                .thenRun(() -> inFlight--);
+                .track(completeAfterMicros(busyUntilMicros - nowMicros + roundTripMicros))
+                .thenRun(() -> batchesInFlight--);
     }
 
-    private CompletableFuture<Void> after(long micros) {
-        CompletableFuture<Void> elapsed = new CompletableFuture<>();
-        Future<?> unused = channel.eventLoop().schedule(() -> elapsed.complete(null), micros, TimeUnit.MICROSECONDS);
-        return elapsed;
+    private CompletableFuture<Void> completeAfterMicros(long micros) {
+        CompletableFuture<Void> timer = new CompletableFuture<>();
+        Future<?> unused = channel.eventLoop().schedule(() -> timer.complete(null), micros, TimeUnit.MICROSECONDS);
+        return timer;
     }
 
     private void advanceMillis(int millis) {
@@ -63,9 +63,10 @@ class BatchSchedulerTest {
         roundTripMicros = latencyMicros;
         assertThat(scheduler.run(this::sendBatch)).isNotDone();
         advanceMillis(200);
-        started = 0;
+        batchesStarted = 0;
         advanceMillis(300);
-        assertThat(started).isBetween(990, 1_010);
+        // Batches of 200 microseconds may use 2/3 of the server's time, so 1,000 start in 300 ms.
+        assertThat(batchesStarted).isBetween(990, 1_010);
         assertThat(queuedAtServer).isZero();
     }
 
@@ -75,25 +76,27 @@ class BatchSchedulerTest {
         advanceMillis(50);
         serviceMicros = 5_000;
         advanceMillis(200);
-        assertThat(inFlight).isOne();
+        assertThat(batchesInFlight).isOne();
         serviceMicros = BATCH_MICROS;
         advanceMillis(50);
-        assertThat(inFlight).isGreaterThan(6);
+        // A batch starts every 0.3 ms and takes 2.2 ms, so about seven are in flight.
+        assertThat(batchesInFlight).isGreaterThan(6);
     }
 
     @Test
     void rateLimitCausesNoBursts() {
-        assertThat(scheduler.run(() -> sendBatch().thenRun(() -> scheduler.pauseUntil(after(50_000)))))
+        assertThat(scheduler.run(() -> sendBatch().thenRun(() -> scheduler.pauseUntil(completeAfterMicros(50_000)))))
                 .isNotDone();
         advanceMillis(500);
-        assertThat(started).isEqualTo(10);
+        // Each batch is followed by a pause of 50 ms.
+        assertThat(batchesStarted).isEqualTo(10);
     }
 
     @Test
     void runEndsOnlyAfterItsLastBatch() {
         CompletableFuture<Void> write = new CompletableFuture<>();
         CompletableFuture<Void> run =
-                scheduler.run(() -> started < 20 ? sendBatch().thenCompose(read -> write) : null);
+                scheduler.run(() -> batchesStarted < 20 ? sendBatch().thenCompose(read -> write) : null);
         advanceMillis(50);
         assertThat(run).isNotDone();
         write.complete(null);
@@ -107,15 +110,16 @@ class BatchSchedulerTest {
         CompletableFuture<Void> run = scheduler.run(() -> sendBatch().thenCompose(read -> write));
         advanceMillis(10);
         write.completeExceptionally(new IllegalStateException("write failed"));
-        started = 0;
+        batchesStarted = 0;
         assertThat(run).isCompletedExceptionally();
         assertThat(scheduler.run(this::sendBatch)).isCompletedExceptionally();
         advanceMillis(10);
-        assertThat(started).isZero();
+        assertThat(batchesStarted).isZero();
     }
 
     @Test
     void copyWindowNarrowsAfterOneLargeBatch() {
+        // Four sources share 8 MiB, so this one has 2 MiB. It always allows two batches.
         CopyWindow window = new CopyWindow(() -> 0, 4, 2);
         Queue<CompletableFuture<Long>> batches = new ArrayDeque<>();
         for (int i = 0; i < 50; i++) {
@@ -128,6 +132,7 @@ class BatchSchedulerTest {
                 assertThat(window.track(batch)).isNotDone();
             }
         }
+        // 2 MiB / 64 KiB = 32.
         assertThat(batches).hasSize(32);
         while (!window.hasRoom()) {
             batches.remove().complete(4L << 20);

@@ -39,7 +39,7 @@ class ParallelScanTest {
         Value reply(byte[][] request) throws IOException;
     }
 
-    private final List<String> found = new ArrayList<>();
+    private final List<String> scannedKeys = new ArrayList<>();
     private int roundTrips;
     private int requests;
 
@@ -61,10 +61,10 @@ class ParallelScanTest {
                 requests++;
             }
             pending.clear();
-            pages.forEach(page -> page.join().forEach(key -> found.add(key.toString())));
+            pages.forEach(page -> page.join().forEach(key -> scannedKeys.add(key.toString())));
         }
-        Set<String> distinct = new HashSet<>(found);
-        assertThat(IntStream.rangeClosed(1, KEYS).filter(i -> !distinct.contains("k" + i)))
+        Set<String> distinctKeys = new HashSet<>(scannedKeys);
+        assertThat(IntStream.rangeClosed(1, KEYS).filter(i -> !distinctKeys.contains("k" + i)))
                 .as("missed keys")
                 .isEmpty();
     }
@@ -83,7 +83,7 @@ class ParallelScanTest {
         return ValueParser.parse(Unpooled.wrappedBuffer(client.call(request)));
     }
 
-    private static void repeat(TestClient client, int first, int last, String arguments) throws IOException {
+    private static void callForEachIndex(TestClient client, int first, int last, String arguments) throws IOException {
         client.send("EVAL", "for i = " + first + ", " + last + " do redis.call(" + arguments + ") end return 1", "0");
         assertThat(client.readNumber()).isOne();
     }
@@ -93,13 +93,13 @@ class ParallelScanTest {
     void splitScanNeedsFewRoundTripsAndRepeatsFewKeys(String kind, String command) throws Exception {
         try (RedisServer server = start(kind);
                 TestClient client = server.connect()) {
-            boolean ofKeys = command.equals("SCAN");
-            repeat(client, 1, KEYS, ofKeys ? "'SET', 'k' .. i, 1" : "'SADD', 's', 'k' .. i");
+            boolean scansKeyspace = command.equals("SCAN");
+            callForEachIndex(client, 1, KEYS, scansKeyspace ? "'SET', 'k' .. i, 1" : "'SADD', 's', 'k' .. i");
             scan(
-                    ofKeys ? ScanCursor.ofKeys() : ScanCursor.ofElements(command, "s".getBytes(UTF_8)),
+                    scansKeyspace ? ScanCursor.ofKeys() : ScanCursor.ofElements(command, "s".getBytes(UTF_8)),
                     request -> call(client, request));
             assertThat(roundTrips).isLessThan(PAGES / 8);
-            assertThat(found.size()).isLessThan(KEYS + KEYS / 50);
+            assertThat(scannedKeys.size()).isLessThan(KEYS + KEYS / 50);
         }
     }
 
@@ -108,11 +108,12 @@ class ParallelScanTest {
     void tableMayGrowAndShrinkDuringTheScan(String kind) throws Exception {
         try (RedisServer server = start(kind, "--hz", "500");
                 TestClient client = server.connect()) {
-            repeat(client, 1, KEYS, "'SET', 'k' .. i, 1");
+            callForEachIndex(client, 1, KEYS, "'SET', 'k' .. i, 1");
             scan(ScanCursor.ofKeys(), request -> {
+                // Requests 100 to 199 add 300,000 other keys, and requests 200 to 299 delete them.
                 if (requests >= 100 && requests < 300) {
                     int first = requests % 100 * 3_000;
-                    repeat(client, first, first + 2_999, requests < 200 ? "'SET', 'x' .. i, 1" : "'DEL', 'x' .. i");
+                    callForEachIndex(client, first, first + 2_999, requests < 200 ? "'SET', 'x' .. i, 1" : "'DEL', 'x' .. i");
                 }
                 return call(client, request);
             });
@@ -143,16 +144,17 @@ class ParallelScanTest {
     void scanRestartsIfTheOrderBreaksAfterASplit() throws Exception {
         long shardBit = 1 << 30;
         try (RedisServer server = start("default");
-                TestClient first = server.connect();
-                TestClient second = server.connect()) {
-            second.call("SELECT 1");
-            repeat(first, 1, KEYS / 2, "'SET', 'k' .. i, 1");
-            repeat(second, KEYS / 2, KEYS, "'SET', 'k' .. i, 1");
+                TestClient firstShard = server.connect();
+                TestClient secondShard = server.connect()) {
+            // Two databases of one server act as the shards.
+            secondShard.call("SELECT 1");
+            callForEachIndex(firstShard, 1, KEYS / 2, "'SET', 'k' .. i, 1");
+            callForEachIndex(secondShard, KEYS / 2, KEYS, "'SET', 'k' .. i, 1");
             scan(ScanCursor.ofKeys(), request -> {
                 long cursor = Long.parseLong(new String(request[1], UTF_8));
                 long shard = cursor & shardBit;
                 request[1] = RespConversions.toArgument(cursor - shard);
-                List<Value> page = RespConversions.listOf(call(shard == 0 ? first : second, request));
+                List<Value> page = RespConversions.listOf(call(shard == 0 ? firstShard : secondShard, request));
                 long next = RespConversions.numberOf(page.get(0));
                 Value nextCursor =
                         new Value.Text(RespConversions.toArgument(next == 0 ? shard ^ shardBit : next + shard));

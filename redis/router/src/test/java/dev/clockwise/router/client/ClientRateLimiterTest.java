@@ -16,11 +16,12 @@ class ClientRateLimiterTest {
     void fastClientIsLimitedToTheConfiguredRate(int rate) {
         long start = Long.MAX_VALUE - SECOND; // the clock may wrap
         ClientRateLimiter limiter = new ClientRateLimiter(rate, start);
-        long served = 0;
-        for (long now = start; now - start < 10 * SECOND; served++) {
+        long commandsServed = 0;
+        for (long now = start; now - start < 10 * SECOND; commandsServed++) {
             now += limiter.acquire(now);
         }
-        assertThat(served).isBetween(10L * rate - rate / 10 - 1, 10L * rate + rate / 10 + 2);
+        // Expect ten seconds' worth of commands, give or take a burst of a tenth of a second.
+        assertThat(commandsServed).isBetween(10L * rate - rate / 10 - 1, 10L * rate + rate / 10 + 2);
     }
 
     @Test
@@ -39,6 +40,7 @@ class ClientRateLimiterTest {
         while (limiter.acquire(now) == 0) {
             burstSize++;
         }
+        // The burst is 100 commands. The last one returns the pause, so the loop does not count it.
         assertThat(burstSize).isEqualTo(99);
     }
 }

@@ -53,19 +53,19 @@ class BackpressureTest {
     }
 
     private static int queuedRequests(TestFleet fleet) throws Exception {
-        int queued = 0;
+        int queuedCount = 0;
         for (FleetLoop loop : fleet.router().fleet().loops()) {
             List<ConnectionStatus> statuses =
                     loop.eventLoop().submit(loop::connectionStatuses).get();
-            queued += statuses.stream().mapToInt(ConnectionStatus::waiting).sum();
+            queuedCount += statuses.stream().mapToInt(ConnectionStatus::waiting).sum();
         }
-        return queued;
+        return queuedCount;
     }
 
     @Test
     void clientIsPausedWhileItsNodeIsStillConnecting() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                TestFleet fleet = TestFleet.of(folder, List.of(silent.getLocalPort()), Duration.ofSeconds(5))) {
+        try (ServerSocket silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                TestFleet fleet = TestFleet.of(folder, List.of(silentNode.getLocalPort()), Duration.ofSeconds(5))) {
             List<TestClient> clients = new ArrayList<>();
             AtomicInteger sent = new AtomicInteger();
             try {
@@ -75,6 +75,7 @@ class BackpressureTest {
                     assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
                     sendInBackground(client, REQUESTS, sent);
                 }
+                // Sample the queue until it has filled and emptied again, or exceeds two requests per client.
                 int maxQueued = 0;
                 for (int queuedNow = queuedRequests(fleet);
                         maxQueued == 0 || (queuedNow > 0 && maxQueued <= 2 * CLIENTS);

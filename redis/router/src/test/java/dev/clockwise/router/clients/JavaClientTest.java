@@ -97,10 +97,10 @@ class JavaClientTest {
     @Test
     void aRecursiveReplyArrivesAndDisturbsNoOtherCall() {
         router.set("k", "v").join();
-        var deep = router.send("EVAL", "local a = {} a[1] = a return a", "1", "k");
-        var queued = router.get("k");
-        assertThat(deep.join().toString()).startsWith("[".repeat(1000)).contains("reached lua stack limit");
-        assertThat(queued.join()).contains("v");
+        var nestedReply = router.send("EVAL", "local a = {} a[1] = a return a", "1", "k");
+        var queuedReply = router.get("k");
+        assertThat(nestedReply.join().toString()).startsWith("[".repeat(1000)).contains("reached lua stack limit");
+        assertThat(queuedReply.join()).contains("v");
     }
 
     @Test
@@ -113,12 +113,12 @@ class JavaClientTest {
         }
         router.setAll(values).join();
         keys.add(bytes("none"));
-        List<Optional<byte[]>> found = router.getAll(keys).join();
-        assertThat(found).hasSize(101);
-        assertThat(found.get(100)).isEmpty();
+        List<Optional<byte[]>> storedValues = router.getAll(keys).join();
+        assertThat(storedValues).hasSize(101);
+        assertThat(storedValues.get(100)).isEmpty();
         for (int i = 0; i < 100; i++) {
-            assertThat(found.get(i)).hasValueSatisfying(at -> assertThat(at).isNotEmpty());
-            assertThat(new String(found.get(i).orElseThrow(), UTF_8)).isEqualTo("value" + i);
+            assertThat(storedValues.get(i)).hasValueSatisfying(value -> assertThat(value).isNotEmpty());
+            assertThat(new String(storedValues.get(i).orElseThrow(), UTF_8)).isEqualTo("value" + i);
         }
         assertThat(router.getAll(List.of()).join()).isEmpty();
         router.setAll(Map.of()).join();
@@ -138,11 +138,11 @@ class JavaClientTest {
 
     @Test
     void manyCommandsOnOneKeyRunInOrder() {
-        CompletableFuture<Value> last = CompletableFuture.completedFuture(null);
+        CompletableFuture<Value> lastReply = CompletableFuture.completedFuture(null);
         for (int i = 0; i < 20_000; i++) {
-            last = router.send("RPUSH", "list", "" + i);
+            lastReply = router.send("RPUSH", "list", "" + i);
         }
-        assertThat(last.join()).isEqualTo(new Value.Number(20_000));
+        assertThat(lastReply.join()).isEqualTo(new Value.Number(20_000));
         Value.Values list =
                 (Value.Values) router.send("LRANGE", "list", "0", "-1").join();
         for (int i = 0; i < 20_000; i++) {
@@ -174,19 +174,19 @@ class JavaClientTest {
     }
 
     @Test
-    void dedicatedConnectionSupportsTransactionsAndBlockingCommands() {
-        try (Connection dedicated = router.connection();
-                Connection other = router.connection()) {
-            CompletableFuture<Value> unused = dedicated.send("MULTI");
-            dedicated.send("INCR", "{t}a").join();
-            dedicated.send("INCR", "{t}b").join();
+    void dedicatedConnectionSupportsTransactionsAndWatch() {
+        try (Connection dedicatedConnection = router.connection();
+                Connection otherConnection = router.connection()) {
+            CompletableFuture<Value> unused = dedicatedConnection.send("MULTI");
+            dedicatedConnection.send("INCR", "{t}a").join();
+            dedicatedConnection.send("INCR", "{t}b").join();
             assertThat(router.get("{t}a").join()).isEmpty();
-            assertThat(dedicated.send("EXEC").join()).hasToString("[1, 1]");
-            other.send("WATCH", "{t}a").join();
+            assertThat(dedicatedConnection.send("EXEC").join()).hasToString("[1, 1]");
+            otherConnection.send("WATCH", "{t}a").join();
             router.set("{t}a", "9").join();
-            other.send("MULTI").join();
-            other.send("GET", "{t}a").join();
-            assertThat(other.send("EXEC").join()).isEqualTo(new Value.Nothing());
+            otherConnection.send("MULTI").join();
+            otherConnection.send("GET", "{t}a").join();
+            assertThat(otherConnection.send("EXEC").join()).isEqualTo(new Value.Nothing());
             assertThat(unused.join()).hasToString("OK");
         }
     }
@@ -194,12 +194,12 @@ class JavaClientTest {
     @Test
     void commandCanceledWhileQueuedIsNotSent() throws Exception {
         CountDownLatch unblock = new CountDownLatch(1);
-        try (Connection dedicated = router.connection()) {
+        try (Connection dedicatedConnection = router.connection()) {
             router.fleet().controlLoop().eventLoop().execute(() -> blockUntil(unblock));
-            CompletableFuture<Value> queued = dedicated.send("SET", "k", "2");
-            assertThat(queued.cancel(false)).isTrue();
+            CompletableFuture<Value> queuedReply = dedicatedConnection.send("SET", "k", "2");
+            assertThat(queuedReply.cancel(false)).isTrue();
             unblock.countDown();
-            assertThat(dedicated.send("PING").join()).hasToString("PONG");
+            assertThat(dedicatedConnection.send("PING").join()).hasToString("PONG");
             assertThat(router.get("k").join()).isEmpty();
         }
     }
@@ -215,31 +215,31 @@ class JavaClientTest {
 
     @Test
     void commandsFailAfterClose() {
-        Connection dedicated = router.connection();
-        dedicated.send("PING").join();
-        dedicated.close();
-        assertThatThrownBy(() -> dedicated.send("PING").join()).hasMessageContaining("CLOSED");
+        Connection dedicatedConnection = router.connection();
+        dedicatedConnection.send("PING").join();
+        dedicatedConnection.close();
+        assertThatThrownBy(() -> dedicatedConnection.send("PING").join()).hasMessageContaining("CLOSED");
         router.close();
         assertThatThrownBy(() -> router.get("k").join()).hasMessageContaining("CLOSED");
     }
 
     @Test
     void closeFailsPendingCommands() throws Exception {
-        try (ScriptedNode silent = new ScriptedNode((connection, command) -> switch (command.get(0)) {
+        try (ScriptedNode silentNode = new ScriptedNode((connection, command) -> switch (command.get(0)) {
             case "SET" -> null;
             case "GET" -> "$-1\r\n";
             default -> "+OK\r\n";
         })) {
             Path file = folder.resolve("silent.yaml");
-            Topology topology = Topology.of(RingRule.NATIVE, List.of(TestFleet.node('s', silent.port())));
+            Topology topology = Topology.of(RingRule.NATIVE, List.of(TestFleet.node('s', silentNode.port())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
             try (StoreSource silentSource = TopologySource.open(file)) {
-                CompletableFuture<Void> unanswered;
-                try (Router closing = Router.connect(silentSource)) {
-                    unanswered = closing.set("k", "1");
-                    await().until(() -> silent.asked().stream().anyMatch(line -> line.endsWith("SET k 1")));
+                CompletableFuture<Void> pendingSet;
+                try (Router closingRouter = Router.connect(silentSource)) {
+                    pendingSet = closingRouter.set("k", "1");
+                    await().until(() -> silentNode.asked().stream().anyMatch(line -> line.endsWith("SET k 1")));
                 }
-                assertThatThrownBy(unanswered::join).hasMessageContaining("CLOSED");
+                assertThatThrownBy(pendingSet::join).hasMessageContaining("CLOSED");
             }
         }
     }
@@ -267,9 +267,11 @@ class JavaClientTest {
 
     @Test
     void oversizedCommandFailsWithoutAffectingOthers() {
+        // The limit is 2^20 arguments. These keys and the command name exceed it by two.
         List<byte[]> keys = Collections.nCopies((1 << 20) + 1, bytes("k"));
         assertThatThrownBy(() -> router.getAll(keys).join())
                 .hasMessageContaining("a command may have at most 1048576 arguments (was 1048578)");
+        // Nine parts of 60 MiB exceed the request limit of about 512 MiB.
         byte[] part = new byte[60 << 20];
         assertThatThrownBy(() -> router.send(bytes("APPEND"), part, part, part, part, part, part, part, part, part)
                         .join())
@@ -280,9 +282,10 @@ class JavaClientTest {
     @Test
     @SuppressWarnings("NullAway") // passes null deliberately
     void invalidArgumentsDoNotLeakPendingRequests() {
-        byte[] none = null;
+        byte[] nullKey = null;
+        // Make one call more than InProcessClient.MAX_PENDING_REQUESTS, so that a leak would reach that limit.
         for (int i = 0; i <= 1 << 16; i++) {
-            assertThatNullPointerException().isThrownBy(() -> router.get(none));
+            assertThatNullPointerException().isThrownBy(() -> router.get(nullKey));
         }
         assertThat(router.get("k").join()).isEmpty();
     }
@@ -291,20 +294,20 @@ class JavaClientTest {
     @Test
     void commandsThatRaceWithCloseComplete() throws Exception {
         for (int round = 0; round < 100; round++) {
-            Connection dedicated = router.connection();
+            Connection dedicatedConnection = router.connection();
             CountDownLatch unblock = new CountDownLatch(1);
             router.fleet().controlLoop().eventLoop().execute(() -> blockUntil(unblock));
             Queue<CompletableFuture<Value>> calls = new ConcurrentLinkedQueue<>();
-            CountDownLatch begun = new CountDownLatch(1);
+            CountDownLatch firstCallSent = new CountDownLatch(1);
             Thread caller = new Thread(() -> {
                 for (int i = 0; i < 500; i++) {
-                    calls.add(dedicated.send("PING"));
-                    begun.countDown();
+                    calls.add(dedicatedConnection.send("PING"));
+                    firstCallSent.countDown();
                 }
             });
             caller.start();
-            begun.await();
-            dedicated.close();
+            firstCallSent.await();
+            dedicatedConnection.close();
             unblock.countDown();
             caller.join();
             for (CompletableFuture<Value> call : calls) {

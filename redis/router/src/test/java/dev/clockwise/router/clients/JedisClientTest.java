@@ -93,16 +93,16 @@ class JedisClientTest {
 
     @Test
     void pipelineOfTenThousandCommandsSucceeds() {
-        List<Response<String>> read = new ArrayList<>();
+        List<Response<String>> getReplies = new ArrayList<>();
         try (AbstractPipeline pipeline = redis.pipelined()) {
             for (int i = 0; i < 10_000; i++) {
                 pipeline.set("p" + i, "v" + i);
-                read.add(pipeline.get("p" + i));
+                getReplies.add(pipeline.get("p" + i));
             }
             pipeline.sync();
         }
-        for (int i = 0; i < read.size(); i++) {
-            assertThat(read.get(i).get()).isEqualTo("v" + i);
+        for (int i = 0; i < getReplies.size(); i++) {
+            assertThat(getReplies.get(i).get()).isEqualTo("v" + i);
         }
     }
 
@@ -120,31 +120,31 @@ class JedisClientTest {
     void transactionsAreExecuted() {
         try (AbstractTransaction transaction = redis.multi()) {
             transaction.set("{t}a", "1");
-            Response<Long> two = transaction.incr("{t}a");
+            Response<Long> incrReply = transaction.incr("{t}a");
             transaction.rpush("{t}l", "x");
             assertThat(transaction.exec()).isEqualTo(List.of("OK", 2L, 1L));
-            assertThat(two.get()).isEqualTo(2);
+            assertThat(incrReply.get()).isEqualTo(2);
         }
-        try (AbstractTransaction watching = redis.transaction(false)) {
-            watching.watch("{t}a");
+        try (AbstractTransaction watchedTransaction = redis.transaction(false)) {
+            watchedTransaction.watch("{t}a");
             redis.set("{t}a", "5");
-            watching.multi();
-            watching.set("{t}a", "6");
-            assertThat(watching.exec()).isNull();
+            watchedTransaction.multi();
+            watchedTransaction.set("{t}a", "6");
+            assertThat(watchedTransaction.exec()).isNull();
         }
         assertThat(redis.get("{t}a")).isEqualTo("5");
-        try (AbstractTransaction discarded = redis.multi()) {
-            discarded.set("{t}a", "7");
-            assertThat(discarded.discard()).isEqualTo("OK");
+        try (AbstractTransaction discardedTransaction = redis.multi()) {
+            discardedTransaction.set("{t}a", "7");
+            assertThat(discardedTransaction.discard()).isEqualTo("OK");
         }
         assertThat(redis.get("{t}a")).isEqualTo("5");
     }
 
     @Test
     void blockingPopReceivesAnElement() throws Exception {
-        CompletableFuture<List<String>> popped = CompletableFuture.supplyAsync(() -> redis.blpop(20, "queue"));
+        CompletableFuture<List<String>> popReply = CompletableFuture.supplyAsync(() -> redis.blpop(20, "queue"));
         assertThat(redis.rpush("queue", "job")).isEqualTo(1);
-        assertThat(popped.get(20, TimeUnit.SECONDS)).containsExactly("queue", "job");
+        assertThat(popReply.get(20, TimeUnit.SECONDS)).containsExactly("queue", "job");
         assertThat(redis.blpop(0.05, "queue")).isNull();
     }
 
@@ -156,26 +156,26 @@ class JedisClientTest {
             expected.add("scan:" + i);
         }
         redis.set("other", "");
-        Set<String> found = new TreeSet<>();
+        Set<String> scannedKeys = new TreeSet<>();
         String cursor = ScanParams.SCAN_POINTER_START;
         do {
-            ScanResult<String> part =
+            ScanResult<String> page =
                     redis.scan(cursor, new ScanParams().match("scan:*").count(100));
-            found.addAll(part.getResult());
-            cursor = part.getCursor();
+            scannedKeys.addAll(page.getResult());
+            cursor = page.getCursor();
         } while (!cursor.equals(ScanParams.SCAN_POINTER_START));
-        assertThat(found).isEqualTo(expected);
+        assertThat(scannedKeys).isEqualTo(expected);
     }
 
     @Test
     void binaryKeysAndValuesRoundTrip() {
-        byte[] all = new byte[256];
-        for (int i = 0; i < all.length; i++) {
-            all[i] = (byte) i;
+        byte[] allByteValues = new byte[256];
+        for (int i = 0; i < allByteValues.length; i++) {
+            allByteValues[i] = (byte) i;
         }
-        assertThat(redis.set(all, all)).isEqualTo("OK");
-        assertThat(redis.get(all)).isEqualTo(all);
-        assertThat(redis.append(all, new byte[0])).isEqualTo(256);
+        assertThat(redis.set(allByteValues, allByteValues)).isEqualTo("OK");
+        assertThat(redis.get(allByteValues)).isEqualTo(allByteValues);
+        assertThat(redis.append(allByteValues, new byte[0])).isEqualTo(256);
     }
 
     @Test

@@ -95,10 +95,10 @@ class LettuceTest {
             values.put("key:" + i, "value " + i);
         }
         assertThat(redis.mset(values)).isEqualTo("OK");
-        List<KeyValue<String, String>> found = redis.mget(values.keySet().toArray(new String[0]));
+        List<KeyValue<String, String>> mgetReply = redis.mget(values.keySet().toArray(new String[0]));
         List<KeyValue<String, String>> expected = new ArrayList<>();
         values.forEach((key, value) -> expected.add(KeyValue.just(key, value)));
-        assertThat(found).isEqualTo(expected);
+        assertThat(mgetReply).isEqualTo(expected);
         assertThat(redis.exists("key:1", "key:2", "absent")).isEqualTo(2);
         assertThat(redis.dbsize()).isEqualTo(300);
         assertThat(redis.del("key:1", "key:2", "key:3", "absent")).isEqualTo(3);
@@ -107,17 +107,17 @@ class LettuceTest {
     @Test
     void pipelineOfTenThousandCommandsSucceeds() {
         RedisAsyncCommands<String, String> async = connection.async();
-        List<RedisFuture<String>> written = new ArrayList<>();
-        List<RedisFuture<String>> read = new ArrayList<>();
+        List<RedisFuture<String>> setReplies = new ArrayList<>();
+        List<RedisFuture<String>> getReplies = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
-            written.add(async.set("p" + i, "v" + i));
-            read.add(async.get("p" + i));
+            setReplies.add(async.set("p" + i, "v" + i));
+            getReplies.add(async.get("p" + i));
         }
-        assertThat(LettuceFutures.awaitAll(Duration.ofSeconds(30), read.toArray(RedisFuture[]::new)))
+        assertThat(LettuceFutures.awaitAll(Duration.ofSeconds(30), getReplies.toArray(RedisFuture[]::new)))
                 .isTrue();
-        for (int i = 0; i < read.size(); i++) {
-            assertThat(written.get(i).toCompletableFuture().join()).isEqualTo("OK");
-            assertThat(read.get(i).toCompletableFuture().join()).isEqualTo("v" + i);
+        for (int i = 0; i < getReplies.size(); i++) {
+            assertThat(setReplies.get(i).toCompletableFuture().join()).isEqualTo("OK");
+            assertThat(getReplies.get(i).toCompletableFuture().join()).isEqualTo("v" + i);
         }
     }
 
@@ -141,8 +141,8 @@ class LettuceTest {
         assertThat(result.wasDiscarded()).isFalse();
         assertThat(result.stream().toList()).isEqualTo(List.of("OK", 2L, 1L));
         redis.watch("{t}a");
-        try (StatefulRedisConnection<String, String> other = client.connect()) {
-            other.sync().set("{t}a", "5");
+        try (StatefulRedisConnection<String, String> otherConnection = client.connect()) {
+            otherConnection.sync().set("{t}a", "5");
         }
         redis.multi();
         redis.set("{t}a", "6");
@@ -156,13 +156,13 @@ class LettuceTest {
 
     @Test
     void blockingPopReceivesAnElement() throws Exception {
-        try (StatefulRedisConnection<String, String> waiting = client.connect()) {
-            RedisFuture<KeyValue<String, String>> popped = waiting.async().blpop(20, "queue");
-            RedisFuture<String> queuedGet = waiting.async().get("s");
+        try (StatefulRedisConnection<String, String> blockedConnection = client.connect()) {
+            RedisFuture<KeyValue<String, String>> popReply = blockedConnection.async().blpop(20, "queue");
+            RedisFuture<String> queuedGet = blockedConnection.async().get("s");
             assertThat(redis.rpush("queue", "job")).isEqualTo(1);
-            assertThat(popped.get(20, TimeUnit.SECONDS)).isEqualTo(KeyValue.just("queue", "job"));
+            assertThat(popReply.get(20, TimeUnit.SECONDS)).isEqualTo(KeyValue.just("queue", "job"));
             assertThat(queuedGet.get(20, TimeUnit.SECONDS)).isNull();
-            assertThat(waiting.sync().blpop(0.05, "queue")).isNull();
+            assertThat(blockedConnection.sync().blpop(0.05, "queue")).isNull();
         }
     }
 
@@ -174,23 +174,23 @@ class LettuceTest {
             expected.add("scan:" + i);
         }
         redis.set("other", "");
-        Set<String> found = new TreeSet<>();
+        Set<String> scannedKeys = new TreeSet<>();
         ScanIterator<String> scan =
                 ScanIterator.scan(redis, ScanArgs.Builder.matches("scan:*").limit(100));
-        scan.forEachRemaining(found::add);
-        assertThat(found).isEqualTo(expected);
+        scan.forEachRemaining(scannedKeys::add);
+        assertThat(scannedKeys).isEqualTo(expected);
     }
 
     @Test
     void binaryKeysAndValuesRoundTrip() {
-        byte[] all = new byte[256];
-        for (int i = 0; i < all.length; i++) {
-            all[i] = (byte) i;
+        byte[] allByteValues = new byte[256];
+        for (int i = 0; i < allByteValues.length; i++) {
+            allByteValues[i] = (byte) i;
         }
-        try (StatefulRedisConnection<byte[], byte[]> bytes = client.connect(ByteArrayCodec.INSTANCE)) {
-            assertThat(bytes.sync().set(all, all)).isEqualTo("OK");
-            assertThat(bytes.sync().get(all)).isEqualTo(all);
-            assertThat(bytes.sync().append(all, new byte[0])).isEqualTo(256);
+        try (StatefulRedisConnection<byte[], byte[]> binaryConnection = client.connect(ByteArrayCodec.INSTANCE)) {
+            assertThat(binaryConnection.sync().set(allByteValues, allByteValues)).isEqualTo("OK");
+            assertThat(binaryConnection.sync().get(allByteValues)).isEqualTo(allByteValues);
+            assertThat(binaryConnection.sync().append(allByteValues, new byte[0])).isEqualTo(256);
         }
     }
 
@@ -205,9 +205,9 @@ class LettuceTest {
         assertThatThrownBy(() -> redis.lpush("s", "x")).hasMessageStartingWith("WRONGTYPE");
         redis.multi();
         redis.set(crossNodeKeys.get(0), "1");
-        RedisFuture<String> refused = connection.async().set(crossNodeKeys.get(1), "1");
+        RedisFuture<String> crossNodeSet = connection.async().set(crossNodeKeys.get(1), "1");
         assertThatThrownBy(redis::exec).hasMessageStartingWith("EXECABORT");
-        assertThat(refused.toCompletableFuture()).isCompletedExceptionally();
+        assertThat(crossNodeSet.toCompletableFuture()).isCompletedExceptionally();
         assertThat(redis.exists(crossNodeKeys.get(0))).isZero();
     }
 }

@@ -33,11 +33,11 @@ class ClusterDiscoveryTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private LocalCluster cluster(int primaries, int replicasEach) throws Exception {
+    private LocalCluster startCluster(int primaries, int replicasEach) throws Exception {
         return resources.add(LocalCluster.start(primaries, replicasEach, "--cluster-require-full-coverage", "no"));
     }
 
-    private TestFleet router(String name) throws IOException {
+    private TestFleet startRouter(String name) throws IOException {
         Warnings.take();
         return resources.add(TestFleet.ofCluster(folder, name, null));
     }
@@ -49,8 +49,8 @@ class ClusterDiscoveryTest {
     }
 
     private static void takeAllSlots(LocalRedis server) throws IOException {
-        for (int first = 0; first < ClusterView.SLOTS; first += 4096) {
-            String slots = IntStream.range(first, first + 4096)
+        for (int firstSlot = 0; firstSlot < ClusterView.SLOTS; firstSlot += 4096) {
+            String slots = IntStream.range(firstSlot, firstSlot + 4096)
                     .mapToObj(Integer::toString)
                     .collect(Collectors.joining(" "));
             assertThat(ask(server, "CLUSTER ADDSLOTS " + slots)).startsWith("+OK");
@@ -77,7 +77,7 @@ class ClusterDiscoveryTest {
         for (LocalRedis primary : cluster.primaries()) {
             until(() -> ask(primary, "CLUSTER NODES").contains("noaddr"));
         }
-        TestFleet router = router(cluster.name());
+        TestFleet router = startRouter(cluster.name());
         cluster.primaries().get(0).close();
         until(() -> router.owner("b").endsWith(":" + cluster.replicas().get(0).port()));
         TestClient client = resources.add(router.openClient());
@@ -86,12 +86,12 @@ class ClusterDiscoveryTest {
 
     @Test
     void primaryWithoutAnAddressKeepsItsSlotsAndIsDown() throws Exception {
-        LocalCluster cluster = cluster(3, 0);
+        LocalCluster cluster = startCluster(3, 0);
         restartEmpty(cluster.primaries().get(0));
         for (LocalRedis primary : cluster.primaries().subList(1, 3)) {
             until(() -> ask(primary, "CLUSTER NODES").contains("noaddr"));
         }
-        TestFleet router = router(cluster.name());
+        TestFleet router = startRouter(cluster.name());
         TestClient client = resources.add(router.openClient());
         assertThat(router.owner("b")).startsWith("noaddr-");
         assertThat(client.call("GET b")).startsWith("-NODEDOWN").contains("no address");
@@ -101,22 +101,22 @@ class ClusterDiscoveryTest {
 
     @Test
     void formerSeedDoesNotLeadToAnotherClusterDuringAnOutage() throws Exception {
-        LocalCluster cluster = cluster(1, 1);
-        LocalRedis leaver = cluster.replicas().get(0);
-        TestFleet router = router(cluster.name() + ",127.0.0.1:" + leaver.port());
+        LocalCluster cluster = startCluster(1, 1);
+        LocalRedis formerSeed = cluster.replicas().get(0);
+        TestFleet router = startRouter(cluster.name() + ",127.0.0.1:" + formerSeed.port());
         TestClient client = resources.add(router.openClient());
         client.call("SET b own");
         ask(
                 cluster.primaries().get(0),
-                "CLUSTER FORGET " + ask(leaver, "CLUSTER MYID").lines().toList().get(1));
-        ask(leaver, "CLUSTER RESET");
-        takeAllSlots(leaver);
+                "CLUSTER FORGET " + ask(formerSeed, "CLUSTER MYID").lines().toList().get(1));
+        ask(formerSeed, "CLUSTER RESET");
+        takeAllSlots(formerSeed);
 
         signal("STOP", cluster.primaries());
         until(() -> String.valueOf(router.router().fleet().storeAway()).contains("another cluster")
-                || router.owner("b").endsWith(":" + leaver.port()));
-        assertThat(router.owner("b")).doesNotEndWith(":" + leaver.port());
-        Warnings.await("another cluster", ":" + leaver.port());
+                || router.owner("b").endsWith(":" + formerSeed.port()));
+        assertThat(router.owner("b")).doesNotEndWith(":" + formerSeed.port());
+        Warnings.await("another cluster", ":" + formerSeed.port());
 
         signal("CONT", cluster.primaries());
         until(() ->
@@ -125,19 +125,19 @@ class ClusterDiscoveryTest {
 
     @Test
     void nodeOfAnotherClusterAtAMembersAddressGetsNoWrites() throws Exception {
-        LocalCluster cluster = cluster(3, 0);
-        TestClient client = resources.add(router(cluster.name()).openClient());
+        LocalCluster cluster = startCluster(3, 0);
+        TestClient client = resources.add(startRouter(cluster.name()).openClient());
         signal("STOP", cluster.primaries().subList(1, 3));
-        LocalRedis foreign = restartEmpty(cluster.primaries().get(0));
-        takeAllSlots(foreign);
+        LocalRedis foreignServer = restartEmpty(cluster.primaries().get(0));
+        takeAllSlots(foreignServer);
         until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*not a member of this cluster.*"));
-        assertThat(ask(foreign, "DBSIZE")).isEqualTo(":0\r\n");
+        assertThat(ask(foreignServer, "DBSIZE")).isEqualTo(":0\r\n");
     }
 
     @Test
     void survivorIsFollowedAfterHalfOfTheOwnersAreForgotten() throws Exception {
-        LocalCluster cluster = cluster(2, 0);
-        TestFleet router = router(cluster.name());
+        LocalCluster cluster = startCluster(2, 0);
+        TestFleet router = startRouter(cluster.name());
         LocalRedis survivor = cluster.primaries().get(1);
         String lostId =
                 ask(cluster.primaries().get(0), "CLUSTER MYID").lines().toList().get(1);
@@ -150,8 +150,9 @@ class ClusterDiscoveryTest {
 
     @Test
     void foreignNodeThatIsLoadingGetsNoConnection() throws Exception {
-        LocalCluster cluster = cluster(3, 0);
-        TestClient client = resources.add(router(cluster.name()).openClient());
+        LocalCluster cluster = startCluster(3, 0);
+        TestClient client = resources.add(startRouter(cluster.name()).openClient());
+        // Loading 100 keys at 30 ms each keeps the server in the LOADING state for three seconds.
         String[] options = {
             "--cluster-enabled",
             "yes",
@@ -164,65 +165,65 @@ class ClusterDiscoveryTest {
             "--loading-process-events-interval-bytes",
             "1024"
         };
-        try (LocalRedis earlier = LocalRedis.start(options)) {
-            takeAllSlots(earlier);
+        try (LocalRedis snapshotWriter = LocalRedis.start(options)) {
+            takeAllSlots(snapshotWriter);
             for (int i = 0; i < 100; i++) {
-                ask(earlier, "SETRANGE k" + i + " 2000 x");
+                ask(snapshotWriter, "SETRANGE k" + i + " 2000 x");
             }
-            ask(earlier, "SAVE");
+            ask(snapshotWriter, "SAVE");
         }
         signal("STOP", cluster.primaries().subList(1, 3));
         cluster.primaries().get(0).close();
-        LocalRedis foreign =
+        LocalRedis foreignServer =
                 resources.add(LocalRedis.start(cluster.primaries().get(0).port(), options));
         until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*not a member of this cluster.*"));
-        assertThat(ask(foreign, "DBSIZE")).isEqualTo(":100\r\n");
+        assertThat(ask(foreignServer, "DBSIZE")).isEqualTo(":100\r\n");
     }
 
     @Test
     void clusterRebuiltInPlaceIsAdoptedWithAWarning() throws Exception {
-        LocalCluster cluster = cluster(1, 0);
-        TestClient client = resources.add(router(cluster.name()).openClient());
-        LocalRedis rebuilt = restartEmpty(cluster.primaries().get(0));
-        takeAllSlots(rebuilt);
+        LocalCluster cluster = startCluster(1, 0);
+        TestClient client = resources.add(startRouter(cluster.name()).openClient());
+        LocalRedis rebuiltServer = restartEmpty(cluster.primaries().get(0));
+        takeAllSlots(rebuiltServer);
         until(() -> client.call("SET b new").startsWith("+OK"));
-        assertThat(ask(rebuilt, "GET b")).contains("new");
+        assertThat(ask(rebuiltServer, "GET b")).contains("new");
         Warnings.await("was rebuilt");
     }
 
     @Test
     void newRouterChoosesTheClusterOfMostSeedsAndRefusesATie() throws Exception {
-        LocalCluster foreign = cluster(1, 0);
-        String other = foreign.name();
-        LocalCluster own = cluster(2, 0);
-        String first = "127.0.0.1:" + own.primaries().get(0).port();
-        assertThat(router(own.name().replace("cluster://", other + ",")).owner("b"))
-                .isEqualTo(first);
+        LocalCluster foreignCluster = startCluster(1, 0);
+        String foreignUri = foreignCluster.name();
+        LocalCluster ownCluster = startCluster(2, 0);
+        String firstPrimaryAddress = "127.0.0.1:" + ownCluster.primaries().get(0).port();
+        assertThat(startRouter(ownCluster.name().replace("cluster://", foreignUri + ",")).owner("b"))
+                .isEqualTo(firstPrimaryAddress);
         Warnings.await("another cluster");
-        assertThatThrownBy(() -> ClusterSource.open(other + "," + first)).hasMessageContaining("different clusters");
+        assertThatThrownBy(() -> ClusterSource.open(foreignUri + "," + firstPrimaryAddress)).hasMessageContaining("different clusters");
 
-        ClusterSource source = resources.add(ClusterSource.open(own.name().replace("cluster://", other + ",")));
+        ClusterSource source = resources.add(ClusterSource.open(ownCluster.name().replace("cluster://", foreignUri + ",")));
         assertThat(source.foreignSeeds()).hasSize(1);
-        foreign.close();
+        foreignCluster.close();
         until(() -> source.foreignSeeds().isEmpty());
     }
 
     @Test
     void nodesAreReachedAtThePreferredEndpoint() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
-        LocalCluster cluster = cluster(1, 0);
+        LocalCluster cluster = startCluster(1, 0);
         LocalRedis node = cluster.primaries().get(0);
         // Nothing listens at the announced address, as behind NAT.
         ask(
                 node,
                 "CONFIG SET cluster-announce-ip 127.0.0.2 cluster-announce-hostname localhost cluster-preferred-endpoint-type hostname");
-        TestFleet router = router(cluster.name());
+        TestFleet router = startRouter(cluster.name());
         TestClient client = resources.add(router.openClient());
         assertThat(router.owner("b")).isEqualTo("localhost:" + node.port());
         assertThat(client.call("SET b 1")).startsWith("+OK");
 
         ask(node, "CONFIG SET cluster-preferred-endpoint-type unknown-endpoint");
-        assertThat(router(cluster.name()).owner("b")).isEqualTo("127.0.0.1:" + node.port());
+        assertThat(startRouter(cluster.name()).owner("b")).isEqualTo("127.0.0.1:" + node.port());
 
         ask(node, "CONFIG SET cluster-announce-ip 127.0.0.1 cluster-preferred-endpoint-type ip");
         until(() -> router.owner("b").equals("127.0.0.1:" + node.port()));

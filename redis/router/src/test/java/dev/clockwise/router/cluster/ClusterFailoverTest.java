@@ -64,19 +64,19 @@ class ClusterFailoverTest {
 
     /** Waits for the replica to catch up. Replication is asynchronous, so a failover could otherwise lose writes. */
     private void awaitReplica() throws IOException {
-        long written = number(primary, "INFO replication", "master_repl_offset:");
-        until(() -> number(replica, "INFO replication", "master_repl_offset:") >= written);
+        long primaryOffset = number(primary, "INFO replication", "master_repl_offset:");
+        until(() -> number(replica, "INFO replication", "master_repl_offset:") >= primaryOffset);
     }
 
     /** Increments a counter until {@code done} is set, and asserts that no increment is lost or duplicated. */
-    private static void incrementUntilDone(TestFleet fleet, AtomicLong counted, AtomicBoolean done) {
+    private static void incrementUntilDone(TestFleet fleet, AtomicLong incrementCount, AtomicBoolean done) {
         try (TestClient writer = fleet.openClient()) {
             TransactionPipeline transactions = new TransactionPipeline("{b}");
             while (!done.get()) {
                 transactions.run(writer);
                 writer.send("INCR b\r\n".repeat(10).getBytes(StandardCharsets.UTF_8));
                 for (int i = 0; i < 10; i++) {
-                    assertThat(read(writer)).isEqualTo(":" + counted.incrementAndGet() + "\r\n");
+                    assertThat(read(writer)).isEqualTo(":" + incrementCount.incrementAndGet() + "\r\n");
                 }
             }
         } catch (IOException e) {
@@ -87,73 +87,73 @@ class ClusterFailoverTest {
     @Test
     void aPlannedFailoverFailsNoCommand() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
-                TestClient blocked = fleet.openClient();
+                TestClient blockedClient = fleet.openClient();
                 TestClient subscriber = fleet.openClient();
                 TestClient client = fleet.openClient()) {
-            AtomicLong counted = new AtomicLong();
+            AtomicLong incrementCount = new AtomicLong();
             AtomicBoolean done = new AtomicBoolean();
-            CompletableFuture<Void> counter = CompletableFuture.runAsync(
-                    () -> incrementUntilDone(fleet, counted, done), task -> new Thread(task).start());
+            CompletableFuture<Void> incrementTask = CompletableFuture.runAsync(
+                    () -> incrementUntilDone(fleet, incrementCount, done), task -> new Thread(task).start());
             subscriber.call("SUBSCRIBE b");
-            blocked.send("BLPOP", "{b}jobs", "0");
-            until(() -> number(primary, "INFO clients", "blocked_clients:") == 1 && counted.get() > 0);
+            blockedClient.send("BLPOP", "{b}jobs", "0");
+            until(() -> number(primary, "INFO clients", "blocked_clients:") == 1 && incrementCount.get() > 0);
 
             assertThat(ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK\r\n");
             until(() -> fleet.owner("b").endsWith(":" + replica.port()));
-            long countAtFailover = counted.get();
-            until(() -> counted.get() > countAtFailover + 100 || counter.isDone());
+            long countAtFailover = incrementCount.get();
+            until(() -> incrementCount.get() > countAtFailover + 100 || incrementTask.isDone());
             done.set(true);
-            counter.join();
+            incrementTask.join();
 
-            assertThat(ask(replica, "GET b")).endsWith("\n" + counted + "\r\n");
+            assertThat(ask(replica, "GET b")).endsWith("\n" + incrementCount + "\r\n");
             client.call("RPUSH {b}jobs job");
-            assertThat(read(blocked)).endsWith("job\r\n");
+            assertThat(read(blockedClient)).endsWith("job\r\n");
             client.call("PUBLISH b news");
             assertThat(read(subscriber)).endsWith("news\r\n");
         }
     }
 
     @Test
-    void commandsWaitOrFailWithTheNodeNameAfterACrash(@TempDir Path other) throws Exception {
-        try (TestFleet failing = TestFleet.ofCluster(folder, cluster.name(), null);
-                TestFleet waiting = TestFleet.ofCluster(other, cluster.name() + "?wait=60s", null);
-                TestClient failFastClient = failing.openClient();
-                TestClient waitingClient = waiting.openClient();
-                TestClient transaction = waiting.openClient();
-                TestClient blocked = waiting.openClient()) {
+    void commandsWaitOrFailWithTheNodeNameAfterACrash(@TempDir Path otherFolder) throws Exception {
+        try (TestFleet failFastFleet = TestFleet.ofCluster(folder, cluster.name(), null);
+                TestFleet waitingFleet = TestFleet.ofCluster(otherFolder, cluster.name() + "?wait=60s", null);
+                TestClient failFastClient = failFastFleet.openClient();
+                TestClient waitingClient = waitingFleet.openClient();
+                TestClient transaction = waitingFleet.openClient();
+                TestClient blockedClient = waitingFleet.openClient()) {
             assertThat(waitingClient.call("INCR b")).isEqualTo(":1\r\n");
             awaitReplica();
             primary.close();
             until(() -> failFastClient.call("GET b").startsWith("-NODEDOWN"));
             // A write has an unknown outcome if its event loop has not yet seen the primary's connection close.
-            for (TestClient client : List.of(waitingClient, transaction, blocked)) {
+            for (TestClient client : List.of(waitingClient, transaction, blockedClient)) {
                 assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             }
 
             waitingClient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
-            until(() -> waiting.router().fleet().statuses().stream()
+            until(() -> waitingFleet.router().fleet().statuses().stream()
                     .anyMatch(status ->
                             status.node().id().endsWith(":" + primary.port()) && status.state() != NodeState.UP));
             waitingClient.send("INCR b\r\nMGET b a\r\nINCR b\r\n".getBytes(StandardCharsets.UTF_8));
             TransactionPipeline pipeline = new TransactionPipeline("{b}");
             pipeline.send(transaction);
             transaction.send("MULTI\r\nRPUSH {b}jobs job\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
-            blocked.send("BLPOP", "{b}jobs", "0");
+            blockedClient.send("BLPOP", "{b}jobs", "0");
 
             assertThat(read(waitingClient) + read(waitingClient) + read(waitingClient) + read(waitingClient))
                     .isEqualTo("$1\r\n1\r\n:2\r\n*2\r\n$1\r\n2\r\n$-1\r\n:3\r\n");
             assertThat(pipeline.readErrors(transaction)).isEmpty();
             assertThat(read(transaction) + read(transaction) + read(transaction))
                     .endsWith("*1\r\n:1\r\n");
-            assertThat(read(blocked)).endsWith("job\r\n");
+            assertThat(read(blockedClient)).endsWith("job\r\n");
             until(() -> failFastClient.call("GET b").equals("$1\r\n3\r\n"));
         }
     }
 
     @Test
     void writesWaitWhileTheClusterOnlyAcceptsReads() throws Exception {
-        LocalRedis other = cluster.primaries().get(2);
-        assertThat(ask(other, "CONFIG SET cluster-allow-reads-when-down yes")).isEqualTo("+OK\r\n");
+        LocalRedis survivingPrimary = cluster.primaries().get(2);
+        assertThat(ask(survivingPrimary, "CONFIG SET cluster-allow-reads-when-down yes")).isEqualTo("+OK\r\n");
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
                 FailoverTraffic traffic = new FailoverTraffic(fleet)) {
             // The key a is on the surviving primary. In an expected reply, % stands for the round number.
@@ -165,11 +165,12 @@ class ClusterFailoverTest {
             until(() -> fleet.owner("b").endsWith(":" + replica.port()));
             traffic.awaitProgress();
         }
-        assertThat(ask(other, "INFO errorstats")).contains("CLUSTERDOWN");
+        assertThat(ask(survivingPrimary, "INFO errorstats")).contains("CLUSTERDOWN");
     }
 
     @Test
     void persistentRejectionReachesTheClientWithoutDuplicateMessages() throws Exception {
+        // The primary has only one replica, so it now rejects every write.
         assertThat(ask(primary, "CONFIG SET min-replicas-to-write 2")).isEqualTo("+OK\r\n");
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=1s", null);
                 TestClient client = fleet.openClient()) {
@@ -185,6 +186,7 @@ class ClusterFailoverTest {
                 client.send("EVAL", "redis.call('PUBLISH','b',1) return redis." + call + "('incr','b')", "1", "b");
                 assertThat(read(client)).startsWith("-NOREPLICAS");
             }
+            // Each of the two scripts published once, so neither was retried.
             assertThat(number(primary, "INFO commandstats", "cmdstat_publish:calls="))
                     .isEqualTo(2);
         }
@@ -202,6 +204,7 @@ class ClusterFailoverTest {
 
     @Test
     void aTakeoverIsFollowedWithoutTheOldPrimarysConfirmation() throws Exception {
+        // A long node timeout keeps the cluster from marking the stopped primary as failed.
         for (int i = 0; i < 3; i++) {
             ask(cluster.primaries().get(i), "CONFIG SET cluster-node-timeout 600000");
             ask(cluster.replicas().get(i), "CONFIG SET cluster-node-timeout 600000");
@@ -219,9 +222,9 @@ class ClusterFailoverTest {
     void lateRepliesOfAReplacedPrimaryAreDiscarded() throws Exception {
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name(), null);
                 TestClient client = fleet.openClient();
-                TestClient blocked = fleet.openClient()) {
+                TestClient blockedClient = fleet.openClient()) {
             assertThat(client.call("INCR b")).isEqualTo(":1\r\n");
-            blocked.send("BLPOP", "{b}jobs", "0");
+            blockedClient.send("BLPOP", "{b}jobs", "0");
             until(() -> number(primary, "INFO clients", "blocked_clients:") == 1);
             awaitReplica();
 
@@ -231,7 +234,7 @@ class ClusterFailoverTest {
             signal("CONT");
 
             assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN").contains("the cluster is failing over");
-            assertThat(read(blocked)).startsWith("-OUTCOMEUNKNOWN");
+            assertThat(read(blockedClient)).startsWith("-OUTCOMEUNKNOWN");
             until(() -> ask(primary, "ROLE").contains("slave")
                     && client.call("GET b").startsWith("$"));
             assertThat(client.call("INCR b")).isEqualTo(":2\r\n");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when a cluster with new node IDs is recognized as a rebuild of the router's cluster. */
 class ClusterIdentityTest {
 
-    private final ClusterView own = view("a1", "b2", "c3");
+    private final ClusterView ownView = view("a1", "b2", "c3");
     private final ClusterIdentity identity = new ClusterIdentity();
 
     /** Builds the first owner's view. An owner such as "a1" has the node ID "aaa..." and the address 10.0.0.1. */
@@ -23,9 +23,9 @@ class ClusterIdentityTest {
     }
 
     private boolean isRebuildBehind(String seed, ClusterView candidate) {
-        identity.recordSeed(seed, own, own);
-        identity.recordAdopted(own);
-        identity.recordSeed(seed, candidate, own);
+        identity.recordSeed(seed, ownView, ownView);
+        identity.recordAdopted(ownView);
+        identity.recordSeed(seed, candidate, ownView);
         return identity.isRebuiltAs(candidate);
     }
 
@@ -43,13 +43,13 @@ class ClusterIdentityTest {
     void clusterBehindTheDnsSeedIsARebuildUnlessBothHaveRunTogether() {
         ClusterView candidate = view("d7", "e8", "f9");
         assertThat(isRebuildBehind("redis.example:1", candidate)).isTrue();
-        identity.recordAdopted(own);
+        identity.recordAdopted(ownView);
         assertThat(identity.isRebuiltAs(candidate)).isFalse();
     }
 
     @Test
     void oneSharedNodeIdDoesNotMakeTheSameCluster() {
-        assertThat(own.isSameCluster(view("a1", "e8", "f9"))).isFalse();
-        assertThat(own.isSameCluster(view("a7", "b8", "f9"))).isTrue();
+        assertThat(ownView.isSameCluster(view("a1", "e8", "f9"))).isFalse();
+        assertThat(ownView.isSameCluster(view("a7", "b8", "f9"))).isTrue();
     }
 }

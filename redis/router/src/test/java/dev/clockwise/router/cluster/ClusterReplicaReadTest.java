@@ -19,13 +19,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests replica reads during a slot migration. The key {@code b} starts on the first of two shards. The trusting router
+ * does not confirm misses with the primary, so on Redis it reports a migrated key as missing.
+ */
 @Tag("long")
 class ClusterReplicaReadTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMigratingKeyIsNeverReportedAsMissing(boolean valkey) throws Exception {
+    void aMigratingKeyIsNeverReportedAsMissing(boolean useValkey) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
-                valkey ? OtherServers.valkey() : RedisServer.version(), 2, 1, "--cluster-node-timeout", "15000")) {
+                useValkey ? OtherServers.valkey() : RedisServer.version(), 2, 1, "--cluster-node-timeout", "15000")) {
             LocalRedis source = cluster.primaries().get(0);
             LocalRedis replica = cluster.replicas().get(0);
             assertThat(Slots.ask(source, "SET b v") + Slots.ask(source, "SADD {b}set m"))
@@ -38,15 +42,16 @@ class ClusterReplicaReadTest {
                             "near"));
             try (LocalRouter router = LocalRouter.start(cluster.name(), policy);
                     TestClient client = connect(router);
-                    LocalRouter trusting = LocalRouter.start(
+                    LocalRouter trustingRouter = LocalRouter.start(
                             cluster.name(), new ReadPolicy(ReadPolicy.From.REPLICA, null, Map.of(), false));
-                    TestClient trustingClient = connect(trusting)) {
+                    TestClient trustingClient = connect(trustingRouter)) {
                 awaitServedBy(replica.port(), client, "GET b", bulk("v"));
+                // Wait until neither a hit nor a miss reaches the primary.
                 Slots.until(() -> {
-                    long before = calls(source.port(), "get");
+                    long primaryGetsBefore = calls(source.port(), "get");
                     client.call("GET b");
-                    (valkey ? client : trustingClient).call("GET {b}absent");
-                    return calls(source.port(), "get") == before;
+                    (useValkey ? client : trustingClient).call("GET {b}absent");
+                    return calls(source.port(), "get") == primaryGetsBefore;
                 });
 
                 Slots slot = new Slots("b", source, cluster.primaries().get(1))
@@ -54,7 +59,7 @@ class ClusterReplicaReadTest {
                         .migrate("b")
                         .migrate("{b}set");
                 Slots.until(() -> Slots.ask(replica, "DBSIZE").equals(":0\r\n"));
-                if (!valkey) {
+                if (!useValkey) {
                     Slots.until(() -> trustingClient.call("GET b").equals("$-1\r\n"));
                 }
                 for (String protocol : List.of("2", "3")) {

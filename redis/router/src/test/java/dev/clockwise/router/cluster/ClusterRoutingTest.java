@@ -39,7 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests standalone clients against a routed Redis Cluster while slots migrate. Each test uses its own slot. */
+/**
+ * Tests standalone clients against a routed Redis Cluster while slots migrate. Each test uses its own slot. In
+ * commands, {@code #} stands for that slot's hash tag. The keys b and f belong to the source, c to the target, and a to
+ * the third primary.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ClusterRoutingTest {
@@ -53,7 +57,7 @@ class ClusterRoutingTest {
     private LocalRedis source;
     private LocalRedis target;
     private Slots slot;
-    private int tags;
+    private int nextTagNumber;
 
     /** A hash tag whose slot the source owns. */
     private String tag = "";
@@ -82,8 +86,9 @@ class ClusterRoutingTest {
 
     @BeforeEach
     void connect() throws IOException {
+        // The source owns the first third of the 16,384 slots, which includes 0 to 5000.
         do {
-            tag = "{t" + tags++ + "}";
+            tag = "{t" + nextTagNumber++ + "}";
         } while (ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
         slot = new Slots(tag, source, target);
         client = fleet.openClient();
@@ -154,8 +159,8 @@ class ClusterRoutingTest {
 
     @Test
     void standaloneTopologyOfClusterNodesSuggestsAClusterUri(@TempDir Path folder) throws IOException {
-        try (TestFleet plain = TestFleet.of(folder, List.of(source.port()));
-                TestClient connection = plain.openClient()) {
+        try (TestFleet standaloneFleet = TestFleet.of(folder, List.of(source.port()));
+                TestClient connection = standaloneFleet.openClient()) {
             assertThat(connection.call("GET k"))
                     .startsWith("-NODEDOWN")
                     .contains("use cluster://127.0.0.1:" + source.port());
@@ -164,19 +169,19 @@ class ClusterRoutingTest {
 
     @Test
     void clusterUriOfAStandaloneServerIsRejected() throws Exception {
-        try (RedisServer plain = RedisServer.start()) {
-            assertThatThrownBy(() -> ClusterSource.open("cluster://127.0.0.1:" + plain.port()))
+        try (RedisServer standaloneServer = RedisServer.start()) {
+            assertThatThrownBy(() -> ClusterSource.open("cluster://127.0.0.1:" + standaloneServer.port()))
                     .hasMessageContaining("is a standalone server");
         }
     }
 
     @Test
     void embeddedRouterSkipsADeadSeed() throws Exception {
-        RedisServer gone = RedisServer.start();
-        gone.close();
-        try (ClusterSource read =
-                        ClusterSource.open("cluster://127.0.0.1:" + gone.port() + ",127.0.0.1:" + target.port());
-                Router router = Router.connect(read)) {
+        RedisServer deadSeed = RedisServer.start();
+        deadSeed.close();
+        try (ClusterSource clusterSource =
+                        ClusterSource.open("cluster://127.0.0.1:" + deadSeed.port() + ",127.0.0.1:" + target.port());
+                Router router = Router.connect(clusterSource)) {
             assertThat(router.add((tag + "n").getBytes(StandardCharsets.UTF_8), 3)
                             .join())
                     .isEqualTo(3);
@@ -205,9 +210,9 @@ class ClusterRoutingTest {
     void multiKeyCommandWaitsWhileItsKeysAreSplitByAMigration() throws IOException {
         pipeline("MSET #1 a #2 b");
         slot.open().migrate(tag + "1");
-        long before = number(source, "INFO errorstats", "errorstat_TRYAGAIN:count=");
+        long errorsBefore = number(source, "INFO errorstats", "errorstat_TRYAGAIN:count=");
         send(client, "MSET #1 c #2 d", "GET #1");
-        until(() -> number(source, "INFO errorstats", "errorstat_TRYAGAIN:count=") > before + 1);
+        until(() -> number(source, "INFO errorstats", "errorstat_TRYAGAIN:count=") > errorsBefore + 1);
         slot.close();
         assertThat(read(client) + read(client)).isEqualTo(OK + bulk("c"));
     }
@@ -231,7 +236,7 @@ class ClusterRoutingTest {
             pipeline("RPUSH " + list + " 0");
             writers.add(CompletableFuture.runAsync(() -> push(list, done), task -> new Thread(task).start()));
         }
-        long before = number(source, "INFO errorstats", "errorstat_MOVED:count=");
+        long errorsBefore = number(source, "INFO errorstats", "errorstat_MOVED:count=");
         for (int i = 0; i < 5; i++) {
             slot.move();
             awaitOwner(target);
@@ -242,7 +247,7 @@ class ClusterRoutingTest {
         }
         done.set(true);
         writers.forEach(CompletableFuture::join);
-        assertThat(number(source, "INFO errorstats", "errorstat_MOVED:count=")).isGreaterThan(before);
+        assertThat(number(source, "INFO errorstats", "errorstat_MOVED:count=")).isGreaterThan(errorsBefore);
     }
 
     /**
@@ -251,9 +256,9 @@ class ClusterRoutingTest {
      */
     private void awaitWriters(List<CompletableFuture<Void>> writers) throws IOException {
         for (int i = 0; i < 3; i++) {
-            long first = length("#list" + i);
-            long length = first;
-            while (length < first + 20 && !writers.get(i).isDone()) {
+            long initialLength = length("#list" + i);
+            long length = initialLength;
+            while (length < initialLength + 20 && !writers.get(i).isDone()) {
                 length = length("#list" + i);
             }
         }
@@ -300,7 +305,7 @@ class ClusterRoutingTest {
         TransactionPipeline transactions = new TransactionPipeline(tag);
         transactions.run(client);
         List<String> connections = sharedConnections();
-        long before = errorCount("MOVED");
+        long errorsBefore = errorCount("MOVED");
 
         // A periodic refresh can tell the router of a move before a redirect does.
         until(() -> {
@@ -310,7 +315,7 @@ class ClusterRoutingTest {
             slot.back().move();
             transactions.run(client);
             awaitOwner(source);
-            return errorCount("MOVED") > before;
+            return errorCount("MOVED") > errorsBefore;
         });
 
         assertThat(sharedConnections()).isEqualTo(connections);
@@ -333,15 +338,15 @@ class ClusterRoutingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void pipelinedTransactionsOnSeparatedKeysRunInOrderOrNotAtAll(String migrated) throws IOException {
+    void pipelinedTransactionsOnSeparatedKeysRunInOrderOrNotAtAll(String migratedKey) throws IOException {
         TransactionPipeline transactions = new TransactionPipeline(tag);
         transactions.run(client);
         List<String> connections = sharedConnections();
-        slot.open().migrate(tag + migrated);
-        long before = errorCount("ASK");
+        slot.open().migrate(tag + migratedKey);
+        long errorsBefore = errorCount("ASK");
 
         transactions.send(client);
-        until(() -> errorCount("ASK") > before + 1);
+        until(() -> errorCount("ASK") > errorsBefore + 1);
         slot.close();
 
         assertThat(transactions.readErrors(client)).allMatch(error -> error.matches("(?s)-EXECABORT .* TRYAGAIN .*"));
@@ -354,10 +359,10 @@ class ClusterRoutingTest {
         pipeline("MSET #a 0 #b 0");
         List<String> connections = sharedConnections();
         slot.open().migrate(tag + "a");
-        long before = errorCount("TRYAGAIN");
+        long errorsBefore = errorCount("TRYAGAIN");
 
         send(client, "MULTI", "INCR #a", "INCR #b", "EXEC", "MULTI", "INCR #b", "INCR #a", "EXEC", "INCR #a");
-        until(() -> errorCount("TRYAGAIN") > before + 1);
+        until(() -> errorCount("TRYAGAIN") > errorsBefore + 1);
         slot.close();
 
         for (String result : List.of(":1\r\n", ":2\r\n")) {
@@ -392,17 +397,17 @@ class ClusterRoutingTest {
 
     @Test
     void blockedClientsFollowTheirSlot() throws IOException {
-        try (TestClient early = fleet.openClient();
-                TestClient late = fleet.openClient()) {
-            send(early, "BLPOP #a 0");
+        try (TestClient clientOnSource = fleet.openClient();
+                TestClient clientOnTarget = fleet.openClient()) {
+            send(clientOnSource, "BLPOP #a 0");
             until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
             slot.open();
-            send(late, "BLPOP #b 0");
+            send(clientOnTarget, "BLPOP #b 0");
             until(() -> number(target, "INFO clients", "blocked_clients:") == 1);
             pipeline("RPUSH #a 1", "RPUSH #b 2");
-            assertThat(read(late)).endsWith(bulk("2"));
+            assertThat(read(clientOnTarget)).endsWith(bulk("2"));
             slot.close();
-            assertThat(read(early)).endsWith(bulk("1"));
+            assertThat(read(clientOnSource)).endsWith(bulk("1"));
         }
     }
 
@@ -411,12 +416,12 @@ class ClusterRoutingTest {
      */
     @Test
     void commandIsRetriedWhenANodeReportsAnUnservedSlot() throws IOException {
-        int number = ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8));
-        long before = number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=");
-        ask(source, "CLUSTER DELSLOTS " + number);
+        int slotNumber = ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8));
+        long errorsBefore = number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=");
+        ask(source, "CLUSTER DELSLOTS " + slotNumber);
         send(client, "INCR #n");
-        until(() -> number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=") > before);
-        ask(source, "CLUSTER ADDSLOTS " + number);
+        until(() -> number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=") > errorsBefore);
+        ask(source, "CLUSTER ADDSLOTS " + slotNumber);
         assertThat(read(client)).isEqualTo(":1\r\n");
         awaitOwner(source);
     }
@@ -435,21 +440,21 @@ class ClusterRoutingTest {
 
     @Test
     void eachMessageArrivesOnceBeforeAndAfterAMove() throws IOException {
-        try (TestClient channel = fleet.openClient();
-                TestClient pattern = fleet.openClient();
-                TestClient events = fleet.openClient()) {
-            channel.call("SUBSCRIBE " + tag + "news");
-            pattern.call("PSUBSCRIBE " + tag + "*");
-            events.call("SUBSCRIBE __keyevent@0__:set");
+        try (TestClient channelSubscriber = fleet.openClient();
+                TestClient patternSubscriber = fleet.openClient();
+                TestClient eventSubscriber = fleet.openClient()) {
+            channelSubscriber.call("SUBSCRIBE " + tag + "news");
+            patternSubscriber.call("PSUBSCRIBE " + tag + "*");
+            eventSubscriber.call("SUBSCRIBE __keyevent@0__:set");
             for (int i = 0; i < 6; i++) {
                 if (i == 3) {
                     slot.move();
                     awaitOwner(target);
                 }
                 pipeline("PUBLISH #news " + i, "SET #" + i + " v");
-                assertThat(read(channel)).endsWith(bulk("" + i));
-                assertThat(read(pattern)).endsWith(bulk("" + i));
-                assertThat(read(events)).endsWith(bulk(tag + i));
+                assertThat(read(channelSubscriber)).endsWith(bulk("" + i));
+                assertThat(read(patternSubscriber)).endsWith(bulk("" + i));
+                assertThat(read(eventSubscriber)).endsWith(bulk(tag + i));
             }
         }
     }
@@ -457,15 +462,15 @@ class ClusterRoutingTest {
     @Test
     void subscribersOfAShardChannelAreClosedWhenItsSlotMovesAndFindItAgain() throws IOException {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
-        try (TestClient first = fleet.openClient();
-                TestClient second = fleet.openClient()) {
-            first.call("SSUBSCRIBE " + tag);
+        try (TestClient subscriberBeforeMove = fleet.openClient();
+                TestClient subscriberAfterMove = fleet.openClient()) {
+            subscriberBeforeMove.call("SSUBSCRIBE " + tag);
             slot.move();
-            assertThat(first.isClosed()).isTrue();
-            assertThat(second.call("SSUBSCRIBE " + tag)).endsWith(":1\r\n");
+            assertThat(subscriberBeforeMove.isClosed()).isTrue();
+            assertThat(subscriberAfterMove.call("SSUBSCRIBE " + tag)).endsWith(":1\r\n");
             assertThat(pipeline("SPUBLISH # hello")).containsExactly(":1\r\n");
-            assertThat(read(second)).endsWith(bulk("hello"));
-            assertThat(second.call("SUNSUBSCRIBE " + tag)).endsWith(":0\r\n");
+            assertThat(read(subscriberAfterMove)).endsWith(bulk("hello"));
+            assertThat(subscriberAfterMove.call("SUNSUBSCRIBE " + tag)).endsWith(":0\r\n");
         }
     }
 
@@ -476,15 +481,15 @@ class ClusterRoutingTest {
         for (int i = 0; i < 30; i++) {
             assertThat(client.call("EVALSHA " + sha + " 1 scanned" + i)).isEqualTo(OK);
         }
-        List<String> found = new ArrayList<>();
+        List<String> scannedKeys = new ArrayList<>();
         String cursor = "0";
         do {
             List<String> page =
                     client.call("SCAN " + cursor + " MATCH scanned*").lines().toList();
             cursor = page.get(2);
-            page.stream().filter(line -> line.startsWith("scanned")).forEach(found::add);
+            page.stream().filter(line -> line.startsWith("scanned")).forEach(scannedKeys::add);
         } while (!cursor.equals("0"));
-        assertThat(found).hasSize(30).doesNotHaveDuplicates();
+        assertThat(scannedKeys).hasSize(30).doesNotHaveDuplicates();
     }
 
     @Test

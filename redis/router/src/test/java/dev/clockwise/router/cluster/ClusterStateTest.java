@@ -52,12 +52,12 @@ class ClusterStateTest {
     @Test
     void aReplacedPrimaryIsDistrustedUntilItIsAReplica() {
         ClusterView takeover = view("1 master - 1 0-99", "2 master - 2", "3 master - 3 100-16383");
-        ClusterState later = ClusterState.of(takeover, ADDRESS, ClusterState.of(takeover, ADDRESS, healthyState()));
-        assertThat(later.replaced()).containsExactly("10.0.0.2:6379");
-        assertThat(ClusterState.of(view("1 master - 1 0-99", "2 slave 3 3", "3 master - 3 100-16383"), ADDRESS, later)
+        ClusterState stateAfterTakeover = ClusterState.of(takeover, ADDRESS, ClusterState.of(takeover, ADDRESS, healthyState()));
+        assertThat(stateAfterTakeover.replaced()).containsExactly("10.0.0.2:6379");
+        assertThat(ClusterState.of(view("1 master - 1 0-99", "2 slave 3 3", "3 master - 3 100-16383"), ADDRESS, stateAfterTakeover)
                         .replaced())
                 .isEmpty();
-        assertThat(later.isNewerThan(healthyState().view())).isTrue();
+        assertThat(stateAfterTakeover.isNewerThan(healthyState().view())).isTrue();
         assertThat(healthyState().isNewerThan(takeover)).isFalse();
     }
 
@@ -79,26 +79,26 @@ class ClusterStateTest {
 
     @Test
     void knownReplicaIsKeptWhenGossipListsItAsAnEmptyPrimary() {
-        ClusterView stale = view("1 master - 1 0-99", "2 master - 2 100-16383", "3 master - 0");
-        assertThat(ClusterState.withKnownReplicas(healthyState().view(), stale))
+        ClusterView staleView = view("1 master - 1 0-99", "2 master - 2 100-16383", "3 master - 0");
+        assertThat(ClusterState.withKnownReplicas(healthyState().view(), staleView))
                 .isEqualTo(healthyState().view());
     }
 
     @Test
     void disagreementAboutAnOwnerWithoutAddressIsNoTopologyChange() {
-        ClusterState one = ClusterState.of(
+        ClusterState stateWithoutFailFlag = ClusterState.of(
                 view("1 master - 1 0-99", "2 master,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, healthyState());
-        ClusterState other = ClusterState.of(
-                view("1 master - 1 0-99", "2 master,fail,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, one);
-        assertThat(other.differsFrom(one)).isFalse();
+        ClusterState stateWithFailFlag = ClusterState.of(
+                view("1 master - 1 0-99", "2 master,fail,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, stateWithoutFailFlag);
+        assertThat(stateWithFailFlag.differsFrom(stateWithoutFailFlag)).isFalse();
     }
 
     @Test
     void aDrainedPrimaryIsNotReplaced() {
-        ClusterState drained =
+        ClusterState drainedState =
                 ClusterState.of(view("1 master - 3 0-16383", "2 master - 2", "3 slave 2 2"), ADDRESS, healthyState());
-        assertThat(drained.replaced()).isEmpty();
-        assertThat(drained.topology().nodes()).extracting(Node::isActive).containsExactly(true, false);
+        assertThat(drainedState.replaced()).isEmpty();
+        assertThat(drainedState.topology().nodes()).extracting(Node::isActive).containsExactly(true, false);
     }
 
     @Test

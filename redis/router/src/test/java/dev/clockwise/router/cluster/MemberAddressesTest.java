@@ -10,7 +10,7 @@ class MemberAddressesTest {
     private static final String A = "a".repeat(40);
     private static final String B = "b".repeat(40);
 
-    private final ClusterView current = view("10.0.0.2:1@2", "10.0.0.1:1@2 master");
+    private final ClusterView currentView = view("10.0.0.2:1@2", "10.0.0.1:1@2 master");
     private final ClusterView reportedByA = view("10.0.0.1:1@2", ":0@0 master,fail?,noaddr");
     private final MemberAddresses addresses = new MemberAddresses();
 
@@ -21,20 +21,20 @@ class MemberAddressesTest {
                 new NodeAddress("seed", 1, false, null, null));
     }
 
-    private ClusterView corrected() {
-        return addresses.correct("10.0.0.2:1", reportedByA, current);
+    private ClusterView correctedView() {
+        return addresses.correct("10.0.0.2:1", reportedByA, currentView);
     }
 
     @Test
     void viewOfASwappedMemberChangesNoAddress() {
-        assertThat(corrected()).isEqualTo(current);
+        assertThat(correctedView()).isEqualTo(currentView);
     }
 
     @Test
     void addressIsDroppedWhileAnotherNodeAnswersThere() {
-        addresses.recordPoll("10.0.0.1:1", "c".repeat(40), current);
-        assertThat(corrected().findMember(B)).isEqualTo(reportedByA.findMember(B));
-        addresses.recordPoll("10.0.0.1:1", B, current);
-        assertThat(corrected()).isEqualTo(current);
+        addresses.recordPoll("10.0.0.1:1", "c".repeat(40), currentView);
+        assertThat(correctedView().findMember(B)).isEqualTo(reportedByA.findMember(B));
+        addresses.recordPoll("10.0.0.1:1", B, currentView);
+        assertThat(correctedView()).isEqualTo(currentView);
     }
 }

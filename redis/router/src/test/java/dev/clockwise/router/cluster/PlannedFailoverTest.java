@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every family of commands runs through a router with {@code wait=}, while the shards fail over and back. */
+/**
+ * Every family of commands runs through a router with {@code wait=}, while the shards fail over and back. In commands
+ * and expected replies, {@code %} stands for the round number.
+ */
 @Tag("long")
 class PlannedFailoverTest {
     /** One hash tag for each shard, in the order of their slots. */
@@ -164,11 +167,11 @@ class PlannedFailoverTest {
 
     /** Returns the messages that a subscriber has been sent so far. */
     private static String drain(TestClient subscriber) throws IOException {
-        StringBuilder received = new StringBuilder(subscriber.call("PING"));
-        while (received.indexOf("pong") < 0) {
-            received.append(new String(subscriber.read(), UTF_8));
+        StringBuilder messages = new StringBuilder(subscriber.call("PING"));
+        while (messages.indexOf("pong") < 0) {
+            messages.append(new String(subscriber.read(), UTF_8));
         }
-        return received.toString();
+        return messages.toString();
     }
 
     private static void startClusterWideCommands(FailoverTraffic traffic) {
@@ -221,15 +224,16 @@ class PlannedFailoverTest {
             // A primary votes only for a node that it knows as a replica. MEET is faster than gossip.
             for (int shard = 0; shard < primaries.size(); shard++) {
                 LocalRedis voter = (shard < i ? replicas : primaries).get(shard);
-                Callable<Boolean> known =
+                Callable<Boolean> voterKnowsReplica =
                         () -> ask(voter, "CLUSTER NODES").matches("(?s).*:" + replica.port() + "@\\S+ slave .*");
-                if (!known.call()) {
+                if (!voterKnowsReplica.call()) {
                     ask(replica, "CLUSTER MEET 127.0.0.1 " + voter.port());
-                    until(known);
+                    until(voterKnowsReplica);
                 }
             }
             until(() -> !ask(replica, "CLUSTER NODES").matches("(?s).*(handshake|disconnected).*"));
             if (settings.fullSync) {
+                // A new replication ID forces a full sync when this primary becomes a replica.
                 assertThat(ask(primary, "DEBUG CHANGE-REPL-ID")).isEqualTo("+OK\r\n");
             }
             assertThat(ask(replica, "CLUSTER FAILOVER")).isEqualTo("+OK\r\n");

@@ -70,20 +70,20 @@ class CommandExecutorTest {
     private RedisServer server;
     private TestClient direct;
     /** Accepts connections but never replies to the handshake. */
-    private ServerSocket silent;
+    private ServerSocket silentNode;
 
     @BeforeEach
     void start() throws Exception {
         server = RedisServer.start();
         direct = new TestClient(server.port());
-        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
 
     @AfterEach
     void close() throws Exception {
         direct.close();
         server.close();
-        silent.close();
+        silentNode.close();
     }
 
     private static byte[] bytes(String text) {
@@ -95,7 +95,7 @@ class CommandExecutorTest {
         Duration longTimeout = Duration.ofMinutes(1);
         try (TestFleet fleet = TestFleet.of(
                         folder,
-                        List.of(silent.getLocalPort()),
+                        List.of(silentNode.getLocalPort()),
                         options -> new FleetOptions(
                                 options.nodes().withConnectTimeout(longTimeout).withReplyTimeout(longTimeout),
                                 options.policy(),
@@ -131,8 +131,8 @@ class CommandExecutorTest {
 
     /** A router whose memory budget is so small that a 300 KB reply triggers backpressure. */
     private static final class SmallFleet extends TestFleet {
-        SmallFleet(Path folder, Topology first) throws IOException {
-            super(folder, first);
+        SmallFleet(Path folder, Topology initialTopology) throws IOException {
+            super(folder, initialTopology);
             EventLoops loops = EventLoops.start("small", 1, DescriptorBudget.unlimited(), new MemoryBudget(8 << 20));
             closeLater(loops::close);
             FleetOptions defaults = options(Duration.ofMinutes(1));
@@ -149,12 +149,12 @@ class CommandExecutorTest {
 
     @Test
     void heldCommandResumesWhenTheNextReadIsPostponed() throws Exception {
-        Node b = TestFleet.node('b', server.port());
+        Node nodeB = TestFleet.node('b', server.port());
         RecordingSink replies = new RecordingSink();
-        try (TestFleet fleet = new SmallFleet(folder, Topology.of(TestFleet.node('a', silent.getLocalPort()), b))) {
-            Map<String, String> keyOf = new HashMap<>();
-            IntStream.range(0, 100).forEach(i -> keyOf.put(fleet.owner("k" + i), "k" + i));
-            direct.call("SETRANGE " + keyOf.get("b") + " 300000 x");
+        try (TestFleet fleet = new SmallFleet(folder, Topology.of(TestFleet.node('a', silentNode.getLocalPort()), nodeB))) {
+            Map<String, String> keyByOwner = new HashMap<>();
+            IntStream.range(0, 100).forEach(i -> keyByOwner.put(fleet.owner("k" + i), "k" + i));
+            direct.call("SETRANGE " + keyByOwner.get("b") + " 300000 x");
             FleetLoop loop = fleet.router().fleet().controlLoop();
             ClientSession session = loop.eventLoop()
                     .submit(() -> fleet.router()
@@ -163,12 +163,12 @@ class CommandExecutorTest {
                     .get();
             server.signal("STOP");
             try {
-                byte[] pipeline = bytes("SET " + keyOf.get("a") + " 1\r\nGET " + keyOf.get("b") + "\r\n");
+                byte[] pipeline = bytes("SET " + keyByOwner.get("a") + " 1\r\nGET " + keyByOwner.get("b") + "\r\n");
                 loop.eventLoop()
                         .submit(() -> session.onData(Unpooled.wrappedBuffer(pipeline)))
                         .get();
                 fleet.serve(fleet.revision()
-                        .then(Topology.of(TestFleet.node('a', server.port()), b).withEpoch(2)));
+                        .then(Topology.of(TestFleet.node('a', server.port()), nodeB).withEpoch(2)));
             } finally {
                 server.signal("CONT");
             }
@@ -281,25 +281,26 @@ class CommandExecutorTest {
     void aHoldLeavesOtherKeysOnTheFastPath() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
             fleet.serve(
-                    fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', silent.getLocalPort()))));
+                    fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', silentNode.getLocalPort()))));
             fleet.serve(fleet.revision().thenHolding(Instant.MAX));
             RoutingTable table = fleet.router().fleet().table();
             KeyPolicy policy = new HoldPolicy(new ReroutePolicy(Duration.ofSeconds(1), System::nanoTime));
             RoutePlanner planner =
                     new RoutePlanner(fleet.router().fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
-            Set<Boolean> seen = new HashSet<>();
+            Set<Boolean> fastPathOutcomes = new HashSet<>();
             for (int i = 0; i < 100; i++) {
                 Request get = RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
-                boolean fast = planner.singleKeyOwner(
+                boolean usesFastPath = planner.singleKeyOwner(
                                 Objects.requireNonNull(
                                         fleet.router().knownCommands().find(get)),
                                 get)
                         != null;
                 get.release();
-                assertThat(fast).isEqualTo(!table.moves(bytes("k" + i)));
-                seen.add(fast);
+                assertThat(usesFastPath).isEqualTo(!table.moves(bytes("k" + i)));
+                fastPathOutcomes.add(usesFastPath);
             }
-            assertThat(seen).hasSize(2);
+            // The sample must include both moving and staying keys.
+            assertThat(fastPathOutcomes).hasSize(2);
         }
     }
 

@@ -39,10 +39,10 @@ class BorrowedConnectionsTest extends OnTwoServers {
 
     @Test
     void surplusIdleConnectionsAreClosedAndThoseInUseAreNot() throws Exception {
-        TestClient watching = client();
-        assertThat(watching.call("WATCH k")).isEqualTo(OK);
-        TestClient waiting = client();
-        send(waiting, "BRPOP other 0");
+        TestClient watchingClient = client();
+        assertThat(watchingClient.call("WATCH k")).isEqualTo(OK);
+        TestClient blockedClient = client();
+        send(blockedClient, "BRPOP other 0");
         for (int i = 0; i < 20; i++) {
             send(client(), "BLPOP list 0");
         }
@@ -50,11 +50,12 @@ class BorrowedConnectionsTest extends OnTwoServers {
         long connections = count(first, "connected_clients");
         assertThat(first.call("RPUSH list" + " x".repeat(20))).isEqualTo(":20\r\n");
         assertThat(inTransaction(client(), "INCR n")).isEqualTo("*1\r\n:1\r\n");
+        // Of the 20 connections that became idle, 2 * 4 stay in the pools and 12 are closed.
         eventually(() -> assertThat(count(first, "connected_clients"))
                 .as("each of the two event loops keeps four")
                 .isEqualTo(connections - 12));
-        assertThat(inTransaction(watching, "RPUSH other element")).isEqualTo("*1\r\n:1\r\n");
-        assertThat(reply(waiting)).contains("element");
+        assertThat(inTransaction(watchingClient, "RPUSH other element")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(reply(blockedClient)).contains("element");
     }
 
     @Test
@@ -85,14 +86,15 @@ class BorrowedConnectionsTest extends OnTwoServers {
                 "MULTI,SET none 1,QUIT",
                 "MULTI,SET none 1,RESET",
                 "MULTI,SET none 1,EXEC now,QUIT")) {
-            TestClient earlier = client();
+            TestClient previousClient = client();
             for (String command : commands.split(",", -1)) {
-                assertThat(earlier.call(command)).isNotEmpty();
+                assertThat(previousClient.call(command)).isNotEmpty();
             }
+            // Change k, so that a leftover WATCH would abort the next transaction.
             assertThat(first.call("INCR k")).startsWith(":");
-            for (TestClient next : clientPerLoop) {
-                assertThat(next.call("WATCH other")).isEqualTo(OK); // borrows a pooled connection
-                assertThat(inTransaction(next, "GET none")).as(commands).isEqualTo("*1\r\n" + NULL);
+            for (TestClient nextClient : clientPerLoop) {
+                assertThat(nextClient.call("WATCH other")).isEqualTo(OK); // borrows a pooled connection
+                assertThat(inTransaction(nextClient, "GET none")).as(commands).isEqualTo("*1\r\n" + NULL);
             }
         }
     }

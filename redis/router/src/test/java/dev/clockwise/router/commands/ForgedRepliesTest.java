@@ -26,31 +26,31 @@ class ForgedRepliesTest extends OnTwoServers {
         return client;
     }
 
-    private static String scriptInjecting(String injected) {
-        return "#!lua\t\"a\\r\\n" + injected + "\"\nx";
+    private static String scriptInjecting(String injectedText) {
+        return "#!lua\t\"a\\r\\n" + injectedText + "\"\nx";
     }
 
     /** Sends the commands in one write, so that all are in flight before the first reply. */
     private static void pipeline(TestClient client, String... lines) throws IOException {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        ByteArrayOutputStream requests = new ByteArrayOutputStream();
         for (String line : lines) {
-            all.writeBytes(TestClient.request(TestClient.splitArguments(line)));
+            requests.writeBytes(TestClient.request(TestClient.splitArguments(line)));
         }
-        client.send(all.toByteArray());
+        client.send(requests.toByteArray());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void theNextCommandGetsItsOwnReply(int version) throws Exception {
+    void theNextCommandGetsItsOwnReply(int protocolVersion) throws Exception {
         TestClient client = start();
-        assertThat(client.call("HELLO " + version)).contains("proto");
+        assertThat(client.call("HELLO " + protocolVersion)).contains("proto");
         int count = 0;
-        for (String injected : List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
-            String script = scriptInjecting(injected);
+        for (String injectedText : List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
+            String script = scriptInjecting(injectedText);
             for (String command : List.of(
                     "EVAL " + script + " 1 k",
                     "EVAL_RO " + script + " 0",
-                    "EVAL error({err='a\\r\\n" + injected + "'}) 1 k",
+                    "EVAL error({err='a\\r\\n" + injectedText + "'}) 1 k",
                     "SCRIPT LOAD " + script,
                     "FUNCTION LOAD " + script)) {
                 pipeline(client, command, "INCR n", "EVAL return(7) 1 k", "GET k");
@@ -65,9 +65,9 @@ class ForgedRepliesTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(strings = {"+forged", "garbage", "*2"})
-    void theNextTransactionGetsItsOwnReplies(String injected) throws Exception {
+    void theNextTransactionGetsItsOwnReplies(String injectedText) throws Exception {
         TestClient client = start();
-        pipeline(client, "MULTI", "EVAL " + scriptInjecting(injected) + " 1 k", "EXEC", "MULTI", "GET k", "EXEC");
+        pipeline(client, "MULTI", "EVAL " + scriptInjecting(injectedText) + " 1 k", "EXEC", "MULTI", "GET k", "EXEC");
         assertThat(reply(client) + reply(client) + reply(client)).startsWith(OK + QUEUED + "*1\r\n-ERR");
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(OK + QUEUED + "*1\r\n" + VALUE);
     }

@@ -64,26 +64,26 @@ class FunctionsTest extends OnTwoServers {
         load(client, "tax", 3);
         load(first, "price", 1);
         awaitConnections();
-        RedisServer joining = closedLater(RedisServer.start());
-        TestClient third = closedLater(joining.connect());
-        fleet.change(fleet.topology().plus(TestFleet.node('c', joining.port())));
-        awaitResult(third, "tax", 3);
-        assertThat(third.call("FCALL price 0")).startsWith("-ERR Function not found");
+        RedisServer joiningServer = closedLater(RedisServer.start());
+        TestClient joiningNodeClient = closedLater(joiningServer.connect());
+        fleet.change(fleet.topology().plus(TestFleet.node('c', joiningServer.port())));
+        awaitResult(joiningNodeClient, "tax", 3);
+        assertThat(joiningNodeClient.call("FCALL price 0")).startsWith("-ERR Function not found");
         Warnings.await("library 'price'", "\"c\"");
     }
 
     @Test
     void aNodeThatRestartsEmptyGetsFunctionsAndScriptsBack() throws Exception {
-        RedisServer before = closedLater(RedisServer.start());
-        route(before.port(), secondPort);
+        RedisServer originalServer = closedLater(RedisServer.start());
+        route(originalServer.port(), secondPort);
         TestClient client = client();
         load(client, "price", 2);
-        Object script = value(client, "SCRIPT LOAD return(7)");
+        Object scriptSha = value(client, "SCRIPT LOAD return(7)");
         awaitConnections();
-        before.close();
-        TestClient restarted =
-                closedLater(closedLater(RedisServer.start(before.port())).connect());
-        awaitResult(restarted, "price", 2);
-        eventually(() -> assertThat(restarted.call("EVALSHA " + script + " 0")).isEqualTo(":7\r\n"));
+        originalServer.close();
+        TestClient restartedNodeClient =
+                closedLater(closedLater(RedisServer.start(originalServer.port())).connect());
+        awaitResult(restartedNodeClient, "price", 2);
+        eventually(() -> assertThat(restartedNodeClient.call("EVALSHA " + scriptSha + " 0")).isEqualTo(":7\r\n"));
     }
 }

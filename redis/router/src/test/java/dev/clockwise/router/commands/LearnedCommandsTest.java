@@ -13,7 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how the router discovers additional commands from the COMMAND replies of its nodes. */
+/**
+ * Tests how the router discovers additional commands from the COMMAND replies of its nodes. The arguments of {@code
+ * command} are the name, the arity, a flag, and the positions of the first and last key.
+ */
 class LearnedCommandsTest {
 
     @TempDir
@@ -43,20 +46,21 @@ class LearnedCommandsTest {
 
     @Test
     void commandDiscoveredOnOneNodeIsRoutedByItsKey() throws Exception {
-        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                CustomCommandServer b = new CustomCommandServer("-NOPERM this user has no permissions\r\n");
-                TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
+        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
+                CustomCommandServer nodeB = new CustomCommandServer("-NOPERM this user has no permissions\r\n");
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port()));
                 TestClient client = fleet.openClient()) {
             String keyOnA = keyOf(fleet, "a");
             String keyOnB = keyOf(fleet, "b");
             awaitReply(client, "FOO.SET " + keyOnA + " value", "+FOO");
             awaitReply(client, "foo.set " + keyOnB + " value", "+FOO");
-            assertThat(a.came()).containsOnly("foo.set " + keyOnA);
-            assertThat(b.came()).containsOnly("foo.set " + keyOnB);
+            assertThat(nodeA.came()).containsOnly("foo.set " + keyOnA);
+            assertThat(nodeB.came()).containsOnly("foo.set " + keyOnB);
             assertThat(client.call("FOO.SET " + keyOnA))
                     .isEqualTo("-ERR wrong number of arguments for 'foo.set' command\r\n");
             assertThat(client.call("FOO.NONE k")).startsWith("-ERR unknown command 'FOO.NONE'");
-            assertThat(a.questions()).isEqualTo(1);
+            // The node received COMMAND only once.
+            assertThat(nodeA.questions()).isEqualTo(1);
         }
     }
 
@@ -65,8 +69,8 @@ class LearnedCommandsTest {
         String commandSpecs = command("zrank", -3, "readonly", 1, 1)
                 + command("strlen", -2, "readonly", 1, -1)
                 + command("foo.set", 3, "write", 1, 1);
-        try (CustomCommandServer a = new CustomCommandServer("*3\r\n" + commandSpecs);
-                TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
+        try (CustomCommandServer nodeA = new CustomCommandServer("*3\r\n" + commandSpecs);
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port()));
                 TestClient client = fleet.openClient()) {
             awaitReply(client, "FOO.SET k value", "+FOO");
             assertThat(client.call("ZRANK k member WITHSCORE")).doesNotStartWith("-");
@@ -81,8 +85,8 @@ class LearnedCommandsTest {
         String commandSpecs = command("post", -1, "readonly", 0, 0)
                 + command("host:", -1, "readonly", 0, 0)
                 + command("foo.set", 3, "write", 1, 1);
-        try (CustomCommandServer a = new CustomCommandServer("*3\r\n" + commandSpecs);
-                TestFleet fleet = TestFleet.of(folder, List.of(a.port()))) {
+        try (CustomCommandServer nodeA = new CustomCommandServer("*3\r\n" + commandSpecs);
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port()))) {
             for (String line : List.of("POST / HTTP/1.1", "Host: x")) {
                 try (TestClient browser = fleet.openClient()) {
                     awaitReply(browser, "FOO.SET k value", "+FOO");
@@ -95,9 +99,9 @@ class LearnedCommandsTest {
 
     @Test
     void commandIsRejectedIfNodesDisagreeOnItsKeys() throws Exception {
-        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                CustomCommandServer b = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 2, 2));
-                TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
+        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
+                CustomCommandServer nodeB = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 2, 2));
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port()));
                 TestClient client = fleet.openClient()) {
             assertThat(awaitReply(client, "FOO.SET k value", "-ERR command 'foo.set' is refused: nodes '"))
                     .endsWith("disagree about where its keys are\r\n");
@@ -106,26 +110,26 @@ class LearnedCommandsTest {
 
     @Test
     void commandsOfAJoiningNodeAreDiscovered() throws Exception {
-        try (CustomCommandServer a = new CustomCommandServer("*0\r\n");
-                CustomCommandServer b = new CustomCommandServer(
+        try (CustomCommandServer nodeA = new CustomCommandServer("*0\r\n");
+                CustomCommandServer nodeB = new CustomCommandServer(
                         "*2\r\n" + command("foo.set", 3, "write", 1, 1) + command("get", 3, "write", 2, 2));
-                TestFleet fleet = TestFleet.of(folder, List.of(a.port()));
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port()));
                 TestClient client = fleet.openClient()) {
             assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
-            fleet.change(fleet.topology().plus(TestFleet.node('b', b.port())));
+            fleet.change(fleet.topology().plus(TestFleet.node('b', nodeB.port())));
             awaitReply(client, "FOO.SET k value", "+FOO");
             assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
-            await().untilAsserted(() -> assertThat(a.questions()).isEqualTo(1));
-            assertThat(b.questions()).isEqualTo(1);
+            await().untilAsserted(() -> assertThat(nodeA.questions()).isEqualTo(1));
+            assertThat(nodeB.questions()).isEqualTo(1);
         }
     }
 
     @Test
     void malformedCommandReplyIsIgnored() throws Exception {
-        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                CustomCommandServer b = new CustomCommandServer("garbage\r\n");
-                CustomCommandServer c = new CustomCommandServer(":12\r\n");
-                TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port(), c.port()));
+        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
+                CustomCommandServer nodeB = new CustomCommandServer("garbage\r\n");
+                CustomCommandServer nodeC = new CustomCommandServer(":12\r\n");
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port(), nodeC.port()));
                 TestClient client = fleet.openClient()) {
             for (String node : List.of("a", "b", "c")) {
                 awaitReply(client, "FOO.SET " + keyOf(fleet, node) + " value", "+FOO");
@@ -136,14 +140,14 @@ class LearnedCommandsTest {
 
     @Test
     void aServerThatIsUpgradedInPlaceIsAskedAgain() throws Exception {
-        try (CustomCommandServer a = new CustomCommandServer("*1\r\n" + command("foo.old", 2, "write", 1, 1));
-                CustomCommandServer b = new CustomCommandServer("*0\r\n");
-                TestFleet fleet = TestFleet.of(folder, List.of(a.port(), b.port()));
+        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.old", 2, "write", 1, 1));
+                CustomCommandServer nodeB = new CustomCommandServer("*0\r\n");
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port()));
                 TestClient client = fleet.openClient()) {
-            b.restart("8.10.0", "*0\r\n");
+            nodeB.restart("8.10.0", "*0\r\n");
             awaitReply(client, "FOO.OLD k", "+FOO");
             assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
-            a.restart("8.8.0", "*1\r\n" + command("foo.set", 3, "write", 1, 1));
+            nodeA.restart("8.8.0", "*1\r\n" + command("foo.set", 3, "write", 1, 1));
             awaitReply(client, "FOO.SET k value", "+FOO");
             await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("8.8.0"));
         }

@@ -42,7 +42,7 @@ class PipelineOrderTest {
 
     @Test
     void halfClosedClientGetsTheSameRepliesAsFromRedis() throws Exception {
-        try (RedisServer reference = RedisServer.start();
+        try (RedisServer referenceServer = RedisServer.start();
                 TestFleet fleet = TestFleet.ofServers(folder, 2)) {
             for (String commands : List.of(
                     "INCR n;".repeat(1000),
@@ -56,21 +56,22 @@ class PipelineOrderTest {
                     "SUBSCRIBE news;")) {
                 assertThat(sendAndHalfClose(fleet.port(), commands))
                         .as("%.40s", commands)
-                        .isEqualTo(sendAndHalfClose(reference.port(), commands));
+                        .isEqualTo(sendAndHalfClose(referenceServer.port(), commands));
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"RESET", "HELLO 2"})
-    void writesStayInOrderAcrossAProtocolSwitch(String change) throws Exception {
+    void writesStayInOrderAcrossAProtocolSwitch(String protocolSwitch) throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1);
                 TestClient client = fleet.openClient()) {
             for (int round = 0; round < 50; round++) {
-                client.send(lines("HELLO 3;SET k " + "first".repeat(8000) + ";" + change + ";SET k second;"));
+                client.send(lines("HELLO 3;SET k " + "first".repeat(8000) + ";" + protocolSwitch + ";SET k second;"));
                 for (int i = 0; i < 4; i++) {
                     assertThat(client.read()[0]).isNotEqualTo((byte) '-');
                 }
+                // 6 is the length of "second".
                 assertThat(client.call("STRLEN k")).isEqualTo(":6\r\n");
             }
         }
@@ -78,7 +79,7 @@ class PipelineOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"LRANGE q 0 -1", "KEYS q", "SCAN 0", "DBSIZE"})
-    void aReadIsNotSentAgainAfterALaterWriteOfItsClient(String read) throws Exception {
+    void aReadIsNotSentAgainAfterALaterWriteOfItsClient(String readCommand) throws Exception {
         try (RedisServer server = RedisServer.start();
                 FaultProxy proxy = FaultProxy.start(server.port());
                 TestFleet fleet = TestFleet.of(folder, List.of(proxy.port()), Duration.ofSeconds(30));
@@ -86,7 +87,7 @@ class PipelineOrderTest {
                 TestClient client = fleet.openClient()) {
             assertThat(client.call("RPUSH q a")).isEqualTo(":1\r\n");
             proxy.setFault(NetworkFault.DROP_REPLIES);
-            client.send(lines(read + ";DEL q;LLEN q;"));
+            client.send(lines(readCommand + ";DEL q;LLEN q;"));
             await().untilAsserted(
                             () -> assertThat(direct.call("INFO commandstats")).contains("cmdstat_llen"));
             server.signal("STOP");

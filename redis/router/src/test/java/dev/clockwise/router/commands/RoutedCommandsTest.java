@@ -96,10 +96,10 @@ class RoutedCommandsTest {
 
     @Test
     void crossNodeErrorNamesTheNodeOfEachKey() throws IOException {
-        String a = keyOf("a");
-        String b = keyOf("b");
-        assertThat(client.call("RENAME " + a + " " + b))
-                .startsWith("-CROSSNODE keys of 'rename' are on different nodes (" + a + " at a, " + b + " at b)");
+        String keyOnA = keyOf("a");
+        String keyOnB = keyOf("b");
+        assertThat(client.call("RENAME " + keyOnA + " " + keyOnB))
+                .startsWith("-CROSSNODE keys of 'rename' are on different nodes (" + keyOnA + " at a, " + keyOnB + " at b)");
         client.call("SET {t}1 v");
         assertThat(client.call("RENAME {t}1 {t}2")).isEqualTo("+OK\r\n");
     }
@@ -107,31 +107,31 @@ class RoutedCommandsTest {
     @Test
     void keysThatShareANodeOnlyByChanceAreRejected() throws IOException {
         String key = keyOf("a");
-        String other = null;
-        for (int i = 0; other == null; i++) {
-            other = owner("x" + i).equals("a") ? "x" + i : null;
+        String otherKey = null;
+        for (int i = 0; otherKey == null; i++) {
+            otherKey = owner("x" + i).equals("a") ? "x" + i : null;
         }
-        assertThat(client.call("SINTER " + key + " " + other))
-                .startsWith("-CROSSNODE keys of 'sinter' are on one node only by chance (" + key + " at a, " + other
+        assertThat(client.call("SINTER " + key + " " + otherKey))
+                .startsWith("-CROSSNODE keys of 'sinter' are on one node only by chance (" + key + " at a, " + otherKey
                         + " at a), and a topology change may separate them: give them the same {tag}");
         assertThat(client.call("SINTER " + key + " " + key)).isEqualTo("*0\r\n");
         assertThat(client.call("SINTER {" + key + "}1 " + key + " {" + key + "}2"))
                 .isEqualTo("*0\r\n");
-        assertThat(client.call("MGET " + key + " " + other)).isEqualTo("*2\r\n$-1\r\n$-1\r\n");
+        assertThat(client.call("MGET " + key + " " + otherKey)).isEqualTo("*2\r\n$-1\r\n$-1\r\n");
     }
 
     @Test
     void longPipelineGetsRepliesInRequestOrder() throws IOException {
         int count = 10_000;
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        ByteArrayOutputStream requests = new ByteArrayOutputStream();
         for (int i = 0; i < count; i++) {
-            all.writeBytes(
+            requests.writeBytes(
                     TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "ECHO " + i : "SET key" + i + " " + i)));
-            all.writeBytes(TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "PING " + i : "GET key" + i)));
+            requests.writeBytes(TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "PING " + i : "GET key" + i)));
         }
         Thread sender = new Thread(() -> {
             try {
-                client.send(all.toByteArray());
+                client.send(requests.toByteArray());
             } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
             }
@@ -139,9 +139,9 @@ class RoutedCommandsTest {
         sender.start();
         for (int i = 0; i < count; i++) {
             String number = Integer.toString(i);
-            String blob = "$" + number.length() + "\r\n" + number + "\r\n";
-            assertThat(text(client.read())).isEqualTo(i % 3 == 0 ? blob : "+OK\r\n");
-            assertThat(text(client.read())).isEqualTo(blob);
+            String bulkReply = "$" + number.length() + "\r\n" + number + "\r\n";
+            assertThat(text(client.read())).isEqualTo(i % 3 == 0 ? bulkReply : "+OK\r\n");
+            assertThat(text(client.read())).isEqualTo(bulkReply);
         }
     }
 
@@ -220,9 +220,9 @@ class RoutedCommandsTest {
         for (String line : List.of("POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: x\r\n")) {
             try (TestClient browser = fleet.openClient()) {
                 browser.send((line + "SET k 1\r\n").getBytes(StandardCharsets.US_ASCII));
-                String last = "";
-                while (!last.contains("not an HTTP port")) {
-                    last = new String(browser.read(), StandardCharsets.UTF_8);
+                String lastReply = "";
+                while (!lastReply.contains("not an HTTP port")) {
+                    lastReply = new String(browser.read(), StandardCharsets.UTF_8);
                 }
                 assertThat(browser.isClosed()).isTrue();
             }
@@ -247,9 +247,9 @@ class RoutedCommandsTest {
             byte[][] hello = TestClient.splitArguments("HELLO 2 SETNAME x");
             hello[3] = bytes;
             assertThat(text(client.call(hello))).isEqualTo(expectedError);
-            byte[][] named = TestClient.splitArguments("CLIENT SETNAME x");
-            named[2] = bytes;
-            assertThat(text(client.call(named))).isEqualTo(expectedError);
+            byte[][] setNameCommand = TestClient.splitArguments("CLIENT SETNAME x");
+            setNameCommand[2] = bytes;
+            assertThat(text(client.call(setNameCommand))).isEqualTo(expectedError);
         }
         assertThat(client.call("CLIENT GETNAME")).isEqualTo("$-1\r\n");
     }
@@ -258,8 +258,8 @@ class RoutedCommandsTest {
     void watchedKeysThatChangeEndATransaction() throws IOException {
         client.call("SET {t}a 1");
         assertThat(client.call("WATCH {t}a")).isEqualTo("+OK\r\n");
-        try (TestClient other = fleet.openClient()) {
-            other.call("SET {t}a 2");
+        try (TestClient otherClient = fleet.openClient()) {
+            otherClient.call("SET {t}a 2");
         }
         assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
         assertThat(client.call("SET {t}a 3")).isEqualTo("+QUEUED\r\n");
@@ -268,69 +268,70 @@ class RoutedCommandsTest {
     }
 
     @Test
-    void scansVisitEveryNodeOnce() throws IOException {
+    void scanReturnsTheKeysOfEveryNode() throws IOException {
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 500; i++) {
             client.call("SET key:" + i + " v");
             expected.add("key:" + i);
         }
-        TreeSet<String> found = new TreeSet<>();
+        TreeSet<String> scannedKeys = new TreeSet<>();
         String cursor = "0";
         do {
             String[] lines = client.call("SCAN " + cursor + " COUNT 50").split("\r\n", -1);
             cursor = lines[2];
+            // The keys start at line 5, after the cursor and the headers. Each follows its length line.
             for (int i = 5; i + 1 < lines.length; i += 2) {
-                found.add(lines[i]);
+                scannedKeys.add(lines[i]);
             }
         } while (!cursor.equals("0"));
-        assertThat(found).isEqualTo(expected);
+        assertThat(scannedKeys).isEqualTo(expected);
         assertThat(client.call("SCAN x")).isEqualTo("-ERR invalid cursor\r\n");
     }
 
     @Test
     void nodeOutageFailsOnlyItsKeysUntilItRestarts() throws Exception {
-        String a = keyOf("a");
-        String b = keyOf("b");
-        client.call("MSET " + a + " 1 " + b + " 2");
+        String keyOnA = keyOf("a");
+        String keyOnB = keyOf("b");
+        client.call("MSET " + keyOnA + " 1 " + keyOnB + " 2");
         int port = nodes.get(0).port();
         nodes.get(0).close();
-        String failed = client.call("GET " + a);
-        assertThat(failed).startsWith("-").contains("node \"a\" at 127.0.0.1:" + port);
-        String both = client.call("MGET " + b + " " + a);
-        assertThat(both).startsWith("*2\r\n$1\r\n2\r\n-").contains("node \"a\"");
-        assertThat(client.call("GET " + b)).isEqualTo("$1\r\n2\r\n");
+        String getReply = client.call("GET " + keyOnA);
+        assertThat(getReply).startsWith("-").contains("node \"a\" at 127.0.0.1:" + port);
+        String mgetReply = client.call("MGET " + keyOnB + " " + keyOnA);
+        assertThat(mgetReply).startsWith("*2\r\n$1\r\n2\r\n-").contains("node \"a\"");
+        assertThat(client.call("GET " + keyOnB)).isEqualTo("$1\r\n2\r\n");
         nodes.set(0, RedisServer.start(port));
         String reply;
         long deadline = System.nanoTime() + 20_000_000_000L;
         do {
-            reply = client.call("SET " + a + " again");
+            reply = client.call("SET " + keyOnA + " again");
         } while (reply.startsWith("-") && System.nanoTime() < deadline);
         assertThat(reply).isEqualTo("+OK\r\n");
-        assertThat(client.call("GET " + a)).isEqualTo("$5\r\nagain\r\n");
+        assertThat(client.call("GET " + keyOnA)).isEqualTo("$5\r\nagain\r\n");
     }
 
     @Test
     void nodesJoinAndLeaveWhenTheFileIsReplaced() throws Exception {
         RedisServer joiner = RedisServer.start();
         nodes.add(joiner);
-        Topology before = fleet.topology();
-        fleet.change(before.plus(TestFleet.node('d', joiner.port())));
-        String d = keyOf("d");
-        assertThat(client.call("SET " + d + " here")).isEqualTo("+OK\r\n");
+        Topology originalTopology = fleet.topology();
+        fleet.change(originalTopology.plus(TestFleet.node('d', joiner.port())));
+        String keyOnD = keyOf("d");
+        assertThat(client.call("SET " + keyOnD + " here")).isEqualTo("+OK\r\n");
         try (TestClient node = joiner.connect()) {
-            assertThat(node.call("GET " + d)).isEqualTo("$4\r\nhere\r\n");
+            assertThat(node.call("GET " + keyOnD)).isEqualTo("$4\r\nhere\r\n");
         }
         fleet.change(fleet.topology().minus("d"));
-        assertThat(client.call("GET " + d)).isEqualTo("$-1\r\n");
+        assertThat(client.call("GET " + keyOnD)).isEqualTo("$-1\r\n");
     }
 
     @Test
     void protocolErrorIsReportedWithoutAffectingOtherClients() throws IOException {
-        try (TestClient bad = fleet.openClient()) {
-            bad.send("*1\r\n$3\r\nGET\r\n*1\r\n:3\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertThat(text(bad.read())).isEqualTo("-ERR wrong number of arguments for 'get' command\r\n");
-            assertThat(text(bad.read())).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
-            assertThat(bad.isClosed()).isTrue();
+        try (TestClient malformedClient = fleet.openClient()) {
+            malformedClient.send("*1\r\n$3\r\nGET\r\n*1\r\n:3\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(text(malformedClient.read())).isEqualTo("-ERR wrong number of arguments for 'get' command\r\n");
+            assertThat(text(malformedClient.read())).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
+            assertThat(malformedClient.isClosed()).isTrue();
         }
         assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
     }
@@ -354,18 +355,18 @@ class RoutedCommandsTest {
 
     @Test
     void commandsTimeOutOnAnUnresponsiveNode() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        try (ServerSocket silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 TestFleet silentFleet = TestFleet.of(
                         Files.createDirectory(folder.resolve("silent")),
-                        List.of(silent.getLocalPort()),
+                        List.of(silentNode.getLocalPort()),
                         Duration.ofMillis(300));
                 TestClient connection = silentFleet.openClient()) {
-            String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + silent.getLocalPort();
-            assertThat(connection.call("GET k")).startsWith(down);
-            assertThat(connection.call("BLPOP k 0")).startsWith(down);
+            String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + silentNode.getLocalPort();
+            assertThat(connection.call("GET k")).startsWith(nodeDownPrefix);
+            assertThat(connection.call("BLPOP k 0")).startsWith(nodeDownPrefix);
             assertThat(connection.call("MULTI")).isEqualTo("+OK\r\n");
             assertThat(connection.call("GET k")).isEqualTo("+QUEUED\r\n");
-            assertThat(connection.call("EXEC")).startsWith("-EXECABORT ").contains(down.substring(1));
+            assertThat(connection.call("EXEC")).startsWith("-EXECABORT ").contains(nodeDownPrefix.substring(1));
             assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
         }
     }

@@ -18,16 +18,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clients see neither the fence nor a stray key: a key on a node that does not own it. */
 class StrayKeysTest extends OnTwoServers {
 
-    private TestClient start(int version) throws Exception {
+    private TestClient start(int protocolVersion) throws Exception {
         route(firstPort, secondPort);
-        fill(first, keyOf("b"));
-        fill(second, keyOf("a"));
+        writeFenceAndStrayKeys(first, keyOf("b"));
+        writeFenceAndStrayKeys(second, keyOf("a"));
         TestClient client = client();
-        assertThat(client.call("HELLO " + version)).contains("proto");
+        assertThat(client.call("HELLO " + protocolVersion)).contains("proto");
         return client;
     }
 
-    private static void fill(TestClient server, String tag) throws IOException {
+    private static void writeFenceAndStrayKeys(TestClient server, String tag) throws IOException {
         StringBuilder command = new StringBuilder("MSET " + Fence.KEY + " 1");
         for (int i = 0; i < 3000; i++) {
             command.append(' ').append(tag).append(i).append(" stray");
@@ -36,7 +36,7 @@ class StrayKeysTest extends OnTwoServers {
     }
 
     /** Writes one key to each node. The other node already has a stray key with the same name. */
-    private List<String> write(TestClient client) throws IOException {
+    private List<String> writeRealKeys(TestClient client) throws IOException {
         List<String> keys = List.of(keyOf("a") + 7, keyOf("b") + 7);
         for (String key : keys) {
             assertThat(client.call("SET " + key + " real")).isEqualTo(OK);
@@ -50,32 +50,32 @@ class StrayKeysTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void keysCommandHidesStrayKeys(int version) throws Exception {
-        TestClient client = start(version);
-        List<String> keys = write(client);
+    void keysCommandHidesStrayKeys(int protocolVersion) throws Exception {
+        TestClient client = start(protocolVersion);
+        List<String> keys = writeRealKeys(client);
         assertThat(elements(value(client, "KEYS *"))).map(Value::toString).containsExactlyInAnyOrderElementsOf(keys);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void scanHidesStrayKeys(int version) throws Exception {
-        TestClient client = start(version);
-        List<String> keys = write(client);
-        List<Value> found = new ArrayList<>();
+    void scanHidesStrayKeys(int protocolVersion) throws Exception {
+        TestClient client = start(protocolVersion);
+        List<String> keys = writeRealKeys(client);
+        List<Value> scannedKeys = new ArrayList<>();
         String cursor = "0";
         do {
             List<Value> page = elements(value(client, "SCAN " + cursor + " COUNT 200"));
             cursor = page.get(0).toString();
-            found.addAll(elements(page.get(1)));
+            scannedKeys.addAll(elements(page.get(1)));
         } while (!cursor.equals("0"));
-        assertThat(found).map(Value::toString).containsExactlyInAnyOrderElementsOf(keys);
+        assertThat(scannedKeys).map(Value::toString).containsExactlyInAnyOrderElementsOf(keys);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void randomKeyFindsTheOneRealKey(int version) throws Exception {
-        TestClient client = start(version);
-        assertThat(client.call("RANDOMKEY")).isEqualTo(version == 2 ? NULL : "_\r\n");
+    void randomKeyFindsTheOneRealKey(int protocolVersion) throws Exception {
+        TestClient client = start(protocolVersion);
+        assertThat(client.call("RANDOMKEY")).isEqualTo(protocolVersion == 2 ? NULL : "_\r\n");
         for (String key : List.of(keyOf("a"), keyOf("b"))) {
             assertThat(client.call("SET " + key + " real")).isEqualTo(OK);
             assertThat(value(client, "RANDOMKEY")).hasToString(key);

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 class ReplicatedConformanceTest extends CommandConformance {
 
     private final Map<String, TestClient> servers = new TreeMap<>();
-    private @Nullable ReplicatedFleet replicated;
+    private @Nullable ReplicatedFleet replicatedFleet;
 
     @Override
     TestFleet startFleet(Path folder) throws Exception {
-        replicated = closeAfterAll(ReplicatedFleet.of(folder, 3, 2));
-        for (Node node : replicated.router.topology().nodes()) {
-            servers.put(node.id(), closeAfterAll(replicated.server(node.id()).connect()));
+        replicatedFleet = closeAfterAll(ReplicatedFleet.of(folder, 3, 2));
+        for (Node node : replicatedFleet.router.topology().nodes()) {
+            servers.put(node.id(), closeAfterAll(replicatedFleet.server(node.id()).connect()));
         }
-        return replicated.router;
+        return replicatedFleet.router;
     }
 
     /** Checks that each key is on its holders only, and that the replicas equal the primary. */
@@ -45,7 +45,7 @@ class ReplicatedConformanceTest extends CommandConformance {
             }
         }
         copiesByKey.forEach((key, copies) -> {
-            List<String> holders = requireNonNull(replicated).holders(key.getBytes(ISO_8859_1));
+            List<String> holders = requireNonNull(replicatedFleet).holders(key.getBytes(ISO_8859_1));
             assertThat(copies).as("copies of %s", key).hasSize(2).containsOnlyKeys(holders);
             assertThat(copies.get(holders.get(1))).as("replica of %s", key).isEqualTo(copies.get(holders.get(0)));
         });

@@ -32,6 +32,7 @@ class CallTest {
                     return blocks ? Long.MAX_VALUE : 0;
                 }
             }.countedAs(CommandKind.MODIFY);
+            // The call is queued at 1,000 ns and completes at 501,000 ns. The request and the reply have 5 bytes each.
             call.onQueued(meter, 1_000, 0);
             call.markSent();
             call.complete(Unpooled.copiedBuffer("*-1\r\n", StandardCharsets.US_ASCII), 501_000);

@@ -14,15 +14,16 @@ class HostResolverTest {
     void unusedNameIsDropped() {
         EmbeddedChannel clock = new EmbeddedChannel();
         HostResolver resolver = new HostResolver(clock.eventLoop(), NioDatagramChannel.class);
-        NodeAddress used = NodeAddress.of(Node.of("a.test:1"));
-        NodeAddress idle = NodeAddress.of(Node.of("b.test:1"));
-        HostTracker kept = resolver.tracker(used);
-        HostTracker dropped = resolver.tracker(idle);
+        NodeAddress usedAddress = NodeAddress.of(Node.of("a.test:1"));
+        NodeAddress idleAddress = NodeAddress.of(Node.of("b.test:1"));
+        HostTracker usedTracker = resolver.tracker(usedAddress);
+        HostTracker idleTracker = resolver.tracker(idleAddress);
+        // A sweep runs every five minutes and drops the names unused since the previous one, so two must run.
         for (int minute = 0; minute < 11; minute++) {
             clock.advanceTimeBy(1, TimeUnit.MINUTES);
             clock.runPendingTasks();
-            assertThat(resolver.tracker(used)).isSameAs(kept);
+            assertThat(resolver.tracker(usedAddress)).isSameAs(usedTracker);
         }
-        assertThat(resolver.tracker(idle)).isNotSameAs(dropped);
+        assertThat(resolver.tracker(idleAddress)).isNotSameAs(idleTracker);
     }
 }

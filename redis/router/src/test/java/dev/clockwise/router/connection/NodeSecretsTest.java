@@ -60,8 +60,8 @@ class NodeSecretsTest {
                 .run(RedisProtocol.RESP2, 0, handshake -> {})
                 .thenAccept(result ->
                         reasons.add(((Handshake.Rejected) result).cause().text()));
-        Call first = calls.get(0);
-        first.complete(
+        Call authCall = calls.get(0);
+        authCall.complete(
                 Unpooled.copiedBuffer(
                         "-ERR unknown command 'AUTH', with args beginning with: 'someone' 's3cret'\r\n",
                         StandardCharsets.UTF_8),

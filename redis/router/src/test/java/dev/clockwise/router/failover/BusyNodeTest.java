@@ -58,11 +58,13 @@ class BusyNodeTest extends OnTwoServers {
     }
 
     private void assertBusyAndNotDown() throws IOException {
-        long checks = count(second, "cmdstat_ping");
-        eventually(() -> assertThat(count(second, "cmdstat_ping")).isGreaterThan(checks + 5));
-        for (int version : new int[] {2, 2, 3, 3}) {
+        // Use the healthy node's PING count to wait for more than the three checks that mark a node down.
+        long pingsBefore = count(second, "cmdstat_ping");
+        eventually(() -> assertThat(count(second, "cmdstat_ping")).isGreaterThan(pingsBefore + 5));
+        // Cover RESP2 and RESP3 on each of the two event loops.
+        for (int protocolVersion : new int[] {2, 2, 3, 3}) {
             TestClient client = client();
-            assertThat(client.call("HELLO " + version)).contains("proto");
+            assertThat(client.call("HELLO " + protocolVersion)).contains("proto");
             assertThat(client.call("SET " + keyOf("a") + " meanwhile")).startsWith("-BUSY");
             assertThat(client.call("BLPOP " + keyOf("a") + "list 0")).startsWith("-BUSY");
             assertThat(client.call("GET " + keyOf("b"))).doesNotStartWith("-");

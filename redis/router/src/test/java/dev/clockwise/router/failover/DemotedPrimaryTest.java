@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a node whose DNS name or virtual IP points to another server after a failover. A proxy simulates the address.
+ * The router's connections appear in CLIENT LIST with the prefix {@code name=test}.
  */
 @Tag("long")
 class DemotedPrimaryTest {
@@ -29,18 +30,18 @@ class DemotedPrimaryTest {
 
     private RedisServer oldPrimary;
     private RedisServer successor;
-    private FaultProxy address;
+    private FaultProxy addressProxy;
 
     @BeforeEach
     void start() throws Exception {
         oldPrimary = RedisServer.start();
         successor = RedisServer.start();
-        address = FaultProxy.start(oldPrimary.port());
+        addressProxy = FaultProxy.start(oldPrimary.port());
     }
 
     @AfterEach
     void stop() {
-        address.close();
+        addressProxy.close();
         oldPrimary.close();
         successor.close();
     }
@@ -53,9 +54,10 @@ class DemotedPrimaryTest {
 
     @Test
     void aRefusedWriteEndsTheConnectionsOfAllLoops() throws Exception {
+        // A null period disables health checks, so that they cannot detect the demotion first.
         try (TestFleet fleet = TestFleet.of(
                         folder,
-                        List.of(address.port()),
+                        List.of(addressProxy.port()),
                         Duration.ofSeconds(30),
                         options -> options.withChecks(new Checks(null, 3, 3)));
                 TestClient writer = fleet.openClient();
@@ -64,7 +66,7 @@ class DemotedPrimaryTest {
             assertThat(reader.call("GET k")).endsWith("old\r\n");
             call(successor, "SET k new");
             call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
-            address.setTarget(successor.port());
+            addressProxy.setTarget(successor.port());
 
             assertThat(writer.call("SET k late")).startsWith("-READONLY");
 
@@ -76,14 +78,14 @@ class DemotedPrimaryTest {
 
     @Test
     void aReplicaIsDownUntilTheAddressLeadsToAPrimary() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
+        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()));
                 TestClient reader = fleet.openClient()) {
             assertThat(reader.call("GET k")).isEqualTo("$-1\r\n");
             call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
 
             eventually(() ->
                     assertThat(reader.call("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
-            address.setTarget(successor.port());
+            addressProxy.setTarget(successor.port());
 
             eventually(() -> assertThat(reader.call("SET k v")).isEqualTo("+OK\r\n"));
         }
@@ -91,13 +93,13 @@ class DemotedPrimaryTest {
 
     @Test
     void allConnectionsSwitchWhenOneDetectsANewPrimary() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
+        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()));
                 TestClient producer = fleet.openClient();
                 TestClient consumer = fleet.openClient()) {
             producer.call("SET where old");
             fleet.awaitRepliesFrom("a");
             call(successor, "SET where new");
-            address.setTarget(successor.port());
+            addressProxy.setTarget(successor.port());
 
             consumer.send("BLPOP", "jobs", "0");
 
@@ -109,37 +111,38 @@ class DemotedPrimaryTest {
 
     @Test
     void blockedCommandsEndWhenTheirServerGoesSilent() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()), Duration.ofSeconds(1));
-                TestClient first = fleet.openClient();
-                TestClient second = fleet.openClient()) {
-            first.send("BLPOP", "jobs", "0");
-            second.send("XREAD", "BLOCK", "0", "STREAMS", "events", "$");
+        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()), Duration.ofSeconds(1));
+                TestClient listConsumer = fleet.openClient();
+                TestClient streamConsumer = fleet.openClient()) {
+            listConsumer.send("BLPOP", "jobs", "0");
+            streamConsumer.send("XREAD", "BLOCK", "0", "STREAMS", "events", "$");
             eventually(() -> assertThat(call(oldPrimary, "INFO clients")).contains("blocked_clients:2"));
 
             oldPrimary.signal("STOP");
 
-            assertThat(first.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("the server stopped responding");
-            assertThat(second.read()).asString().startsWith("-OUTCOMEUNKNOWN");
+            assertThat(listConsumer.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("the server stopped responding");
+            assertThat(streamConsumer.read()).asString().startsWith("-OUTCOMEUNKNOWN");
         }
     }
 
     @Test
     void blockedCommandsEndWhenTheAddressLeadsToAnotherServer() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(address.port()));
-                TestClient blocked = fleet.openClient();
+        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()));
+                TestClient blockedClient = fleet.openClient();
                 TestClient direct = oldPrimary.connect()) {
-            blocked.send("BLPOP", "jobs", "0");
+            blockedClient.send("BLPOP", "jobs", "0");
             eventually(() -> assertThat(direct.call("INFO clients")).contains("blocked_clients:1"));
             fleet.awaitRepliesFrom("a");
 
-            address.setTarget(successor.port());
+            addressProxy.setTarget(successor.port());
+            // Kill the router's other connections, so that it reconnects and reaches the new server.
             for (String line : direct.call("CLIENT LIST").split("\n", -1)) {
                 if (line.contains("name=test") && !line.contains("cmd=blpop")) {
                     direct.call("CLIENT KILL ID " + line.replaceFirst("^id=(\\d+).*", "$1"));
                 }
             }
 
-            assertThat(blocked.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("points to another server");
+            assertThat(blockedClient.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("points to another server");
         }
     }
 }

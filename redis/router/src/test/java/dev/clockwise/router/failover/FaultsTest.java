@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Injects faults into one of three real servers while clients pipeline commands. Checks that every command gets its own
  * reply in time, that errors name the faulty node, and that other nodes keep serving. Acknowledged writes must be
- * applied exactly once, unsent writes never, and service must resume after the fault.
+ * applied exactly once, unsent writes never, and service must resume after the fault. The faulty node is a, which the
+ * router reaches through a proxy.
  */
 @Timeout(120)
 @Tag("long")
@@ -48,26 +49,26 @@ class FaultsTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private RedisServer first;
-    private RedisServer second;
-    private RedisServer third;
+    private RedisServer serverA;
+    private RedisServer serverB;
+    private RedisServer serverC;
     private FaultProxy proxy;
     private TestFleet fleet;
 
     @BeforeEach
     void start() throws Exception {
-        first = RedisServer.start();
-        second = RedisServer.start();
-        third = RedisServer.start();
-        proxy = FaultProxy.start(first.port());
-        fleet = TestFleet.of(folder, List.of(proxy.port(), second.port(), third.port()), REPLY_TIMEOUT);
+        serverA = RedisServer.start();
+        serverB = RedisServer.start();
+        serverC = RedisServer.start();
+        proxy = FaultProxy.start(serverA.port());
+        fleet = TestFleet.of(folder, List.of(proxy.port(), serverB.port(), serverC.port()), REPLY_TIMEOUT);
     }
 
     @AfterEach
     void close() throws Exception {
-        for (AutoCloseable each : new AutoCloseable[] {fleet, proxy, first, second, third}) {
-            if (each != null) {
-                each.close();
+        for (AutoCloseable resource : new AutoCloseable[] {fleet, proxy, serverA, serverB, serverC}) {
+            if (resource != null) {
+                resource.close();
             }
         }
     }
@@ -86,6 +87,7 @@ class FaultsTest {
         try (Load load = Load.start(fleet, rules(mayLoseData), CLIENTS)) {
             load.served();
             injectFault.run();
+            // Keep the fault until each client has completed three more batches.
             load.answered(3);
             long clearedAtNanos = System.nanoTime();
             clearFault.run();
@@ -159,7 +161,7 @@ class FaultsTest {
         fleet.close();
         fleet = TestFleet.of(
                 folder,
-                List.of(proxy.port(), second.port(), third.port()),
+                List.of(proxy.port(), serverB.port(), serverC.port()),
                 REPLY_TIMEOUT,
                 options ->
                         options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
@@ -178,15 +180,15 @@ class FaultsTest {
 
     @Test
     void routerRecoversFromAKilledNode() throws Exception {
-        assertRecoversUnderLoad("killed", true, () -> first.close(), () -> {
-            first = RedisServer.start();
-            proxy.setTarget(first.port());
+        assertRecoversUnderLoad("killed", true, () -> serverA.close(), () -> {
+            serverA = RedisServer.start();
+            proxy.setTarget(serverA.port());
         });
     }
 
     @Test
     void routerRecoversFromASuspendedNode() throws Exception {
-        assertRecoversUnderLoad("stopped", false, () -> first.signal("STOP"), () -> first.signal("CONT"));
+        assertRecoversUnderLoad("stopped", false, () -> serverA.signal("STOP"), () -> serverA.signal("CONT"));
     }
 
     @Test
@@ -206,23 +208,23 @@ class FaultsTest {
     @Test
     void blockedClientGetsAnErrorWhenItsNodeIsLost() throws Exception {
         String key = keyOf("a");
-        try (TestClient waiting = fleet.openClient();
-                TestClient other = fleet.openClient()) {
-            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
+        try (TestClient blockedClient = fleet.openClient();
+                TestClient producer = fleet.openClient()) {
+            blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
             proxy.resetAll();
-            assertThat(text(waiting.read())).startsWith("-OUTCOMEUNKNOWN node \"a\" at ");
-            waiting.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
+            assertThat(text(blockedClient.read())).startsWith("-OUTCOMEUNKNOWN node \"a\" at ");
+            blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
             await().atMost(TIMEOUT)
-                    .until(() -> other.call("RPUSH " + key + " v").startsWith(":"));
-            assertThat(text(waiting.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
+                    .until(() -> producer.call("RPUSH " + key + " v").startsWith(":"));
+            assertThat(text(blockedClient.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
         }
     }
 
     /** Returns the number of blocked clients on the first server. */
     private int blockedClients() throws IOException {
-        try (TestClient direct = new TestClient(first.port())) {
+        try (TestClient direct = new TestClient(serverA.port())) {
             return Integer.parseInt(
                     direct.call("INFO clients").split("blocked_clients:", -1)[1].split("\r\n", -1)[0]);
         }

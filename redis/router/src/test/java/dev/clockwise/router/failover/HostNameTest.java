@@ -47,7 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests DNS changes for a node's host name. Two servers use the same port at different loopback addresses. */
+/**
+ * Tests DNS changes for a node's host name. Two servers use the same port at different loopback addresses. The key
+ * {@code server} holds "old" or "new", so its value shows which server answered.
+ */
 @SuppressWarnings("NullAway.Init")
 class HostNameTest {
     private static final String NAME = "a.test";
@@ -163,6 +166,7 @@ class HostNameTest {
         TestFleet fleet = startRouter("old");
         TestClient subscriber = resources.add(fleet.openClient());
         subscriber.call("SUBSCRIBE news");
+        // Remove all addresses of the name.
         dns.set(NAME);
         dns.awaitQueries(5);
         assertThat(Warnings.take()).singleElement().asString().contains("cannot resolve " + NAME);
@@ -241,17 +245,18 @@ class HostNameTest {
     void switchFailsNoWriteAndNeverReturnsToTheOldServer() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestFleet fleet = startRouter("old");
+        // Start the new server's counter far ahead, so that each reply identifies its server.
         ask(newServer, "SET counter 1000000000");
         List<TestClient> clients = List.of(resources.add(fleet.openClient()), resources.add(fleet.openClient()));
         dns.set(NAME, NEW_IP);
-        long last = 0;
-        while (last < 1_000_001_000) {
+        long lastCount = 0;
+        while (lastCount < 1_000_001_000) {
             for (TestClient client : clients) {
                 client.send("INCR counter\r\n".repeat(50).getBytes(UTF_8));
                 for (int i = 0; i < 50; i++) {
                     String reply = new String(client.read(), UTF_8);
-                    assertThat(reply).isIn(":" + (last + 1) + "\r\n", ":1000000001\r\n");
-                    last = Long.parseLong(reply.substring(1).trim());
+                    assertThat(reply).isIn(":" + (lastCount + 1) + "\r\n", ":1000000001\r\n");
+                    lastCount = Long.parseLong(reply.substring(1).trim());
                 }
             }
         }

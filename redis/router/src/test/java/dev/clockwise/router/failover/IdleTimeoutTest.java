@@ -63,19 +63,20 @@ class IdleTimeoutTest implements FleetEvents {
             case "GET", "GETRANGE" -> "$0\r\n\r\n";
             default -> "-ERR unknown command\r\n";
         }));
-        FaultProxy address = resources.add(FaultProxy.start(server.port()));
+        FaultProxy proxy = resources.add(FaultProxy.start(server.port()));
+        // A null period disables health checks, so the PING below is a keepalive.
         TestFleet fleet = resources.add(TestFleet.of(
                 folder,
-                List.of(address.port()),
+                List.of(proxy.port()),
                 Duration.ofSeconds(20),
                 options -> options.withChecks(new Checks(null, 3, 3)).plus(this)));
         await().until(() -> server.asked().stream().anyMatch(command -> command.endsWith(" PING")));
-        int connections =
-                address.acceptedCount() + fleet.router().fleet().loops().size();
+        int connectionsAfterReconnect =
+                proxy.acceptedCount() + fleet.router().fleet().loops().size();
 
-        address.resetAll();
+        proxy.resetAll();
 
-        await().until(() -> address.acceptedCount() >= connections);
+        await().until(() -> proxy.acceptedCount() >= connectionsAfterReconnect);
         assertThat(stateChanges).isEmpty();
     }
 

@@ -124,9 +124,10 @@ class RerouteTest {
         String key = keyOnNodeA();
         assertThat(client.call("MSET " + key + " 1 {" + key + "}untouched 1")).isEqualTo(OK);
         stopOwner();
-        String name = "{" + key + "}" + "k".repeat(1 << 20);
+        String longKeyPrefix = "{" + key + "}" + "k".repeat(1 << 20);
+        // 65 key names of 1 MiB exceed the 64 MiB that the router tracks (ReroutedWrites.MAX_BYTES).
         for (int i = 0; i < 65; i++) {
-            client.send("DEL", name + i);
+            client.send("DEL", longKeyPrefix + i);
             assertThat(client.read()).asString(StandardCharsets.US_ASCII).isEqualTo(":0\r\n");
         }
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
@@ -142,6 +143,7 @@ class RerouteTest {
         long ttlMillis = number(client.call("PTTL " + key));
         assertThat(ttlMillis).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
         assertThat(client.call("SET " + key + " 1 PX 100")).isEqualTo(OK);
+        // PTTL returns -2 if the key has already expired.
         assertThat(number(client.call("PTTL " + key))).isBetween(-2L, 100L);
         assertThat(client.call("SET " + key + " 1 EX 1000")).isEqualTo(OK);
         assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
@@ -244,9 +246,9 @@ class RerouteTest {
     @Test
     void keysNotWrittenDuringAnOutageSurviveRecovery() throws Exception {
         assertThat(client.call("MSET x 1 y 2 z 3 u 4 v 5")).isEqualTo(OK);
-        String before = client.call("MGET x y z u v");
+        String valuesBefore = client.call("MGET x y z u v");
         stopOwner();
         resumeOwner();
-        assertThat(client.call("MGET x y z u v")).isEqualTo(before);
+        assertThat(client.call("MGET x y z u v")).isEqualTo(valuesBefore);
     }
 }

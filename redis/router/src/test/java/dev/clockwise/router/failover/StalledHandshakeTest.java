@@ -46,11 +46,11 @@ class StalledHandshakeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void nodeHealthChangeDoesNotRestartTheConnectionAttemptOfATransaction(boolean watch) throws Exception {
-        try (RedisServer a = RedisServer.start();
-                RedisServer b = RedisServer.start();
-                FaultProxy toA = FaultProxy.start(a.port());
-                FaultProxy toB = FaultProxy.start(b.port());
-                TestFleet fleet = startRouter(List.of(toA.port(), toB.port()), NEVER);
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                FaultProxy proxyToA = FaultProxy.start(serverA.port());
+                FaultProxy proxyToB = FaultProxy.start(serverB.port());
+                TestFleet fleet = startRouter(List.of(proxyToA.port(), proxyToB.port()), NEVER);
                 TestClient client = fleet.openClient()) {
             String key = IntStream.range(0, 100)
                     .mapToObj(i -> "k" + i)
@@ -58,8 +58,8 @@ class StalledHandshakeTest {
                     .findFirst()
                     .orElseThrow();
             fleet.awaitRepliesFrom("a");
-            int sharedConnections = toA.acceptedCount();
-            toA.setFault(NetworkFault.STALLED);
+            int sharedConnections = proxyToA.acceptedCount();
+            proxyToA.setFault(NetworkFault.STALLED);
             if (watch) {
                 client.send("WATCH", key);
             } else {
@@ -67,19 +67,19 @@ class StalledHandshakeTest {
                 client.call("EVAL return(1) 1 " + key); // a script needs a dedicated connection
                 client.send("EXEC");
             }
-            await().until(() -> toA.acceptedCount() == sharedConnections + 1);
+            await().until(() -> proxyToA.acceptedCount() == sharedConnections + 1);
 
-            toB.setFault(NetworkFault.REFUSING);
+            proxyToB.setFault(NetworkFault.REFUSING);
             fleet.await("b", NodeState.DOWN);
             fleet.router()
                     .fleet()
                     .inEachLoop(loop ->
                             CompletableFuture.completedFuture(loop.table()).thenAccept(adopted -> {}))
                     .join();
-            toA.setFault(NetworkFault.NONE);
+            proxyToA.setFault(NetworkFault.NONE);
 
             assertThat(new String(client.read(), UTF_8)).isEqualTo(watch ? "+OK\r\n" : "*1\r\n:1\r\n");
-            assertThat(toA.acceptedCount()).as("connections to node a").isEqualTo(sharedConnections + 1);
+            assertThat(proxyToA.acceptedCount()).as("connections to node a").isEqualTo(sharedConnections + 1);
         }
     }
 

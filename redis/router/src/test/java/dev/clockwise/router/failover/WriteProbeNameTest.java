@@ -38,6 +38,7 @@ class WriteProbeNameTest {
             try (TopologySource source = new FixedTopologySource(Topology.of(node));
                     Router router = Router.connect(source, options)) {
                 String firstId = awaitProbe(admin).replaceFirst("^id=(\\d+) .*", "$1");
+                // Slow down only new connections, then make the probe reconnect.
                 proxy.setFault(NetworkFault.slow(REPLY_TIMEOUT.multipliedBy(2), 1_000_000));
                 proxy.setFaultOnExisting(NetworkFault.NONE);
                 assertThat(admin.call("CLIENT KILL ID " + firstId)).isEqualTo(":1\r\n");

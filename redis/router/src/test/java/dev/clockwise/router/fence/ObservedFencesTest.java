@@ -19,14 +19,14 @@ class ObservedFencesTest {
         channel.freezeTime();
         ObservedFences fences = new ObservedFences(List.of(new NodeAddress("hung.invalid", 6379, false, null, null)));
 
-        CompletableFuture<Void> first = fences.awaitStartupCheck(channel.eventLoop(), TIMEOUT_NANOS);
+        CompletableFuture<Void> firstWait = fences.awaitStartupCheck(channel.eventLoop(), TIMEOUT_NANOS);
         channel.runPendingTasks();
-        assertThat(first).isNotDone();
+        assertThat(firstWait).isNotDone();
 
         channel.advanceTimeBy(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
         channel.runScheduledPendingTasks();
         channel.runPendingTasks();
-        assertThat(first).isCompleted();
+        assertThat(firstWait).isCompleted();
         assertThat(fences.awaitStartupCheck(channel.eventLoop(), TIMEOUT_NANOS)).isCompleted();
     }
 }

@@ -28,14 +28,14 @@ class PeriodicTasksTest {
     @Test
     void watcherThatThrowsDoesNotHideATopologyFromTheNextOne(@TempDir Path folder) throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 2)) {
-            AtomicInteger nodes = new AtomicInteger();
+            AtomicInteger activeNodeCount = new AtomicInteger();
             FleetLoop loop = fleet.router().fleet().controlLoop();
             loop.watch(table -> {
                 throw new IllegalStateException("a defect");
             });
-            loop.watch(table -> nodes.set(table.active().size()));
+            loop.watch(table -> activeNodeCount.set(table.active().size()));
             fleet.serve(fleet.revision().then(fleet.topology().minus("b")));
-            await().until(() -> nodes.get() == 1);
+            await().until(() -> activeNodeCount.get() == 1);
         }
     }
 }

@@ -121,8 +121,8 @@ class NearCacheTest {
     @Test
     void theNodeSeesTouchesInPlaceOfReadsUntilTheKeyIsReleased() throws IOException {
         awaitCacheHit(client, "GET k");
-        long gets = calls("get");
-        long touches = calls("touch");
+        long getsBefore = calls("get");
+        long touchesBefore = calls("touch");
         for (int i = 0; i < 1000; i++) {
             client.send("GET", "k");
             client.send("GET", "other");
@@ -131,15 +131,16 @@ class NearCacheTest {
             assertThat(new String(client.read(), UTF_8) + new String(client.read(), UTF_8))
                     .isEqualTo(bulk("old") + "$-1\r\n");
         }
-        assertThat(calls("get") - gets).isBetween(1000L, 1500L);
-        until(() -> calls("touch") > touches);
+        // The 1,000 reads of "other" reach the node. At least half of the reads of k must be cache hits.
+        assertThat(calls("get") - getsBefore).isBetween(1000L, 1500L);
+        until(() -> calls("touch") > touchesBefore);
 
         setHotKeys();
         until(() -> direct.call("INFO clients").contains("tracking_clients:0"));
         assertThat(cache.meter().bytes()).isZero();
-        long released = calls("get");
+        long getsAfterRelease = calls("get");
         client.call("GET k");
-        assertThat(calls("get")).isEqualTo(released + 1);
+        assertThat(calls("get")).isEqualTo(getsAfterRelease + 1);
     }
 
     @ParameterizedTest
@@ -198,8 +199,8 @@ class NearCacheTest {
         awaitCacheHit(client, "HGET h f");
         client.call("GET k");
         setHotKeys("h", "k");
-        try (TestClient other = fleet.openClient()) {
-            awaitCacheHit(other, "GET k");
+        try (TestClient otherClient = fleet.openClient()) {
+            awaitCacheHit(otherClient, "GET k");
         }
         freezeTracking();
         direct.call("SET k new");
@@ -257,21 +258,21 @@ class NearCacheTest {
         until(() -> {
             client.call("SET k brief PX " + ttl.toMillis());
             client.call("GET k");
-            CachedReply answer = key.replies.get(new CacheableRead("get", null));
-            return answer != null
-                    && answer.isValidAt(answer.sentAtNanos + ttl.toNanos() / 2)
-                    && !answer.isValidAt(answer.sentAtNanos + ttl.toNanos());
+            CachedReply cachedReply = key.replies.get(new CacheableRead("get", null));
+            return cachedReply != null
+                    && cachedReply.isValidAt(cachedReply.sentAtNanos + ttl.toNanos() / 2)
+                    && !cachedReply.isValidAt(cachedReply.sentAtNanos + ttl.toNanos());
         });
     }
 
     @Test
     void ownerChangeInvalidatesTheEntry() throws Exception {
         awaitCacheHit(client, "GET k");
-        try (RedisServer other = RedisServer.start();
-                TestClient newOwner = other.connect()) {
+        try (RedisServer newServer = RedisServer.start();
+                TestClient newOwner = newServer.connect()) {
             newOwner.call("SET k moved");
             fleet.change(
-                    fleet.topology().with(TestFleet.node('a', other.port())).withEpoch(2));
+                    fleet.topology().with(TestFleet.node('a', newServer.port())).withEpoch(2));
             assertThat(client.call("GET k")).isEqualTo(bulk("moved"));
             assertThat(awaitCacheHit(client, "GET k")).isEqualTo(bulk("moved"));
         }
@@ -280,9 +281,10 @@ class NearCacheTest {
     @Test
     void aReplyThatDoesNotFitIsNotKept() throws IOException {
         awaitCacheHit(client, "HGET h f");
-        String large = "x".repeat(150_000);
-        direct.call("SET k " + large);
-        until(() -> client.call("GET k").equals(bulk(large)) && !cache.isCaching("k".getBytes(UTF_8)));
+        // The cache holds 100,000 bytes.
+        String largeValue = "x".repeat(150_000);
+        direct.call("SET k " + largeValue);
+        until(() -> client.call("GET k").equals(bulk(largeValue)) && !cache.isCaching("k".getBytes(UTF_8)));
         assertThat(cache.meter().bytes()).isLessThan(1000);
         assertThat(cache.isCaching("h".getBytes(UTF_8))).isTrue();
     }
@@ -292,8 +294,8 @@ class NearCacheTest {
         awaitCacheHit(client, "GET k");
         until(() -> {
             client.call("SET other v");
-            long touches = calls("touch");
-            until(() -> calls("touch") > touches + 2);
+            long touchesBefore = calls("touch");
+            until(() -> calls("touch") > touchesBefore + 2);
             long fills = cache.meter().fills();
             long hits = cache.meter().hits();
             client.call("GET k");

@@ -33,11 +33,11 @@ class ReplicatedIdentityTest {
     Path folder;
 
     private ReplicatedFleet fleet;
-    private Path snapshot;
+    private Path snapshotDirectory;
 
     @BeforeEach
     void startFleet() throws Exception {
-        snapshot = Files.createDirectory(folder.resolve("snapshot"));
+        snapshotDirectory = Files.createDirectory(folder.resolve("snapshot"));
         fleet = ReplicatedFleet.of(folder, 3, 2);
         fleet.fill(KEYS, "v");
     }
@@ -49,8 +49,8 @@ class ReplicatedIdentityTest {
 
     @Test
     void unrelatedServerIsLeftUntouchedUntilItIsEmpty() throws Exception {
-        try (RedisServer foreign = RedisServer.start("--dir", snapshot.toString());
-                TestClient client = foreign.connect()) {
+        try (RedisServer foreignServer = RedisServer.start("--dir", snapshotDirectory.toString());
+                TestClient client = foreignServer.connect()) {
             for (int i = 0; i < 500; i++) {
                 client.call("SET foreign" + i + " x");
             }
@@ -68,9 +68,9 @@ class ReplicatedIdentityTest {
 
     @Test
     void serverOfAnotherFleetWithTheSameNodeIdsIsLeftUntouched() throws Exception {
-        try (ReplicatedFleet other = ReplicatedFleet.of(Files.createDirectory(folder.resolve("other")), 3, 2)) {
-            other.fill(KEYS, "other");
-            other.snapshot("a", snapshot);
+        try (ReplicatedFleet otherFleet = ReplicatedFleet.of(Files.createDirectory(folder.resolve("other")), 3, 2)) {
+            otherFleet.fill(KEYS, "other");
+            otherFleet.snapshot("a", snapshotDirectory);
         }
         restartFromSnapshot("a");
 
@@ -79,7 +79,7 @@ class ReplicatedIdentityTest {
 
     @Test
     void backupOfAnotherNodeIsRejectedAndNamed() throws Exception {
-        fleet.snapshot("b", snapshot);
+        fleet.snapshot("b", snapshotDirectory);
         restartFromSnapshot("a");
 
         assertRejected("a", "has the data of node \"b\"");
@@ -87,7 +87,7 @@ class ReplicatedIdentityTest {
 
     @Test
     void ownBackupFromBeforeAnEarlierRestartRejoins() throws Exception {
-        fleet.snapshot("a", snapshot);
+        fleet.snapshot("a", snapshotDirectory);
         stop("a");
         fleet.start("a");
         fleet.awaitAllInSync();
@@ -104,7 +104,7 @@ class ReplicatedIdentityTest {
         fleet.close();
         fleet = new ReplicatedFleet(Files.createDirectory(folder.resolve("other")), 3, ReplicationOptions.DEFAULT);
         fleet.fill(KEYS, "old");
-        fleet.snapshot("a", snapshot);
+        fleet.snapshot("a", snapshotDirectory);
         fleet.startReplication(topology -> topology.withReplicas(2));
         fleet.fill(KEYS, "new");
 
@@ -117,7 +117,7 @@ class ReplicatedIdentityTest {
     /** This is the state after lagging DNS has led one node to the new, empty server of another. */
     @Test
     void runningServerWhoseNodeIsInSyncElsewhereIsReused() throws Exception {
-        try (RedisServer former = fleet.server("a")) {
+        try (RedisServer formerServerOfA = fleet.server("a")) {
             String incarnation = fleet.member("a").incarnation();
             changeAddress(fleet.startElsewhere("a"));
             await(() -> !fleet.member("a").incarnation().equals(incarnation));
@@ -125,10 +125,10 @@ class ReplicatedIdentityTest {
             stop("b");
             fleet.fill(KEYS, "new");
 
-            changeAddress(Node.of("b").withAddress("redis://127.0.0.1:" + former.port()));
+            changeAddress(Node.of("b").withAddress("redis://127.0.0.1:" + formerServerOfA.port()));
 
             fleet.awaitAllInSync();
-            try (TestClient client = former.connect()) {
+            try (TestClient client = formerServerOfA.connect()) {
                 assertThat(client.call("GET " + fleet.keyStoredOn("k", "b", "a")))
                         .contains("new");
             }
@@ -136,9 +136,9 @@ class ReplicatedIdentityTest {
     }
 
     private void changeAddress(Node node) throws Exception {
-        Revision current = fleet.router.revision();
-        Topology changed = current.topology().with(node);
-        fleet.router.serve(current.then(changed));
+        Revision currentRevision = fleet.router.revision();
+        Topology changedTopology = currentRevision.topology().with(node);
+        fleet.router.serve(currentRevision.then(changedTopology));
     }
 
     private void stop(String id) {
@@ -148,7 +148,7 @@ class ReplicatedIdentityTest {
 
     private void restartFromSnapshot(String id) throws Exception {
         stop(id);
-        fleet.start(id, "--dir", snapshot.toString());
+        fleet.start(id, "--dir", snapshotDirectory.toString());
     }
 
     /** Checks that a new router reports the server, and that repeated connections have written nothing to it. */
@@ -161,6 +161,7 @@ class ReplicatedIdentityTest {
             assertThat(router.health().problems(HealthCause.WRONG_SERVER))
                     .singleElement()
                     .satisfies(problem -> assertThat(problem.detail()).contains(reason));
+            // Wait until the server has accepted at least ten connections.
             await(() -> direct.call("INFO stats").matches("(?s).*total_connections_received:\\d\\d.*"));
             assertThat(direct.call("INFO persistence")).contains("rdb_changes_since_last_save:0");
             assertThat(fleet.member(id).state()).isEqualTo(Member.State.OUT_OF_SYNC);

@@ -67,11 +67,11 @@ class StandaloneIdentityTest {
 
     @Test
     void swappedServersAreRejectedUntilTheAddressesAreCorrect() throws Exception {
-        Router running = connectAndAwaitMarks(OPTIONS);
+        Router runningRouter = connectAndAwaitMarks(OPTIONS);
         redirect(addressA, serverB.port());
         redirect(addressB, serverA.port());
 
-        for (Router router : List.of(running, connect(OPTIONS))) {
+        for (Router router : List.of(runningRouter, connect(OPTIONS))) {
             awaitCauses(router, HealthCause.WRONG_SERVER, HealthCause.WRONG_SERVER);
             assertThatThrownBy(() -> write(router, "a"))
                     .hasMessageContaining("127.0.0.1:" + addressA.port() + " has the data of node \"b\"");
@@ -80,7 +80,7 @@ class StandaloneIdentityTest {
 
         awaitWrite(connect(OPTIONS, node('a', addressB), node('b', addressA)), "a", serverA);
         redirect(addressA, serverA.port());
-        awaitWrite(running, "a", serverA);
+        awaitWrite(runningRouter, "a", serverA);
     }
 
     @Test
@@ -117,11 +117,11 @@ class StandaloneIdentityTest {
         TestFleet fleet = resources.add(TestFleet.of(
                 folder, List.of(addressA.port(), addressB.port()), options -> options.withChecks(OPTIONS.checks())));
         awaitMark(serverA, "a");
-        RedisServer foreign = startNonempty();
+        RedisServer foreignServer = startNonempty();
 
-        fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('b', foreign.port()))));
+        fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('b', foreignServer.port()))));
 
-        await().until(() -> call(foreign, "EXISTS " + ReservedKeys.REPLICATION).equals(":1\r\n"));
+        await().until(() -> call(foreignServer, "EXISTS " + ReservedKeys.REPLICATION).equals(":1\r\n"));
         assertThat(fleet.router()
                         .fleet()
                         .identities()
@@ -160,10 +160,10 @@ class StandaloneIdentityTest {
         awaitMark(replica, "a");
         call(replica, "REPLICAOF NO ONE");
 
-        for (RedisServer next : List.of(replica, resources.add(RedisServer.start()))) {
-            redirect(addressA, next.port());
+        for (RedisServer nextServer : List.of(replica, resources.add(RedisServer.start()))) {
+            redirect(addressA, nextServer.port());
             for (Router router : routers) {
-                awaitWrite(router, "a", next);
+                awaitWrite(router, "a", nextServer);
                 awaitCauses(router);
             }
         }
@@ -191,44 +191,44 @@ class StandaloneIdentityTest {
         awaitMark(serverA, "a");
         awaitMark(serverA, "b");
 
-        Router second = connect(OPTIONS);
-        awaitWrite(second, "a", serverA);
-        awaitWrite(second, "b", serverA);
+        Router secondRouter = connect(OPTIONS);
+        awaitWrite(secondRouter, "a", serverA);
+        awaitWrite(secondRouter, "b", serverA);
     }
 
     @Test
     void topologiesWithOverlappingIdsMayShareServers() throws Exception {
         connectAndAwaitMarks(OPTIONS);
-        Router renamed = connect(OPTIONS, node('b', addressA), node('c', addressB));
+        Router routerWithOtherIds = connect(OPTIONS, node('b', addressA), node('c', addressB));
         awaitMark(serverA, "b");
 
-        awaitWrite(renamed, "b", serverA);
+        awaitWrite(routerWithOtherIds, "b", serverA);
         awaitWrite(connect(OPTIONS), "b", serverB);
-        awaitCauses(renamed);
+        awaitCauses(routerWithOtherIds);
     }
 
     @Test
     void unknownServerIsServedAndReportedByRunningAndNewRouters() throws Exception {
-        Router running = connectAndAwaitMarks(OPTIONS);
-        RedisServer foreign = startNonempty();
-        redirect(addressA, foreign.port());
+        Router runningRouter = connectAndAwaitMarks(OPTIONS);
+        RedisServer foreignServer = startNonempty();
+        redirect(addressA, foreignServer.port());
 
-        for (Router router : List.of(running, connect(OPTIONS))) {
-            awaitWrite(router, "a", foreign);
+        for (Router router : List.of(runningRouter, connect(OPTIONS))) {
+            awaitWrite(router, "a", foreignServer);
             awaitCauses(router, HealthCause.UNVERIFIED_SERVER);
         }
-        call(foreign, "FLUSHALL");
-        awaitCauses(running);
+        call(foreignServer, "FLUSHALL");
+        awaitCauses(runningRouter);
     }
 
     @Test
     void serverOfAnotherFleetWithTheSameIdsIsReported() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
-        RedisServer twin = startNonempty();
-        connect(OPTIONS, TestFleet.node('a', twin.port()), TestFleet.node('b', twin.port()));
-        awaitMark(twin, "a");
+        RedisServer otherFleetServer = startNonempty();
+        connect(OPTIONS, TestFleet.node('a', otherFleetServer.port()), TestFleet.node('b', otherFleetServer.port()));
+        awaitMark(otherFleetServer, "a");
 
-        redirect(addressA, twin.port());
+        redirect(addressA, otherFleetServer.port());
 
         awaitCauses(router, HealthCause.UNVERIFIED_SERVER);
     }
@@ -236,33 +236,34 @@ class StandaloneIdentityTest {
     @Test
     void startingRouterReportsTheServerWhoseFleetIdDiffersFromTheOthers() throws Exception {
         RedisServer serverC = startNonempty();
-        RedisServer twin = startNonempty();
+        RedisServer otherFleetServer = startNonempty();
         Node[] nodes = {node('a', addressA), node('b', addressB), TestFleet.node('c', serverC.port())};
-        Router first = connect(OPTIONS, nodes);
-        Router other = connect(
-                OPTIONS, TestFleet.nodes(Collections.nCopies(3, twin.port())).toArray(Node[]::new));
+        Router firstRouter = connect(OPTIONS, nodes);
+        Router otherFleetRouter = connect(
+                OPTIONS, TestFleet.nodes(Collections.nCopies(3, otherFleetServer.port())).toArray(Node[]::new));
         awaitMark(serverB, "b");
         awaitMark(serverC, "c");
-        awaitMark(twin, "a");
-        resources.close(first);
-        resources.close(other);
+        awaitMark(otherFleetServer, "a");
+        resources.close(firstRouter);
+        resources.close(otherFleetRouter);
 
-        redirect(addressA, twin.port());
+        redirect(addressA, otherFleetServer.port());
 
         awaitCauses(connect(OPTIONS, nodes), HealthCause.UNVERIFIED_SERVER);
     }
 
     @Test
     void sharingOneServerWithAnotherTopologyDoesNotVerifyItsOtherServers() throws Exception {
-        RedisServer unshared = startNonempty();
-        connect(OPTIONS, node('x', addressB), TestFleet.node('y', unshared.port()));
+        RedisServer unsharedServer = startNonempty();
+        connect(OPTIONS, node('x', addressB), TestFleet.node('y', unsharedServer.port()));
         awaitMark(serverB, "x");
-        awaitMark(unshared, "y");
+        awaitMark(unsharedServer, "y");
         Router router = connectAndAwaitMarks(OPTIONS);
         call(serverB, "CONFIG RESETSTAT");
+        // Wait until the routers have read the shared server's mark at least ten times.
         await().until(() -> call(serverB, "INFO commandstats").matches("(?s).*hgetall:calls=\\d\\d.*"));
 
-        redirect(addressA, unshared.port());
+        redirect(addressA, unsharedServer.port());
 
         awaitCauses(router, HealthCause.UNVERIFIED_SERVER);
     }
@@ -286,20 +287,20 @@ class StandaloneIdentityTest {
         redirect(addressA, FreePorts.take());
         awaitWrite(router, "a", serverB);
         String megabyte = "k".repeat(1 << 20);
-        for (int i = 0; i < 65; i++) { // more than the router can track
+        for (int i = 0; i < 65; i++) { // more than the 64 MiB of key names that the router tracks
             router.delete(keyOf(router, "a", i + megabyte)).join();
         }
 
-        RedisServer foreign = startNonempty();
-        redirect(addressA, foreign.port());
+        RedisServer foreignServer = startNonempty();
+        redirect(addressA, foreignServer.port());
         awaitCauses(router, HealthCause.WRONG_SERVER);
-        assertThat(call(foreign, "DBSIZE")).isEqualTo(":1\r\n");
+        assertThat(call(foreignServer, "DBSIZE")).isEqualTo(":1\r\n");
         awaitWrite(router, "a", serverB);
 
-        RedisServer restored = resources.add(RedisServer.start("--dir", folder.toString()));
-        redirect(addressA, restored.port());
-        awaitWrite(router, "a", restored);
-        assertThat(call(restored, "EXISTS existing")).isEqualTo(":0\r\n");
+        RedisServer restoredServer = resources.add(RedisServer.start("--dir", folder.toString()));
+        redirect(addressA, restoredServer.port());
+        awaitWrite(router, "a", restoredServer);
+        assertThat(call(restoredServer, "EXISTS existing")).isEqualTo(":0\r\n");
     }
 
     @Test
@@ -307,13 +308,13 @@ class StandaloneIdentityTest {
         Router router = connectAndAwaitMarks(OPTIONS.withPolicy(FailurePolicy.REROUTE));
         redirect(addressA, FreePorts.take());
         awaitWrite(router, "a", serverB);
-        RedisServer foreign = startNonempty();
-        call(foreign, "SET " + keyOf(router, "a", "k") + " stale");
+        RedisServer foreignServer = startNonempty();
+        call(foreignServer, "SET " + keyOf(router, "a", "k") + " stale");
 
-        redirect(addressA, foreign.port());
+        redirect(addressA, foreignServer.port());
 
-        await().until(() -> call(foreign, "KEYS k*").equals("*0\r\n"));
-        assertThat(call(foreign, "EXISTS existing")).isEqualTo(":1\r\n");
+        await().until(() -> call(foreignServer, "KEYS k*").equals("*0\r\n"));
+        assertThat(call(foreignServer, "EXISTS existing")).isEqualTo(":1\r\n");
     }
 
     private RedisServer startNonempty(String... options) throws Exception {
@@ -376,14 +377,15 @@ class StandaloneIdentityTest {
     }
 
     /** Waits until a write to a key of the given node arrives at the expected server. */
-    private static void awaitWrite(Router router, String id, RedisServer expected) {
+    private static void awaitWrite(Router router, String id, RedisServer expectedServer) {
         await().ignoreExceptions().untilAsserted(() -> {
             write(router, id);
-            assertThat(call(expected, "DEL " + keyOf(router, id, "k"))).isEqualTo(":1\r\n");
+            assertThat(call(expectedServer, "DEL " + keyOf(router, id, "k"))).isEqualTo(":1\r\n");
             write(router, id);
         });
     }
 
+    /** Waits until the router reports exactly these problems. Without causes, waits until it reports none. */
     private static void awaitCauses(Router router, HealthCause... causes) {
         await().untilAsserted(() -> assertThat(router.health().problems())
                 .extracting(HealthProblem::cause)

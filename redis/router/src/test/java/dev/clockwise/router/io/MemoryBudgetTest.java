@@ -16,13 +16,13 @@ class MemoryBudgetTest {
     private final MemoryBudget memory = new MemoryBudget(256 * MIB);
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Map<String, MemoryBudget.Account> clients = new HashMap<>();
-    private final List<String> evicted = new ArrayList<>();
+    private final List<String> evictedClients = new ArrayList<>();
 
     private MemoryBudget.Account client(String name) {
         return clients.computeIfAbsent(
                 name,
                 unused -> memory.openAccount(channel.eventLoop(), () -> {
-                    evicted.add(name);
+                    evictedClients.add(name);
                     client(name).setUsage(0);
                 }));
     }
@@ -31,9 +31,9 @@ class MemoryBudgetTest {
         return memory.openAccount(channel.eventLoop(), null);
     }
 
-    private List<String> evicted() {
+    private List<String> runEvictions() {
         channel.runPendingTasks();
-        return evicted;
+        return evictedClients;
     }
 
     private void addClients(int count, long bytes) {
@@ -47,30 +47,31 @@ class MemoryBudgetTest {
         nodeAccount().setUsage(72 * MIB);
         addClients(20, MIB);
         client("greedy").setUsage(5 * MIB);
-        assertThat(evicted()).containsExactly("greedy");
+        assertThat(runEvictions()).containsExactly("greedy");
     }
 
     @Test
     void largeAccountDoesNotEvictSmallerOnes() {
         addClients(8, 10 * MIB);
         client("greedy").setUsage(30 * MIB);
-        assertThat(evicted()).containsExactly("greedy");
+        assertThat(runEvictions()).containsExactly("greedy");
     }
 
     @Test
     void clientsAreEvictedToMakeRoomForATypicalRequest() {
         addClients(96, MIB);
         client("usual").setUsage(4 * MIB);
-        assertThat(evicted()).hasSize(4).doesNotContain("usual");
+        assertThat(runEvictions()).hasSize(4).doesNotContain("usual");
     }
 
     @Test
     void stalledSmallAccountsAreEvictedBeforeAnActiveLargerOne() {
+        // 1,535 accounts of 64 KiB leave 64 KiB free. The two new clients need the room of three more accounts.
         addClients(1535, 64 << 10);
         client("early0").setUsage(60 << 10); // this one makes progress
         client("first").setUsage(128 << 10);
         client("second").setUsage(128 << 10);
-        assertThat(evicted()).containsExactlyInAnyOrder("early1", "early2", "early3");
+        assertThat(runEvictions()).containsExactlyInAnyOrder("early1", "early2", "early3");
     }
 
     @Test
@@ -78,7 +79,7 @@ class MemoryBudgetTest {
         addClients(20, 3 * MIB);
         client("greedy").setUsage(35 * MIB);
         client("usual").setUsage(2 * MIB);
-        assertThat(evicted()).containsExactly("greedy");
+        assertThat(runEvictions()).containsExactly("greedy");
     }
 
     @Test
@@ -86,8 +87,9 @@ class MemoryBudgetTest {
         for (int i = 0; i < 200; i++) {
             client("subscriber" + i).setUsage(148 << 10);
         }
+        // The subscribers use 28.9 MiB, so another 70 MiB exceed the limit by almost 3 MiB.
         addClients(70, MIB);
-        assertThat(evicted()).containsExactlyInAnyOrder("early0", "early1", "early2");
+        assertThat(runEvictions()).containsExactlyInAnyOrder("early0", "early1", "early2");
     }
 
     @Test
@@ -96,22 +98,22 @@ class MemoryBudgetTest {
         client("reader").setUsage(10 * MIB);
         addClients(2, 15 * MIB / 2);
         client("reader").setUsage(6 * MIB);
-        assertThat(evicted()).isEmpty();
+        assertThat(runEvictions()).isEmpty();
     }
 
     @Test
     void fairShareIsGrantedWhileEvictionsArePending() {
         addClients(3, 53 * MIB);
         assertThat(client("modest").trySetUsage(3 * MIB)).isTrue();
-        assertThat(evicted()).doesNotContain("modest");
+        assertThat(runEvictions()).doesNotContain("modest");
     }
 
     @Test
     void smallRequestsForANodeThatHangsLeaveRoomForOtherNodes() {
-        MemoryBudget.Account hanging = nodeAccount();
-        long held = 0;
-        while (hanging.trySetUsage(held)) {
-            held += MemoryBudget.GRANULARITY_BYTES;
+        MemoryBudget.Account hungNodeAccount = nodeAccount();
+        long heldBytes = 0;
+        while (hungNodeAccount.trySetUsage(heldBytes)) {
+            heldBytes += MemoryBudget.GRANULARITY_BYTES;
         }
         assertThat(nodeAccount().trySetUsage(2 * MIB)).isTrue();
     }

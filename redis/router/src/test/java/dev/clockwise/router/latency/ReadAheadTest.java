@@ -101,9 +101,10 @@ class ReadAheadTest extends GatedRouterTestBase {
         GatedClient client = newClient();
         client.roundTrips("MULTI;SADD s x;EXEC;");
         client.send(repeat(100, "MULTI;SUNIONSTORE {s}copy s;EXEC;"));
-        for (long queued = network.waiting("exec"); queued > 0; queued = network.waiting("exec")) {
-            assertThat(queued).isLessThan(20);
-            network.advance(OPTIONS.nodes().replyTimeout().dividedBy(20).multipliedBy(queued));
+        for (long queuedTransactions = network.waiting("exec"); queuedTransactions > 0; queuedTransactions = network.waiting("exec")) {
+            assertThat(queuedTransactions).isLessThan(20);
+            // Each transaction takes a twentieth of the reply timeout, so a queue of 20 would time out.
+            network.advance(OPTIONS.nodes().replyTimeout().dividedBy(20).multipliedBy(queuedTransactions));
             network.roundTrip();
         }
         assertThat(client.replies()).filteredOn("*1 :1"::equals).hasSize(100);
@@ -123,8 +124,8 @@ class ReadAheadTest extends GatedRouterTestBase {
     @Test
     void readAheadIsLimitedForAllClientsTogether() throws IOException {
         setLargeValue(16_000);
-        List<GatedClient> greedy = Stream.generate(this::newClient).limit(50).toList();
-        for (GatedClient client : greedy) {
+        List<GatedClient> greedyClients = Stream.generate(this::newClient).limit(50).toList();
+        for (GatedClient client : greedyClients) {
             client.stopReading();
             client.send(repeat(1000, "GET large;"));
         }
@@ -132,8 +133,9 @@ class ReadAheadTest extends GatedRouterTestBase {
         for (int i = 0; i < 30; i++) {
             assertThat(newClient().roundTrips("INCR n;")).isOne();
         }
+        // The warm-up client from start(), the 50 greedy clients and the 30 that sent INCR.
         assertThat(router.clients().all()).as("no client was evicted").hasSize(1 + 50 + 30);
-        assertThat(greedy.stream().mapToLong(GatedClient::pendingBytes).sum()).isLessThan(64 << 20);
+        assertThat(greedyClients.stream().mapToLong(GatedClient::pendingBytes).sum()).isLessThan(64 << 20);
     }
 
     @Test
@@ -156,9 +158,9 @@ class ReadAheadTest extends GatedRouterTestBase {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newClientsReadLessAheadForADayAfterALargeValue(boolean written) throws IOException {
+    void newClientsReadLessAheadForADayAfterALargeValue(boolean valueIsWritten) throws IOException {
         setLargeValue(2_000_000);
-        newClient().roundTrips(written ? "SET large " + "v".repeat(2_000_000) + ";" : "GET large;");
+        newClient().roundTrips(valueIsWritten ? "SET large " + "v".repeat(2_000_000) + ";" : "GET large;");
         network.advance(Duration.ofHours(23));
         newClient().send(repeat(100, "GET a;"));
         assertThat(network.waiting("get")).isEqualTo(INITIAL_WINDOW + 2); // two large replies fit its budget

@@ -20,23 +20,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Counts the round trips and connections that common patterns need. */
+/**
+ * Counts the round trips and connections that common patterns need. In repeated commands, {@code #} stands for the
+ * repetition number.
+ */
 class RoundTripTest extends GatedRouterTestBase {
     private static final String TRANSACTION = "MULTI;INCR n#;EXPIRE n# 100;EXEC;";
-    private static final String WATCHED = "WATCH w;MULTI;INCR w;EXEC;";
+    private static final String WATCHED_TRANSACTION = "WATCH w;MULTI;INCR w;EXEC;";
 
     @TempDir
     private Path folder = Path.of("");
 
     @Test
-    void standaloneServers() throws Exception {
+    void standaloneWritesTakeOneRoundTrip() throws Exception {
         startRouter(startServers(3));
         assertCommonPatterns(1);
         assertSplitTransactions(1);
     }
 
     @Test
-    void replicatedServers() throws Exception {
+    void replicatedWritesTakeTwoRoundTrips() throws Exception {
         ReplicatedFleet fleet = closeAfterTest(ReplicatedFleet.of(folder, 3, 2));
         startRouter(TopologySource.open(fleet.router.file().toString()));
         assertCommonPatterns(2);
@@ -48,49 +51,49 @@ class RoundTripTest extends GatedRouterTestBase {
 
     @Test
     @Tag("long")
-    void redisCluster() throws Exception {
+    void clusterWritesTakeOneRoundTrip() throws Exception {
         startRouter(ClusterSource.open(closeAfterTest(LocalCluster.start(3, 0)).name()));
         assertCommonPatterns(1);
         assertThat(newClient().roundTrips(repeat(2, "SET k# v;SCRIPT LOAD return(#);") + "GET k0;"))
                 .isOne();
     }
 
-    private void assertCommonPatterns(int perWrite) throws IOException {
+    private void assertCommonPatterns(int tripsPerWrite) throws IOException {
         newClient().roundTrips(repeat(200, "SET large# " + "v".repeat(20_000) + ";") + repeat(50, "SET small# value;"));
         int connections = network.openedConnections();
         assertThat(newClient().roundTrips(repeat(20, TRANSACTION)))
                 .as("with the probe")
-                .isEqualTo(perWrite + 1);
+                .isEqualTo(tripsPerWrite + 1);
 
         GatedClient client = newClient();
-        assertThat(client.roundTrips(repeat(20, TRANSACTION))).isEqualTo(perWrite);
+        assertThat(client.roundTrips(repeat(20, TRANSACTION))).isEqualTo(tripsPerWrite);
         assertThat(client.replies()).filteredOn("*2 :2 :1"::equals).hasSize(20);
         assertThat(client.roundTrips(repeat(20, "SET k# 1;MULTI;INCR k#;DISCARD;UNWATCH;" + TRANSACTION)))
-                .isEqualTo(perWrite);
+                .isEqualTo(tripsPerWrite);
 
         assertThat(newClient().roundTrips(repeat(100, "GET small#;"))).isOne();
-        assertThat(newClient().roundTrips(repeat(100, "SET k# v;"))).isEqualTo(perWrite);
+        assertThat(newClient().roundTrips(repeat(100, "SET k# v;"))).isEqualTo(tripsPerWrite);
         client = newClient();
         assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
-                .isEqualTo(perWrite + 2);
+                .isEqualTo(tripsPerWrite + 2);
         assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
-                .isEqualTo(perWrite);
+                .isEqualTo(tripsPerWrite);
         assertThat(client.roundTrips(repeat(20, "MGET a# b# c#;MSET x# 1 y# 2;")))
-                .isEqualTo(perWrite);
+                .isEqualTo(tripsPerWrite);
         assertThat(client.roundTrips(repeat(20, "EVAL return(redis.call('incr',KEYS[1])) 1 n#;")))
-                .isEqualTo(perWrite);
+                .isEqualTo(tripsPerWrite);
 
-        String returningData = repeat(20, "MULTI;GET n#;INCR n#;EXEC;");
-        assertThat(client.roundTrips(returningData))
+        String readingTransactions = repeat(20, "MULTI;GET n#;INCR n#;EXEC;");
+        assertThat(client.roundTrips(readingTransactions))
                 .as("the first one runs alone")
-                .isEqualTo(2 * perWrite);
-        assertThat(client.roundTrips(returningData)).isEqualTo(perWrite);
+                .isEqualTo(2 * tripsPerWrite);
+        assertThat(client.roundTrips(readingTransactions)).isEqualTo(tripsPerWrite);
 
-        assertThat(newClient().roundTrips(returningData)).isEqualTo(2 * perWrite);
+        assertThat(newClient().roundTrips(readingTransactions)).isEqualTo(2 * tripsPerWrite);
 
         GatedClient writer = newClient();
         writer.roundTrips(repeat(200, "SET k# v;"));
-        assertThat(writer.roundTrips(repeat(100, "LPOP empty#;"))).isEqualTo(perWrite);
+        assertThat(writer.roundTrips(repeat(100, "LPOP empty#;"))).isEqualTo(tripsPerWrite);
 
         GatedClient reader = newClient();
         assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isEqualTo(2);
@@ -98,10 +101,10 @@ class RoundTripTest extends GatedRouterTestBase {
         assertThat(network.openedConnections()).isEqualTo(connections);
     }
 
-    private void assertSplitTransactions(int perWrite) throws IOException {
+    private void assertSplitTransactions(int tripsPerWrite) throws IOException {
         GatedClient client = newClient();
         assertThat(client.roundTrips(repeat(20, "MULTI;INCR a#;MSET b# 5 c# 6;INCR c#;EXEC;")))
-                .isEqualTo(perWrite);
+                .isEqualTo(tripsPerWrite);
         assertThat(client.replies()).filteredOn("*3 :1 +OK :7"::equals).hasSize(20);
     }
 
@@ -124,30 +127,32 @@ class RoundTripTest extends GatedRouterTestBase {
         assertThat(client.roundTrips(repeat(5000, "INCR n;"))).isEqualTo(2);
         network.idle(Duration.ofSeconds(1));
         client.send(repeat(5000, "INCR n;"));
+        // 1,024 is InFlightWindow.MAX_SIZE.
         assertThat(network.waiting("incr")).as("after a pause").isEqualTo(1024);
     }
 
     @Test
     void aFewDedicatedConnectionsStayOpen() throws Exception {
         startRouter(startServers(1));
-        long shared = network.openConnections();
+        long sharedConnections = network.openConnections();
         List<GatedClient> clients = Stream.generate(this::newClient).limit(10).toList();
         for (String command : List.of("WATCH w;", "UNWATCH;")) {
             for (GatedClient client : clients) {
                 client.roundTrips(command);
             }
         }
-        int opened = network.openedConnections();
+        int connectionsOpened = network.openedConnections();
         network.idle(Duration.ofMinutes(5));
-        assertThat(network.openConnections()).isEqualTo(shared + 4);
+        // The pool keeps four idle connections per node, for up to 30 minutes.
+        assertThat(network.openConnections()).isEqualTo(sharedConnections + 4);
 
-        assertThat(newClient().roundTrips(WATCHED)).isEqualTo(2);
+        assertThat(newClient().roundTrips(WATCHED_TRANSACTION)).isEqualTo(2);
         direct.call("RPUSH queue job");
         assertThat(newClient().roundTrips("BLPOP queue 0;")).isOne();
-        assertThat(network.openedConnections()).isEqualTo(opened);
+        assertThat(network.openedConnections()).isEqualTo(connectionsOpened);
 
         network.idle(Duration.ofMinutes(31));
-        assertThat(network.openConnections()).isEqualTo(shared);
+        assertThat(network.openConnections()).isEqualTo(sharedConnections);
     }
 
     @Test

@@ -21,14 +21,14 @@ class SharedTransactionTest extends GatedRouterTestBase {
     /** Runs a transaction between two writes of other clients, which must succeed. Returns the reply to EXEC. */
     private String runBetweenOtherClients(String transaction) throws IOException {
         int connections = network.openedConnections();
-        GatedClient before = newClient();
+        GatedClient precedingClient = newClient();
         GatedClient client = newClient();
-        GatedClient after = newClient();
-        before.send("INCR n;");
+        GatedClient followingClient = newClient();
+        precedingClient.send("INCR n;");
         client.send(transaction);
-        after.send("INCR n;EVAL return(7) 1 n;");
-        assertThat(before.replies()).containsExactly(":" + ++increments);
-        assertThat(after.replies()).containsExactly(":" + ++increments, ":7");
+        followingClient.send("INCR n;EVAL return(7) 1 n;");
+        assertThat(precedingClient.replies()).containsExactly(":" + ++increments);
+        assertThat(followingClient.replies()).containsExactly(":" + ++increments, ":7");
         List<String> replies = client.replies();
         assertThat(network.openedConnections()).isEqualTo(connections);
         return replies.get(replies.size() - 1);
@@ -73,16 +73,16 @@ class SharedTransactionTest extends GatedRouterTestBase {
     @Test
     void multiThatIsDeniedAfterTheProbeCannotBlockTheConnection() throws Exception {
         startRouter(startServers(1));
-        String blocking = "MULTI;BLPOP empty 0;EXEC;";
-        assertThat(runBetweenOtherClients(blocking)).isEqualTo("*1 *-1");
+        String blockingTransaction = "MULTI;BLPOP empty 0;EXEC;";
+        assertThat(runBetweenOtherClients(blockingTransaction)).isEqualTo("*1 *-1");
         direct.call("ACL SETUSER default -multi");
         GatedClient client = newClient();
-        GatedClient other = newClient();
-        client.send(blocking);
-        other.send("GET n;");
+        GatedClient otherClient = newClient();
+        client.send(blockingTransaction);
+        otherClient.send("GET n;");
         assertThat(client.replies().get(2)).startsWith("-OUTCOMEUNKNOWN").contains("rejected MULTI");
-        assertThat(other.replies()).containsExactly("$1 2");
-        assertThat(runBetweenOtherClients(blocking)).startsWith("-EXECABORT").contains("nothing was sent");
+        assertThat(otherClient.replies()).containsExactly("$1 2");
+        assertThat(runBetweenOtherClients(blockingTransaction)).startsWith("-EXECABORT").contains("nothing was sent");
     }
 
     @Test
@@ -98,14 +98,14 @@ class SharedTransactionTest extends GatedRouterTestBase {
     void fullOrBusyServerAbortsTransactionsAndKeepsTheConnection() throws Exception {
         startRouter(startServers(1, "--lua-time-limit", "10"));
         int connections = network.openedConnections();
-        TestClient looping = closeAfterTest(new TestClient((int) OnTwoServers.count(direct, "tcp_port")));
-        looping.send("EVAL", "while true do end", "0");
+        TestClient scriptClient = closeAfterTest(new TestClient((int) OnTwoServers.count(direct, "tcp_port")));
+        scriptClient.send("EVAL", "while true do end", "0");
         OnTwoServers.eventually(() -> assertThat(direct.call("PING")).startsWith("-BUSY"));
         GatedClient client = newClient();
         client.send(TRANSACTION);
         assertThat(client.replies().get(3)).startsWith("-EXECABORT").contains("BUSY");
         direct.call("SCRIPT KILL");
-        looping.read();
+        scriptClient.read();
 
         direct.call("CONFIG SET maxmemory 1");
         client.send(TRANSACTION + "GET a;");
@@ -116,36 +116,38 @@ class SharedTransactionTest extends GatedRouterTestBase {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void brokenConnectionRepeatsOnlyReadOnlyTransactions(boolean delivered) throws Exception {
+    void brokenConnectionRepeatsOnlyReadOnlyTransactions(boolean requestsDelivered) throws Exception {
         startRouter(startServers(1));
         GatedClient client = newClient();
         client.roundTrips(TRANSACTION);
-        String read = "MULTI;STRLEN b;EXEC;";
-        client.send(read + TRANSACTION + read);
-        network.breakConnections(delivered);
+        String readOnlyTransaction = "MULTI;STRLEN b;EXEC;";
+        client.send(readOnlyTransaction + TRANSACTION + readOnlyTransaction);
+        network.breakConnections(requestsDelivered);
         List<String> replies = client.replies();
+        // Replies 2, 6 and 9 answer the three EXEC commands.
         assertThat(replies.get(2))
                 .as("a repeated read could see the later write")
                 .startsWith("-OUTCOMEUNKNOWN");
         assertThat(replies.get(6)).startsWith("-OUTCOMEUNKNOWN");
-        assertThat(replies.get(9)).isEqualTo(delivered ? "*1 :2" : "*1 :1");
+        assertThat(replies.get(9)).isEqualTo(requestsDelivered ? "*1 :2" : "*1 :1");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void brokenConnectionsDoNotRepeatSplitTransactions(boolean delivered) throws Exception {
+    void brokenConnectionsDoNotRepeatSplitTransactions(boolean requestsDelivered) throws Exception {
         startRouter(startServers(2));
         GatedClient client = newClient();
-        String split = "MULTI;" + repeat(20, "INCR k#;") + "EXEC;";
-        client.roundTrips(split);
-        client.send(split + split);
+        String splitTransaction = "MULTI;" + repeat(20, "INCR k#;") + "EXEC;";
+        client.roundTrips(splitTransaction);
+        client.send(splitTransaction + splitTransaction);
+        // Each of the two transactions is split across two nodes.
         assertThat(network.waiting("exec")).isEqualTo(4);
-        network.breakConnections(delivered);
+        network.breakConnections(requestsDelivered);
         assertThat(client.replies())
                 .filteredOn(reply -> reply.startsWith("*20 -OUTCOMEUNKNOWN"))
                 .hasSize(2);
-        client.send(split);
-        assertThat(client.replies()).endsWith("*20" + (delivered ? " :4" : " :2").repeat(20));
+        client.send(splitTransaction);
+        assertThat(client.replies()).endsWith("*20" + (requestsDelivered ? " :4" : " :2").repeat(20));
     }
 
     @Test

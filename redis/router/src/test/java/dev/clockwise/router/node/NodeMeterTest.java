@@ -13,10 +13,10 @@ class NodeMeterTest {
     void bucketUpperBoundsAreInclusive() {
         assertThat(NodeMeter.bucketUpperBoundMicros(0)).isEqualTo(16);
         for (int bucket = 0; bucket < NodeMeter.BUCKETS; bucket++) {
-            long bound = NodeMeter.bucketUpperBoundMicros(bucket) * 1000;
-            assertThat(NodeMeter.bucket(bound)).isEqualTo(bucket);
-            assertThat(NodeMeter.bucket(bound - 1)).isEqualTo(bucket);
-            assertThat(NodeMeter.bucket(bound + 1)).isEqualTo(bucket + 1);
+            long boundNanos = NodeMeter.bucketUpperBoundMicros(bucket) * 1000;
+            assertThat(NodeMeter.bucket(boundNanos)).isEqualTo(bucket);
+            assertThat(NodeMeter.bucket(boundNanos - 1)).isEqualTo(bucket);
+            assertThat(NodeMeter.bucket(boundNanos + 1)).isEqualTo(bucket + 1);
         }
         assertThat(NodeMeter.bucket(0)).isZero();
         assertThat(NodeMeter.bucket(-5)).isZero();
@@ -49,10 +49,10 @@ class NodeMeterTest {
     @Test
     void metersOfNodesThatLeftAreForgotten() {
         NodeMeters meters = new NodeMeters();
-        NodeMeter kept = meters.of("a");
-        assertThat(meters.of("a")).isSameAs(kept);
+        NodeMeter meterOfA = meters.of("a");
+        assertThat(meters.of("a")).isSameAs(meterOfA);
         NodeMeter unused = meters.of("b");
         meters.keep(Set.of("a", "c"));
-        assertThat(meters.all()).containsExactly(kept);
+        assertThat(meters.all()).containsExactly(meterOfA);
     }
 }

@@ -11,14 +11,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SentinelAddressTest {
 
-    private static NodeAddress of(String address) {
+    private static NodeAddress parse(String address) {
         return NodeAddress.of(Node.of("a").withAddress(address));
     }
 
     @Test
     void serversAndSentinelsHaveTheirOwnLogins() {
         NodeAddress address =
-                of("rediss-sentinel://app:p%40ss@s_2,[::1]:7000/shop?sentinel-user=eye&sentinel-password=a%26b");
+                parse("rediss-sentinel://app:p%40ss@s_2,[::1]:7000/shop?sentinel-user=eye&sentinel-password=a%26b");
         assertThat(address.user() + " " + address.password()).isEqualTo("app p@ss");
         assertThat(address.sentinelAddress())
                 .isEqualTo(new SentinelAddress(
@@ -30,7 +30,7 @@ class SentinelAddressTest {
 
     @Test
     void sentinelOrderDoesNotAffectTheAddress() {
-        assertThat(of("redis-sentinel://:secret@b,a/shop")).hasToString("a:26379,b:26379/shop");
+        assertThat(parse("redis-sentinel://:secret@b,a/shop")).hasToString("a:26379,b:26379/shop");
     }
 
     @ParameterizedTest
@@ -42,6 +42,6 @@ class SentinelAddressTest {
         "redis-sentinel://:secret@s1:0/shop, the address of node"
     })
     void aWrongAddressIsRefusedWithoutItsSecret(String address, String message) {
-        assertThatThrownBy(() -> of(address)).hasMessageContaining(message).hasMessageNotContaining("secret");
+        assertThatThrownBy(() -> parse(address)).hasMessageContaining(message).hasMessageNotContaining("secret");
     }
 }

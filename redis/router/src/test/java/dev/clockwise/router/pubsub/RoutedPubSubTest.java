@@ -73,38 +73,38 @@ class RoutedPubSubTest {
     private static String array(String... words) {
         StringBuilder out = new StringBuilder("*" + words.length + "\r\n");
         for (String word : words) {
-            boolean number = word.startsWith(":");
-            out.append(number ? word : "$" + word.length() + "\r\n" + word).append("\r\n");
+            boolean isInteger = word.startsWith(":");
+            out.append(isInteger ? word : "$" + word.length() + "\r\n" + word).append("\r\n");
         }
         return out.toString();
     }
 
     @Test
     void channelsOfSeveralNodesAreConfirmedInTheirOrder() throws IOException {
-        String a = channelOf("a");
-        String b = channelOf("b");
-        String c = channelOf("c");
-        assertThat(client.call("SUBSCRIBE " + c + " " + a + " " + b + " " + a)).isEqualTo(array("subscribe", c, ":1"));
-        assertThat(readFrame(client)).isEqualTo(array("subscribe", a, ":2"));
-        assertThat(readFrame(client)).isEqualTo(array("subscribe", b, ":3"));
-        assertThat(readFrame(client)).isEqualTo(array("subscribe", a, ":3"));
-        for (String channel : List.of(a, b, c)) {
+        String channelOnA = channelOf("a");
+        String channelOnB = channelOf("b");
+        String channelOnC = channelOf("c");
+        assertThat(client.call("SUBSCRIBE " + channelOnC + " " + channelOnA + " " + channelOnB + " " + channelOnA)).isEqualTo(array("subscribe", channelOnC, ":1"));
+        assertThat(readFrame(client)).isEqualTo(array("subscribe", channelOnA, ":2"));
+        assertThat(readFrame(client)).isEqualTo(array("subscribe", channelOnB, ":3"));
+        assertThat(readFrame(client)).isEqualTo(array("subscribe", channelOnA, ":3"));
+        for (String channel : List.of(channelOnA, channelOnB, channelOnC)) {
             assertThat(publisher.call("PUBLISH " + channel + " hello")).isEqualTo(":1\r\n");
             assertThat(readFrame(client)).isEqualTo(array("message", channel, "hello"));
         }
         for (int i = 0; i < 3; i++) {
             try (TestClient node = nodes.get(i).connect()) {
                 assertThat(node.call("PUBSUB CHANNELS"))
-                        .isEqualTo(array(List.of(a, b, c).get(i)));
+                        .isEqualTo(array(List.of(channelOnA, channelOnB, channelOnC).get(i)));
             }
         }
         assertThat(client.call("GET k"))
                 .isEqualTo("-ERR Can't execute 'get': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are"
                         + " allowed in this context\r\n");
         assertThat(client.call("PING")).isEqualTo(array("pong", ""));
-        assertThat(client.call("UNSUBSCRIBE " + b + " none")).isEqualTo(array("unsubscribe", b, ":2"));
+        assertThat(client.call("UNSUBSCRIBE " + channelOnB + " none")).isEqualTo(array("unsubscribe", channelOnB, ":2"));
         assertThat(readFrame(client)).isEqualTo(array("unsubscribe", "none", ":2"));
-        assertThat(publisher.call("PUBLISH " + b + " hello")).isEqualTo(":0\r\n");
+        assertThat(publisher.call("PUBLISH " + channelOnB + " hello")).isEqualTo(":0\r\n");
         assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
         assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
         assertThat(publisher.call("PUBSUB CHANNELS")).isEqualTo("*0\r\n");
@@ -163,14 +163,14 @@ class RoutedPubSubTest {
 
     @Test
     void transactionsMayPublishButNotSubscribe() throws IOException {
-        String a = channelOf("a");
-        client.call("SUBSCRIBE " + a);
+        String channelOnA = channelOf("a");
+        client.call("SUBSCRIBE " + channelOnA);
         assertThat(publisher.call("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo("+QUEUED\r\n");
+        assertThat(publisher.call("PUBLISH " + channelOnA + " hello")).isEqualTo("+QUEUED\r\n");
         assertThat(publisher.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
-        assertThat(readFrame(client)).isEqualTo(array("message", a, "hello"));
+        assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "hello"));
         publisher.call("MULTI");
-        assertThat(publisher.call("SUBSCRIBE " + a))
+        assertThat(publisher.call("SUBSCRIBE " + channelOnA))
                 .isEqualTo("-ERR command 'subscribe' is not allowed in a transaction, which runs on a single node"
                         + " (routing of this command: to the nodes of its channels)\r\n");
         assertThat(publisher.call("EXEC")).startsWith("-EXECABORT");
@@ -178,66 +178,66 @@ class RoutedPubSubTest {
 
     @Test
     void subscribersOfANodeThatIsLostAreClosedAndOthersAreNot() throws Exception {
-        String a = channelOf("a");
-        String b = channelOf("b");
+        String channelOnA = channelOf("a");
+        String channelOnB = channelOf("b");
         int port = nodes.get(1).port();
         try (TestClient subscriberOfB = fleet.openClient();
                 TestClient patternSubscriber = fleet.openClient();
-                TestClient late = fleet.openClient()) {
-            client.call("SUBSCRIBE " + a);
-            subscriberOfB.call("SUBSCRIBE " + b);
+                TestClient lateSubscriber = fleet.openClient()) {
+            client.call("SUBSCRIBE " + channelOnA);
+            subscriberOfB.call("SUBSCRIBE " + channelOnB);
             patternSubscriber.call("PSUBSCRIBE *");
             nodes.get(1).close();
             assertThat(subscriberOfB.isClosed()).isTrue();
             assertThat(patternSubscriber.isClosed()).isTrue();
-            assertThat(late.call("SUBSCRIBE " + a + " " + b)).startsWith("-NODEDOWN node \"b\"");
-            assertThat(late.isClosed()).isTrue();
-            assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo(":1\r\n");
-            assertThat(readFrame(client)).isEqualTo(array("message", a, "hello"));
+            assertThat(lateSubscriber.call("SUBSCRIBE " + channelOnA + " " + channelOnB)).startsWith("-NODEDOWN node \"b\"");
+            assertThat(lateSubscriber.isClosed()).isTrue();
+            assertThat(publisher.call("PUBLISH " + channelOnA + " hello")).isEqualTo(":1\r\n");
+            assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "hello"));
         }
         nodes.set(1, RedisServer.start(port));
-        try (TestClient again = fleet.openClient()) {
-            assertThat(again.call("SUBSCRIBE " + b)).isEqualTo(array("subscribe", b, ":1"));
-            awaitReply(":1\r\n", "PUBLISH " + b + " hello");
-            assertThat(readFrame(again)).isEqualTo(array("message", b, "hello"));
+        try (TestClient newSubscriber = fleet.openClient()) {
+            assertThat(newSubscriber.call("SUBSCRIBE " + channelOnB)).isEqualTo(array("subscribe", channelOnB, ":1"));
+            awaitReply(":1\r\n", "PUBLISH " + channelOnB + " hello");
+            assertThat(readFrame(newSubscriber)).isEqualTo(array("message", channelOnB, "hello"));
         }
     }
 
     /** Repeats a command on the publisher until it returns the expected reply, for up to 20 seconds. */
     private void awaitReply(String reply, String line) throws IOException {
         long deadline = System.nanoTime() + 20_000_000_000L;
-        String last = "";
-        while (System.nanoTime() < deadline && !last.equals(reply)) {
-            last = publisher.call(line);
+        String lastReply = "";
+        while (System.nanoTime() < deadline && !lastReply.equals(reply)) {
+            lastReply = publisher.call(line);
         }
-        assertThat(last).as(line).isEqualTo(reply);
+        assertThat(lastReply).as(line).isEqualTo(reply);
     }
 
     @Test
     void aChannelThatMovesKeepsItsListenersAndEachMessageComesOnce() throws Exception {
-        RedisServer fresh = RedisServer.start();
-        nodes.add(fresh);
-        Topology before = fleet.topology();
-        Topology after = before.plus(TestFleet.node('d', fresh.port()));
+        RedisServer joiningServer = RedisServer.start();
+        nodes.add(joiningServer);
+        Topology oldTopology = fleet.topology();
+        Topology newTopology = oldTopology.plus(TestFleet.node('d', joiningServer.port()));
         int channels = 40;
-        StringBuilder all = new StringBuilder("SUBSCRIBE");
+        StringBuilder subscribeCommand = new StringBuilder("SUBSCRIBE");
         for (int i = 0; i < channels; i++) {
-            all.append(" c").append(i);
+            subscribeCommand.append(" c").append(i);
         }
-        client.call(all.toString());
+        client.call(subscribeCommand.toString());
         for (int i = 1; i < channels; i++) {
             readFrame(client);
         }
-        AtomicBoolean changed = new AtomicBoolean();
-        List<String> sent = new ArrayList<>();
+        AtomicBoolean topologyChanged = new AtomicBoolean();
+        List<String> sentMessages = new ArrayList<>();
         Thread publisherThread = new Thread(() -> {
             try {
-                for (int i = 0; !changed.get() || i % channels != 0; i++) {
+                for (int i = 0; !topologyChanged.get() || i % channels != 0; i++) {
                     String channel = "c" + i % channels;
                     if (!publisher.call("PUBLISH " + channel + " m" + i).equals(":0\r\n")) {
-                        sent.add(array("message", channel, "m" + i));
+                        sentMessages.add(array("message", channel, "m" + i));
                     } else {
-                        sent.add("nobody was there for " + channel);
+                        sentMessages.add("nobody was there for " + channel);
                     }
                 }
             } catch (IOException e) {
@@ -245,29 +245,29 @@ class RoutedPubSubTest {
             }
         });
         publisherThread.start();
-        fleet.change(after);
-        changed.set(true);
+        fleet.change(newTopology);
+        topologyChanged.set(true);
         publisherThread.join();
-        List<String> received = new ArrayList<>();
-        while (received.size() < sent.size()) {
-            received.add(readFrame(client));
+        List<String> receivedMessages = new ArrayList<>();
+        while (receivedMessages.size() < sentMessages.size()) {
+            receivedMessages.add(readFrame(client));
         }
-        assertThat(received).containsExactlyInAnyOrderElementsOf(sent);
-        List<String> moved = new ArrayList<>();
+        assertThat(receivedMessages).containsExactlyInAnyOrderElementsOf(sentMessages);
+        List<String> movedChannels = new ArrayList<>();
         for (int i = 0; i < channels; i++) {
             if (fleet.router().fleet().table().placement().owner("c" + i).id().equals("d")) {
-                moved.add("c" + i);
+                movedChannels.add("c" + i);
             }
         }
-        assertThat(moved).isNotEmpty();
+        assertThat(movedChannels).isNotEmpty();
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < channels; i++) {
                 assertThat(publisher.call("PUBLISH c" + i + " " + round)).isEqualTo(":1\r\n");
                 assertThat(readFrame(client)).isEqualTo(array("message", "c" + i, "" + round));
             }
         }
-        try (TestClient node = fresh.connect()) {
-            assertThat(node.call("PUBSUB NUMSUB " + moved.get(0))).isEqualTo(array(moved.get(0), ":1"));
+        try (TestClient node = joiningServer.connect()) {
+            assertThat(node.call("PUBSUB NUMSUB " + movedChannels.get(0))).isEqualTo(array(movedChannels.get(0), ":1"));
         }
     }
 
@@ -276,22 +276,22 @@ class RoutedPubSubTest {
     @ValueSource(strings = {"axc", "bac", "abcd"})
     void messagesComeOnceWhenServersChangeTheirIds(String ids) throws Exception {
         List<String> channels = List.of(channelOf("a"), channelOf("b"), channelOf("c"));
-        try (TestClient byPattern = fleet.openClient()) {
-            byPattern.call("PSUBSCRIBE c*");
+        try (TestClient patternSubscriber = fleet.openClient()) {
+            patternSubscriber.call("PSUBSCRIBE c*");
             for (String channel : channels) {
                 client.call("SUBSCRIBE " + channel);
             }
-            List<Node> renamed = new ArrayList<>();
+            List<Node> renamedNodes = new ArrayList<>();
             for (int i = 0; i < ids.length(); i++) {
-                renamed.add(TestFleet.node(ids.charAt(i), nodes.get(i % 3).port()));
+                renamedNodes.add(TestFleet.node(ids.charAt(i), nodes.get(i % 3).port()));
             }
-            Topology before = fleet.topology();
-            fleet.change(Topology.of(before.rule(), renamed).withEpoch(before.nextEpoch()));
+            Topology oldTopology = fleet.topology();
+            fleet.change(Topology.of(oldTopology.rule(), renamedNodes).withEpoch(oldTopology.nextEpoch()));
             for (int round = 0; round < 5; round++) {
                 for (String channel : channels) {
                     publisher.call("PUBLISH " + channel + " " + round);
                     assertThat(readFrame(client)).isEqualTo(array("message", channel, "" + round));
-                    assertThat(readFrame(byPattern)).isEqualTo(array("pmessage", "c*", channel, "" + round));
+                    assertThat(readFrame(patternSubscriber)).isEqualTo(array("pmessage", "c*", channel, "" + round));
                 }
             }
         }
@@ -299,21 +299,21 @@ class RoutedPubSubTest {
 
     @Test
     void stoppingARemovedNodeDoesNotAffectSubscribers() throws Exception {
-        String a = channelOf("a");
-        client.call("SUBSCRIBE " + a);
+        String channelOnA = channelOf("a");
+        client.call("SUBSCRIBE " + channelOnA);
         Topology topology = fleet.topology();
         fleet.change(topology.minus("a"));
-        awaitReply(":1\r\n", "PUBLISH " + a + " hello");
-        assertThat(readFrame(client)).isEqualTo(array("message", a, "hello"));
+        awaitReply(":1\r\n", "PUBLISH " + channelOnA + " hello");
+        assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "hello"));
         nodes.get(0).close();
         assertThat(client.call("PING")).isEqualTo(array("pong", ""));
-        assertThat(publisher.call("PUBLISH " + a + " more")).isEqualTo(":1\r\n");
-        assertThat(readFrame(client)).isEqualTo(array("message", a, "more"));
+        assertThat(publisher.call("PUBLISH " + channelOnA + " more")).isEqualTo(":1\r\n");
+        assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "more"));
     }
 
     @Test
     void aThousandSubscribersShareTheConnectionsToANode() throws IOException {
-        String a = channelOf("a");
+        String channelOnA = channelOf("a");
         List<TestClient> subscribers = new ArrayList<>();
         try {
             for (int i = 0; i < 1000; i++) {
@@ -322,13 +322,14 @@ class RoutedPubSubTest {
                 if (i % 2 == 0) {
                     subscriber.call("HELLO 3");
                 }
-                subscriber.call("SUBSCRIBE " + a + " own" + i);
+                subscriber.call("SUBSCRIBE " + channelOnA + " own" + i);
                 readFrame(subscriber);
             }
-            assertThat(publisher.call("PUBLISH " + a + " hello")).isEqualTo(":2\r\n");
+            // The node sees two subscribers: one shared connection from each event loop.
+            assertThat(publisher.call("PUBLISH " + channelOnA + " hello")).isEqualTo(":2\r\n");
             for (TestClient subscriber : subscribers) {
                 assertThat(readFrame(subscriber))
-                        .endsWith(array("message", a, "hello").substring(1));
+                        .endsWith(array("message", channelOnA, "hello").substring(1));
             }
             for (int i = 0; i < 1000; i += 100) {
                 assertThat(publisher.call("PUBLISH own" + i + " you")).isEqualTo(":1\r\n");
@@ -340,43 +341,43 @@ class RoutedPubSubTest {
                 subscriber.close();
             }
         }
-        awaitReply(":0\r\n", "PUBLISH " + a + " nobody");
+        awaitReply(":0\r\n", "PUBLISH " + channelOnA + " nobody");
     }
 
     @Test
     void subscriberThatStopsReadingIsDisconnected() throws IOException {
-        String a = channelOf("a");
-        client.call("SUBSCRIBE " + a);
+        String channelOnA = channelOf("a");
+        client.call("SUBSCRIBE " + channelOnA);
         String message = "m".repeat(1 << 20);
-        int sent = 0;
-        while (publisher.call("PUBLISH " + a + " " + message).equals(":1\r\n")) {
-            sent++;
-            assertThat(sent).as("messages of 1 MiB that nobody read").isLessThan(100);
+        int sentCount = 0;
+        while (publisher.call("PUBLISH " + channelOnA + " " + message).equals(":1\r\n")) {
+            sentCount++;
+            assertThat(sentCount).as("messages of 1 MiB that nobody read").isLessThan(100);
         }
-        int read = 0;
+        int readCount = 0;
         try {
             while (true) {
-                assertThat(readFrame(client)).isEqualTo(array("message", a, message));
-                read++;
+                assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, message));
+                readCount++;
             }
         } catch (EOFException | java.net.SocketException closed) {
-            assertThat(read).isLessThan(sent);
+            assertThat(readCount).isLessThan(sentCount);
         }
         assertThat(publisher.call("PING")).isEqualTo("+PONG\r\n");
     }
 
     @Test
     void quitOrDisconnectEndsSubscriptions() throws IOException {
-        String a = channelOf("a");
-        client.call("SUBSCRIBE " + a);
+        String channelOnA = channelOf("a");
+        client.call("SUBSCRIBE " + channelOnA);
         assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
         assertThat(client.isClosed()).isTrue();
-        awaitReply(":0\r\n", "PUBLISH " + a + " nobody");
-        try (TestClient other = fleet.openClient()) {
-            other.call("SUBSCRIBE " + a);
-            assertThat(publisher.call("PUBLISH " + a + " one")).isEqualTo(":1\r\n");
+        awaitReply(":0\r\n", "PUBLISH " + channelOnA + " nobody");
+        try (TestClient otherSubscriber = fleet.openClient()) {
+            otherSubscriber.call("SUBSCRIBE " + channelOnA);
+            assertThat(publisher.call("PUBLISH " + channelOnA + " one")).isEqualTo(":1\r\n");
         }
-        awaitReply(":0\r\n", "PUBLISH " + a + " nobody");
+        awaitReply(":0\r\n", "PUBLISH " + channelOnA + " nobody");
     }
 
     @Test

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests reads from the replicas that a node has through Redis's own replication. */
 class RedisReplicaReadTest {
     private static final ReadPolicy REPLICA = ReadPolicy.of(ReadPolicy.From.REPLICA);
 
@@ -48,18 +49,19 @@ class RedisReplicaReadTest {
     @Tag("long")
     void aLaggingDisconnectedOrHungReplicaServesNothing() throws Exception {
         try (RedisServer primary = RedisServer.start("--repl-diskless-sync-delay", "0");
-                FaultProxy link = FaultProxy.start(primary.port());
-                RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + link.port())) {
+                FaultProxy replicationLink = FaultProxy.start(primary.port());
+                RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + replicationLink.port())) {
             ask(primary, "SET k 1");
             try (LocalRouter router = startRouter(TestFleet.node('a', primary.port()), REPLICA);
                     TestClient client = connect(router)) {
                 awaitServedBy(replica.port(), client, "GET k", bulk("1"));
 
-                link.setFault(NetworkFault.STALLED);
+                replicationLink.setFault(NetworkFault.STALLED);
                 client.call("SET k 2");
+                // Exceed the maximum replica lag of two seconds.
                 Thread.sleep(2001);
                 assertThat(client.call("GET k")).isEqualTo(bulk("2"));
-                link.setFault(NetworkFault.NONE);
+                replicationLink.setFault(NetworkFault.NONE);
                 awaitServedBy(replica.port(), client, "GET k", bulk("2"));
 
                 replica.signal("STOP");
@@ -80,16 +82,16 @@ class RedisReplicaReadTest {
     void readsStayInTheConfiguredZoneThroughASentinelFailover() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, 10_000)) {
             RedisServer primary = group.primary();
-            RedisServer local = group.servers.get(2);
+            RedisServer nearReplica = group.servers.get(2);
             ask(primary, "SET k v");
             ReadPolicy policy = ReadPolicy.ofZone("near")
-                    .withServerZones(Map.of("127.0.0.0/8", "far", "127.0.0.1:" + local.port(), "near"));
+                    .withServerZones(Map.of("127.0.0.0/8", "far", "127.0.0.1:" + nearReplica.port(), "near"));
             try (LocalRouter router = startRouter(group.node("a"), policy);
                     TestClient client = connect(router)) {
-                awaitServedBy(local.port(), client, "GET k", bulk("v"));
+                awaitServedBy(nearReplica.port(), client, "GET k", bulk("v"));
                 group.failOver();
                 group.awaitSuccessor(primary);
-                awaitServedBy(local.port(), client, "GET k", bulk("v"));
+                awaitServedBy(nearReplica.port(), client, "GET k", bulk("v"));
                 assertThat(group.primary().equals(group.servers.get(1))
                                 || calls(group.servers.get(1).port(), "get") == 0)
                         .as("the replica in the other zone is unused")
@@ -133,9 +135,9 @@ class RedisReplicaReadTest {
                 ReplicatedFleet.await(() -> ask(replica, "ACL LOG").contains("clockwise-local"));
                 ask(replica, "ACL SETUSER default +info");
                 awaitServedBy(replica.port(), client, "GET k", "$-1\r\n");
-                long before = calls(primary.port(), "get");
+                long primaryGetsBefore = calls(primary.port(), "get");
                 client.call("GET k");
-                assertThat(calls(primary.port(), "get")).isEqualTo(before);
+                assertThat(calls(primary.port(), "get")).isEqualTo(primaryGetsBefore);
             }
         }
     }
@@ -154,8 +156,9 @@ class RedisReplicaReadTest {
                 client.call("XREADGROUP GROUP g c STREAMS s 0");
             }
 
+            // One initial delivery and eight repeated ones.
             assertThat(client.call("XPENDING s g - + 1")).as("delivery count").endsWith(":9\r\n");
-            for (String read : List.of(
+            for (String readCommand : List.of(
                     "XINFO STREAM s FULL",
                     "XINFO GROUPS s",
                     "XINFO CONSUMERS s g",
@@ -164,7 +167,7 @@ class RedisReplicaReadTest {
                     "OBJECT ENCODING s",
                     "OBJECT REFCOUNT s",
                     "OBJECT IDLETIME s")) {
-                assertThat(client.call(read)).as(read).doesNotStartWith("-");
+                assertThat(client.call(readCommand)).as(readCommand).doesNotStartWith("-");
             }
             assertThat(ask(replica, "INFO commandstats"))
                     .doesNotContain("cmdstat_xinfo", "cmdstat_dump", "cmdstat_memory", "cmdstat_object");

@@ -15,6 +15,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests reads from the copies that the router replicates. Nodes a, b and c are in zone0, zone1 and zone2. The numeric
+ * arguments of {@code inZones} are the node count and the copies per key.
+ */
 class RingReplicaReadTest {
     private static final ReadPolicy REPLICA = ReadPolicy.of(ReadPolicy.From.REPLICA);
 
@@ -32,6 +36,7 @@ class RingReplicaReadTest {
                 assertThat(client.call("MGET k0 k" + i + " absent"))
                         .isEqualTo("*3\r\n" + bulk("v0") + bulk("v" + i) + "$-1\r\n");
             }
+            // Node b is in the router's zone, so it serves all 100 GETs and 100 MGETs.
             for (String id : List.of("a", "b", "c")) {
                 assertThat(calls(fleet.server(id).port(), "get")
                                 + calls(fleet.server(id).port(), "mget"))
@@ -46,7 +51,7 @@ class RingReplicaReadTest {
     }
 
     @Test
-    void anySpreadsOneKeyOverItsCopies() throws Exception {
+    void readPolicyAnySpreadsReadsOverAllCopies() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 3, 2, ReadPolicy.of(ReadPolicy.From.ANY));
                 TestClient client = fleet.router.openClient()) {
             client.call("SET k v");
@@ -54,6 +59,7 @@ class RingReplicaReadTest {
                 assertThat(client.call("GET k")).isEqualTo(bulk("v"));
             }
             for (String id : fleet.holders("k")) {
+                // Each of the two copies should serve about 100 reads.
                 assertThat(calls(fleet.server(id).port(), "get")).isBetween(40L, 160L);
             }
         }
@@ -64,12 +70,13 @@ class RingReplicaReadTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 2, 2, REPLICA);
                 TestClient client = fleet.router.openClient()) {
             client.call("SADD k primary");
+            // Delete the replica's copy, so 0 means that the replica answered, and 1 that the primary did.
             fleet.callNode(fleet.holders("k").get(1), "DEL k");
             assertThat(client.call("SCARD k")).isEqualTo(":0\r\n");
             assertThat(client.call("SSCAN k 0")).contains("primary");
             assertThat(client.call("TOUCH k")).isEqualTo(":1\r\n");
-            for (String first : List.of("SET other v", "WATCH k")) {
-                pipeline(client, first, "SCARD k");
+            for (String precedingCommand : List.of("SET other v", "WATCH k")) {
+                pipeline(client, precedingCommand, "SCARD k");
                 assertThat(nextReply(client) + nextReply(client)).isEqualTo("+OK\r\n:1\r\n");
             }
             assertThat(client.call("SCARD k")).as("while watching").isEqualTo(":1\r\n");

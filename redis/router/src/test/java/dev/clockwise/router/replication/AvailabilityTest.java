@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Availability is decided for each preference list, however many nodes are down. */
+/**
+ * Availability is decided for each preference list, however many nodes are down. Fleets are created with a node count
+ * and the copies per key. With zones, nodes a and d share one, as do b and e, and c and f.
+ */
 class AvailabilityTest {
     private static final int KEYS = 300;
     private static final String NIL = "$-1\r\n";
@@ -95,9 +98,9 @@ class AvailabilityTest {
                 TestClient client = fleet.router.openClient()) {
             String key = fleet.keyStoredOn("k", "a", "c");
             client.call("SET " + key + " 1");
-            List<String> dead = List.of("a", "b", "d", "e");
-            dead.forEach(fleet::kill);
-            dead.forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
+            List<String> crashedNodes = List.of("a", "b", "d", "e");
+            crashedNodes.forEach(fleet::kill);
+            crashedNodes.forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
 
             assertThat(client.call("INCR " + key)).isEqualTo(":2\r\n");
         }
@@ -194,20 +197,20 @@ class AvailabilityTest {
 
     @Test
     @Tag("long")
-    void inACacheLostKeysBecomeMissesAndNoOldValueReturns(@TempDir Path disk) throws Exception {
+    void inACacheLostKeysBecomeMissesAndNoOldValueReturns(@TempDir Path snapshotDirectory) throws Exception {
         try (ReplicatedFleet fleet =
                         ReplicatedFleet.of(folder, 4, 2, ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS));
                 TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
-            fleet.snapshot("a", disk);
+            fleet.snapshot("a", snapshotDirectory);
             fleet.fill(KEYS, "new");
-            String lost = fleet.keyStoredOn("k", "a", "b");
+            String lostKey = fleet.keyStoredOn("k", "a", "b");
             List.of("a", "b").forEach(fleet::kill);
             List.of("a", "b").forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
-            assertThat(client.call("GET " + lost)).startsWith("-NODEDOWN");
+            assertThat(client.call("GET " + lostKey)).startsWith("-NODEDOWN");
 
-            fleet.start("a", "--dir", disk.toString());
-            await(() -> !client.call("GET " + lost).startsWith("-"));
+            fleet.start("a", "--dir", snapshotDirectory.toString());
+            await(() -> !client.call("GET " + lostKey).startsWith("-"));
 
             for (int i = 0; i < KEYS; i++) {
                 boolean isLost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
@@ -226,13 +229,13 @@ class AvailabilityTest {
         try (ReplicatedFleet fleet =
                 ReplicatedFleet.of(folder, 3, 2, ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS))) {
             List<String> ids = List.of("a", "b", "c");
-            List<Member> before = ids.stream().map(fleet::member).toList();
+            List<Member> originalMembers = ids.stream().map(fleet::member).toList();
             ids.forEach(fleet::kill);
             for (String id : ids) {
                 fleet.start(id);
             }
 
-            await(() -> ids.stream().map(fleet::member).noneMatch(before::contains));
+            await(() -> ids.stream().map(fleet::member).noneMatch(originalMembers::contains));
             fleet.awaitAllInSync();
             fleet.fill(KEYS, "v");
             fleet.assertPlaced(KEYS, "v");
@@ -243,25 +246,25 @@ class AvailabilityTest {
     @Tag("long")
     void readsAtAHungPrimaryAreAnsweredByAReplicaUnlessTheirCostIsUnbounded() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient single = fleet.router.openClient();
-                TestClient split = fleet.router.openClient();
-                TestClient costly = fleet.router.openClient()) {
+                TestClient singleKeyClient = fleet.router.openClient();
+                TestClient multiNodeClient = fleet.router.openClient();
+                TestClient costlyReadClient = fleet.router.openClient()) {
             String key = fleet.keyStoredOn("k", "a", "b");
-            String other = fleet.keyStoredOn("k", "c");
-            single.call("MSET " + key + " 1 " + other + " 2");
+            String keyOnC = fleet.keyStoredOn("k", "c");
+            singleKeyClient.call("MSET " + key + " 1 " + keyOnC + " 2");
             fleet.server("a").signal("STOP");
             try {
-                costly.send("LCS", key, key);
-                single.send("GET", key);
-                single.send("STRLEN", key);
-                split.send(Stream.concat(Stream.of("MGET", other), Collections.nCopies(600, key).stream())
+                costlyReadClient.send("LCS", key, key);
+                singleKeyClient.send("GET", key);
+                singleKeyClient.send("STRLEN", key);
+                multiNodeClient.send(Stream.concat(Stream.of("MGET", keyOnC), Collections.nCopies(600, key).stream())
                         .toArray(String[]::new));
 
-                assertThat(new String(single.read(), ISO_8859_1)).isEqualTo(bulk("1"));
-                assertThat(new String(single.read(), ISO_8859_1)).isEqualTo(":1\r\n");
-                assertThat(new String(split.read(), ISO_8859_1))
+                assertThat(new String(singleKeyClient.read(), ISO_8859_1)).isEqualTo(bulk("1"));
+                assertThat(new String(singleKeyClient.read(), ISO_8859_1)).isEqualTo(":1\r\n");
+                assertThat(new String(multiNodeClient.read(), ISO_8859_1))
                         .isEqualTo("*601\r\n" + bulk("2") + bulk("1").repeat(600));
-                assertThat(new String(costly.read(), ISO_8859_1)).startsWith("-");
+                assertThat(new String(costlyReadClient.read(), ISO_8859_1)).startsWith("-");
                 assertThat(fleet.callNode("b", "INFO commandstats")).doesNotContain("cmdstat_lcs");
             } finally {
                 fleet.server("a").signal("CONT");

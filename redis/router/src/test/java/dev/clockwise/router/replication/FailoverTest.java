@@ -20,7 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests failover and resync in a replicated fleet with one router. */
+/**
+ * Tests failover and resync in a replicated fleet with one router. Fleets are created with a node count and the copies
+ * per key. The numbers in {@link ReplicationOptions} are the write quorum (0 for the default) and the size limit of a
+ * key in bytes.
+ */
 class FailoverTest {
 
     private static final int KEYS = 300;
@@ -74,15 +78,15 @@ class FailoverTest {
                 TestClient client = fleet.router.openClient()) {
             fleet.startReplication(topology -> topology.withReplicas(2));
             fleet.fill(KEYS, "old");
-            String deleted = fleet.keyStoredOn("d", "b");
-            String counter = fleet.keyStoredOn("c", "a", "b");
-            client.call("SET " + deleted + " v");
+            String deletedKey = fleet.keyStoredOn("d", "b");
+            String counterKey = fleet.keyStoredOn("c", "a", "b");
+            client.call("SET " + deletedKey + " v");
             fleet.server("b").signal("STOP");
             try {
-                assertThat(client.call("INCR " + counter))
+                assertThat(client.call("INCR " + counterKey))
                         .as("a write waits for the failover of its replica")
                         .isEqualTo(":1\r\n");
-                assertThat(client.call("DEL " + deleted)).isEqualTo(":1\r\n");
+                assertThat(client.call("DEL " + deletedKey)).isEqualTo(":1\r\n");
                 await(() -> Stream.of("a", "c")
                                 .mapToLong(fleet.router.router().replicationMeter()::hints)
                                 .sum()
@@ -91,8 +95,8 @@ class FailoverTest {
                 fleet.server("b").signal("CONT");
             }
             fleet.awaitState("b", Member.State.IN_SYNC);
-            assertThat(client.call("GET " + deleted)).isEqualTo("$-1\r\n");
-            assertThat(fleet.callNode("b", "GET " + counter)).isEqualTo(bulk("1"));
+            assertThat(client.call("GET " + deletedKey)).isEqualTo("$-1\r\n");
+            assertThat(fleet.callNode("b", "GET " + counterKey)).isEqualTo(bulk("1"));
             assertThat(history(fleet)).anyMatch(line -> line.contains("got 2 keys by hinted handoff"));
         }
     }
@@ -100,12 +104,13 @@ class FailoverTest {
     @Test
     void aStaleConnectionOfARouterDoesNotLetANodeJoin() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2)) {
-            String name = "CLIENT SETNAME other/0123abcd,version:";
+            String setNamePrefix = "CLIENT SETNAME other/0123abcd,version:";
             long version = fleet.router.router().fleet().table().version();
-            try (TestClient live = fleet.server("a").connect();
-                    TestClient stale = fleet.server("b").connect()) {
-                live.call(name + (version + 100));
-                stale.call(name + version);
+            try (TestClient liveConnection = fleet.server("a").connect();
+                    TestClient staleConnection = fleet.server("b").connect()) {
+                // Pose as another router, whose connection to b announces an older version than its connection to a.
+                liveConnection.call(setNamePrefix + (version + 100));
+                staleConnection.call(setNamePrefix + version);
                 fleet.callNode("b", "FLUSHALL");
 
                 await(() -> String.valueOf(
@@ -113,7 +118,7 @@ class FailoverTest {
                         .contains("router other/0123abcd has no connection to it"));
                 assertThat(fleet.member("b").state()).isEqualTo(Member.State.OUT_OF_SYNC);
 
-                stale.call(name + (version + 100));
+                staleConnection.call(setNamePrefix + (version + 100));
                 fleet.awaitState("b", Member.State.IN_SYNC);
             }
         }
@@ -145,24 +150,24 @@ class FailoverTest {
     }
 
     @Test
-    void aNodeThatRestartsFromAnOldSnapshotLosesItsOldValues(@TempDir Path disk) throws Exception {
+    void aNodeThatRestartsFromAnOldSnapshotLosesItsOldValues(@TempDir Path snapshotDirectory) throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
                 TestClient client = fleet.router.openClient()) {
             fleet.fill(KEYS, "old");
-            String deleted = fleet.keyStoredOn("d", "b");
-            client.call("SET " + deleted + " v");
-            fleet.snapshot("b", disk);
-            client.call("DEL " + deleted);
+            String deletedKey = fleet.keyStoredOn("d", "b");
+            client.call("SET " + deletedKey + " v");
+            fleet.snapshot("b", snapshotDirectory);
+            client.call("DEL " + deletedKey);
             fleet.fill(KEYS, "new");
             String incarnation = fleet.member("b").incarnation();
             fleet.kill("b");
-            fleet.start("b", "--dir", disk.toString());
-            assertThat(fleet.callNode("b", "GET " + deleted)).isEqualTo(bulk("v"));
+            fleet.start("b", "--dir", snapshotDirectory.toString());
+            assertThat(fleet.callNode("b", "GET " + deletedKey)).isEqualTo(bulk("v"));
             while (!fleet.member("b").isInSync()
                     || fleet.member("b").incarnation().equals(incarnation)) {
-                assertThat(client.call("GET " + deleted)).isEqualTo("$-1\r\n");
+                assertThat(client.call("GET " + deletedKey)).isEqualTo("$-1\r\n");
             }
-            assertThat(fleet.callNode("b", "GET " + deleted)).isEqualTo("$-1\r\n");
+            assertThat(fleet.callNode("b", "GET " + deletedKey)).isEqualTo("$-1\r\n");
             fleet.assertPlaced(KEYS, "new");
         }
     }
@@ -173,7 +178,7 @@ class FailoverTest {
                         folder, 3, 2, new ReplicationOptions(Acknowledge.ALL, 2, Reads.QUORUM, 1 << 20));
                 TestClient client = fleet.router.openClient()) {
             String key = fleet.keyStoredOn("k", "a", "b");
-            String other = fleet.keyStoredOn("k", "a", "c");
+            String keyWithQuorum = fleet.keyStoredOn("k", "a", "c");
             fleet.callNode("a", "SET " + key + " unconfirmed");
             assertThat(client.call("GET " + key)).isEqualTo(bulk("unconfirmed"));
             assertThat(fleet.callNode("b", "GET " + key))
@@ -185,7 +190,7 @@ class FailoverTest {
                     .startsWith("-NOREPLICAS 1 of this key's 2 copies are in sync, and a write needs 2");
             assertThat(client.call("GET " + key)).startsWith("-NOREPLICAS");
             assertThat(fleet.callNode("a", "GET " + key)).isEqualTo(bulk("unconfirmed"));
-            assertThat(client.call("SET " + other + " v")).isEqualTo("+OK\r\n");
+            assertThat(client.call("SET " + keyWithQuorum + " v")).isEqualTo("+OK\r\n");
         }
     }
 
@@ -213,16 +218,17 @@ class FailoverTest {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(
                         folder, 2, 2, new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1024));
                 TestClient client = fleet.router.openClient()) {
-            String hash = fleet.keyStoredOn("h", "a");
-            String text = fleet.keyStoredOn("t", "a");
+            String hashKey = fleet.keyStoredOn("h", "a");
+            String stringKey = fleet.keyStoredOn("t", "a");
+            // A hash is copied with RESTORE and a string is not, so the replica rejects only the hash.
             fleet.callNode("b", "ACL SETUSER default -restore");
-            client.send(("HSET " + hash + " f v\r\nSET " + text + " v\r\n").getBytes(StandardCharsets.UTF_8));
+            client.send(("HSET " + hashKey + " f v\r\nSET " + stringKey + " v\r\n").getBytes(StandardCharsets.UTF_8));
             assertThat(new String(client.read(), StandardCharsets.UTF_8)).startsWith("-OUTCOMEUNKNOWN");
             assertThat(new String(client.read(), StandardCharsets.UTF_8)).isEqualTo("+OK\r\n");
             fleet.callNode("b", "ACL SETUSER default +restore");
-            await(() -> fleet.callNode("b", "HGET " + hash + " f").equals(bulk("v")));
+            await(() -> fleet.callNode("b", "HGET " + hashKey + " f").equals(bulk("v")));
 
-            assertThat(client.call("SET " + text + " " + "x".repeat(1025))).startsWith("-KEYTOOLARGE");
+            assertThat(client.call("SET " + stringKey + " " + "x".repeat(1025))).startsWith("-KEYTOOLARGE");
         }
     }
 }

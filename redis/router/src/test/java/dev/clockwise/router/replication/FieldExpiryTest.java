@@ -26,15 +26,15 @@ class FieldExpiryTest {
 
     @ParameterizedTest
     @CsvSource({"false, 1", "false, 100", "true, 1"})
-    void aCopiedFieldKeepsItsTimeLeftWhenTheReplicasClockIsAhead(boolean valkey, int length) throws Exception {
-        try (RedisServer server = RedisServer.start(valkey ? OtherServers.valkey() : OtherServers.redis8());
+    void aCopiedFieldKeepsItsTimeLeftWhenTheReplicasClockIsAhead(boolean useValkey, int valueLength) throws Exception {
+        try (RedisServer server = RedisServer.start(useValkey ? OtherServers.valkey() : OtherServers.redis8());
                 TestClient node = server.connect()) {
-            prepare(node, length);
-            Value taken = take(node);
+            createHashWithExpiringField(node, valueLength);
+            Value takeResult = take(node);
             long ttlMillis = fieldTime(node, "HPTTL h");
             await().until(() -> fieldTime(node, "HPTTL h") < ttlMillis - 1100);
 
-            String payload = new String(((Value.Text) element(taken, 2)).bytes(), ISO_8859_1);
+            String payload = new String(((Value.Text) element(takeResult, 2)).bytes(), ISO_8859_1);
             assertThat(runScriptStep(
                             node,
                             "put",
@@ -42,7 +42,7 @@ class FieldExpiryTest {
                             "1",
                             "0",
                             "copy",
-                            element(taken, 1).toString(),
+                            element(takeResult, 1).toString(),
                             "-1",
                             payload))
                     .hasToString("0");
@@ -57,7 +57,7 @@ class FieldExpiryTest {
     void aReplicaWhoseClockIsBehindShortensTheExpiryUnlessItsAclForbidsThat() throws Exception {
         try (RedisServer server = RedisServer.start(OtherServers.redis8());
                 TestClient node = server.connect()) {
-            prepare(node, 1);
+            createHashWithExpiringField(node, 1);
             String payload = new String(((Value.Text) element(take(node), 2)).bytes(), ISO_8859_1);
             long expiry = fieldTime(node, "HPEXPIRETIME h");
             String kind = "dump " + (expiry - 100_000); // by the source's clock, 100 s are left
@@ -73,9 +73,9 @@ class FieldExpiryTest {
         }
     }
 
-    private static void prepare(TestClient node, int length) throws IOException {
+    private static void createHashWithExpiringField(TestClient node, int valueLength) throws IOException {
         runScriptStep(node, "claim");
-        node.call("HSET h lasting v expiring " + "x".repeat(length));
+        node.call("HSET h lasting v expiring " + "x".repeat(valueLength));
         node.call("HEXPIRE h 600 FIELDS 1 expiring");
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reads.
  */
 class IsolationTest {
-    private static final String ISOLATED = "-TRYAGAIN neither the topology store nor a majority";
+    private static final String ISOLATED_ERROR = "-TRYAGAIN neither the topology store nor a majority";
 
     @TempDir
     Path folder;
@@ -41,24 +41,26 @@ class IsolationTest {
             assertThat(client.call("MSET " + possiblyStaleKey + " 1 " + safeKey + " 2"))
                     .isEqualTo("+OK\r\n");
             Path store = fleet.router.file();
-            Path hidden = Files.move(store, folder.resolve("hidden"));
+            Path movedStore = Files.move(store, folder.resolve("hidden"));
             fleet.killTogether("c", "d");
 
-            await(() -> client.call("GET " + possiblyStaleKey).startsWith(ISOLATED));
-            assertThat(client.call("MGET " + safeKey + " " + possiblyStaleKey)).startsWith(ISOLATED);
-            assertThat(client.call("KEYS *")).startsWith(ISOLATED);
+            await(() -> client.call("GET " + possiblyStaleKey).startsWith(ISOLATED_ERROR));
+            assertThat(client.call("MGET " + safeKey + " " + possiblyStaleKey)).startsWith(ISOLATED_ERROR);
+            assertThat(client.call("KEYS *")).startsWith(ISOLATED_ERROR);
             assertThat(client.call("EVAL return(redis.call('GET',ARGV[1])) 0 " + possiblyStaleKey))
-                    .startsWith(ISOLATED);
-            assertThat(client.call("SCAN 0")).startsWith(ISOLATED);
+                    .startsWith(ISOLATED_ERROR);
+            assertThat(client.call("SCAN 0")).startsWith(ISOLATED_ERROR);
             assertThat(client.call("INCR " + safeKey)).isEqualTo(":3\r\n");
             assertThat(client.call("GET " + safeKey)).isEqualTo(bulk("3"));
+            // Of the six node pairs that can hold a key, four have one live node, and only a and b are both alive. So
+            // about 4/6 of the keys could be stale, and about 1/6 are readable.
             Health health = HealthMonitor.startFor(fleet.router.router(), fleet.router.source())
                     .health();
             assertThat(health.share(HealthCause.ISOLATED, problem -> problem.unreadable()))
                     .isBetween(0.5, 0.8);
             assertThat(health.readableShare()).isBetween(0.05, 0.3);
 
-            Files.move(hidden, store);
+            Files.move(movedStore, store);
             await(() -> client.call("GET " + possiblyStaleKey).equals(bulk("1")));
             // A failover that is still being published would write to the directory while JUnit deletes it.
             fleet.awaitState("c", Member.State.OUT_OF_SYNC);

@@ -59,12 +59,12 @@ class MemoryPressureTest {
                     fleet.router.revision().replication().orElseThrow().members();
             fleet.callAllNodes("CONFIG SET maxmemory-policy " + policy);
             fleet.callAllNodes("CONFIG SET maxmemory 3mb");
-            Map<String, String> latest = new HashMap<>();
+            Map<String, String> latestValues = new HashMap<>();
             Random random = new Random(1);
             for (int round = 0; round < 800; round++) {
                 for (int i = 0; i < PIPELINE; i++) {
                     String key = "k" + random.nextInt(10_000);
-                    latest.put(key, round + "-" + i + PADDING);
+                    latestValues.put(key, round + "-" + i + PADDING);
                     client.send("SET", key, round + "-" + i + PADDING);
                 }
                 for (int i = 0; i < PIPELINE; i++) {
@@ -76,7 +76,7 @@ class MemoryPressureTest {
                     .isEqualTo(members);
 
             fleet.kill("a");
-            for (Map.Entry<String, String> entry : latest.entrySet()) {
+            for (Map.Entry<String, String> entry : latestValues.entrySet()) {
                 assertThat(client.call("GET " + entry.getKey())).isIn("$-1\r\n", bulk(entry.getValue()));
             }
         }
@@ -85,9 +85,10 @@ class MemoryPressureTest {
     @Test
     void evictedStateIsRestoredWithoutAFailoverButAFlushStillEndsTheIncarnation() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2)) {
-            Member before = fleet.member("a");
+            Member originalMember = fleet.member("a");
             long version = fleet.router.revision().version();
             evictOnce(fleet, "a");
+            // Simulate the eviction of each state key by deleting it.
             for (String suffix : List.of("", ":floors", ":guards", "")) {
                 fleet.fill(20, "old");
                 assertThat(fleet.callNode("a", "DEL " + STATE_KEY + suffix)).isEqualTo(":1\r\n");
@@ -101,23 +102,23 @@ class MemoryPressureTest {
             fleet.fill(20, "newer");
             fleet.assertPlaced(20, "newer");
             assertThat(fleet.router.revision().version()).isGreaterThan(version);
-            assertThat(fleet.member("a")).isEqualTo(before);
+            assertThat(fleet.member("a")).isEqualTo(originalMember);
 
             fleet.callNode("a", "FLUSHALL");
-            await(() -> !fleet.member("a").incarnation().equals(before.incarnation()));
+            await(() -> !fleet.member("a").incarnation().equals(originalMember.incarnation()));
             fleet.awaitAllInSync();
             fleet.assertPlaced(20, "newer");
 
-            Member afterFlush = fleet.member("a");
+            Member memberAfterFlush = fleet.member("a");
             fleet.callNode("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
             fleet.fill(20, "newest");
-            assertThat(fleet.member("a")).as("an earlier flush does not count").isEqualTo(afterFlush);
+            assertThat(fleet.member("a")).as("an earlier flush does not count").isEqualTo(memberAfterFlush);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"SET|%k|%v", "EVAL|return redis.call('SET', KEYS[1], ARGV[1])|1|%k|%v"})
-    void writesThatWouldGrowAFullReplicaAreRefusedUntilItHasRoom(String write) throws Exception {
+    void writesThatWouldGrowAFullReplicaAreRefusedUntilItHasRoom(String writeTemplate) throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
                 TestClient client = fleet.router.openClient()) {
             String prefix = "{" + fleet.keyStoredOn("t", "a", "b") + "}";
@@ -127,7 +128,7 @@ class MemoryPressureTest {
             for (; reply.equals(OK) && keys < 1000; keys++) {
                 reply = ask(
                         client,
-                        write.replace("%k", prefix + keys)
+                        writeTemplate.replace("%k", prefix + keys)
                                 .replace("%v", PADDING.repeat(10))
                                 .split("\\|", -1));
             }

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each kind of command under replication, while all nodes are in sync. */
+/**
+ * Each kind of command under replication, while all nodes are in sync. The fleet has three nodes and two copies per
+ * key, and limits a key to 100,000 bytes.
+ */
 @Tag("every-redis")
 class ReplicatedCommandsTest {
 
@@ -73,11 +76,11 @@ class ReplicatedCommandsTest {
                 "stream | XADD stream 7-7 f v | XRANGE stream - + | 7-7",
                 "script | EVAL return(redis.call('SET',KEYS[1],'v')) 1 script | GET script | v"
             })
-    void writeOfEachTypeIsReplicatedBeforeItsReply(String key, String write, String read, String part)
+    void writeOfEachTypeIsReplicatedBeforeItsReply(String key, String write, String read, String expectedValue)
             throws IOException {
         try (TestClient client = fleet.router.openClient()) {
             assertThat(client.call(write)).doesNotStartWith("-");
-            assertThat(readAllCopies(key, read)).contains(bulk(part));
+            assertThat(readAllCopies(key, read)).contains(bulk(expectedValue));
             assertThat(client.call("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
             assertThat(fleet.callNode(fleet.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
             assertThat(client.call("PERSIST " + key)).isEqualTo(":1\r\n");
@@ -189,20 +192,21 @@ class ReplicatedCommandsTest {
                 "SADD | SDIFFSTORE {big}2 {big}2 {big}1",
                 "APPEND | GETSET {big}1 small"
             })
-    void aKeyAboveTheLimitMayBeReadShrunkOrReplaced(String grow, String shrink) throws IOException {
+    void aKeyAboveTheLimitMayBeReadShrunkOrReplaced(String growCommand, String allowedCommand) throws IOException {
         Random random = new Random(1);
-        Supplier<String> add = () -> grow + " {big}1 " + new BigInteger(150_000, random).toString(32);
+        // Each element has 30,000 random characters (150,000 bits in base 32), so four exceed the limit.
+        Supplier<String> nextGrowCommand = () -> growCommand + " {big}1 " + new BigInteger(150_000, random).toString(32);
         try (TestClient client = fleet.router.openClient()) {
             client.call("DEL {big}1 {big}2");
             for (int i = 0; i < 4; i++) {
-                assertThat(client.call(add.get())).startsWith(":");
+                assertThat(client.call(nextGrowCommand.get())).startsWith(":");
             }
-            assertThat(client.call(add.get())).startsWith("-KEYTOOLARGE");
-            if (grow.equals("RPUSH")) {
+            assertThat(client.call(nextGrowCommand.get())).startsWith("-KEYTOOLARGE");
+            if (growCommand.equals("RPUSH")) {
                 assertThat(client.call("LMOVE {big}2 {big}1 LEFT LEFT")).startsWith("-KEYTOOLARGE");
             }
 
-            assertThat(client.call(shrink)).doesNotStartWith("-");
+            assertThat(client.call(allowedCommand)).doesNotStartWith("-");
         }
     }
 
@@ -212,12 +216,12 @@ class ReplicatedCommandsTest {
             fleet.callNode(id, "CONFIG SET notify-keyspace-events KA");
         }
         try (TestClient client = fleet.router.openClient();
-                TestClient listener = fleet.router.openClient()) {
-            listener.call("PSUBSCRIBE __keyspace@0__:*");
+                TestClient subscriber = fleet.router.openClient()) {
+            subscriber.call("PSUBSCRIBE __keyspace@0__:*");
             client.call("HSET {n}1 f v");
             client.call("HSET {n}2 f v");
-            assertThat(new String(listener.read(), ISO_8859_1)).contains("{n}1", "hset");
-            assertThat(new String(listener.read(), ISO_8859_1)).contains("{n}2", "hset");
+            assertThat(new String(subscriber.read(), ISO_8859_1)).contains("{n}1", "hset");
+            assertThat(new String(subscriber.read(), ISO_8859_1)).contains("{n}2", "hset");
         }
     }
 }

@@ -34,21 +34,21 @@ class ReplicatedScriptsTest {
             return id""";
 
     private static ReplicatedFleet fleet;
-    private static RedisServer reference;
+    private static RedisServer referenceServer;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         fleet = ReplicatedFleet.of(folder, 3, 2);
-        reference = RedisServer.start();
+        referenceServer = RedisServer.start();
     }
 
     @AfterAll
     static void stop() {
         fleet.close();
-        reference.close();
+        referenceServer.close();
     }
 
-    private static String atReplica(String key, String line) throws IOException {
+    private static String callReplica(String key, String line) throws IOException {
         return fleet.callNode(fleet.holders(key).get(1), line);
     }
 
@@ -94,20 +94,20 @@ class ReplicatedScriptsTest {
                 "6.2 has no varargs in scripts, and cannot report a thrown table");
         for (String protocol : List.of("2", "3")) {
             for (String script : List.of(body, "redis.call('SET', '{s}undeclared', 'v') " + body)) {
-                try (TestClient routed = fleet.router.openClient();
-                        TestClient direct = reference.connect()) {
+                try (TestClient routedClient = fleet.router.openClient();
+                        TestClient direct = referenceServer.connect()) {
                     List<List<String>> replies = new ArrayList<>();
-                    for (TestClient client : List.of(routed, direct)) {
+                    for (TestClient client : List.of(routedClient, direct)) {
                         client.call("HELLO " + protocol);
                         client.call("HSET {s}hash f v");
-                        String loaded = ask(client, "SCRIPT", "LOAD", script);
+                        String loadReply = ask(client, "SCRIPT", "LOAD", script);
                         List<String> clientReplies =
-                                new ArrayList<>(List.of(loaded, ask(client, "EVAL", script, "1", "{s}", "x")));
-                        if (!loaded.startsWith("-")) {
-                            clientReplies.add(ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x"));
+                                new ArrayList<>(List.of(loadReply, ask(client, "EVAL", script, "1", "{s}", "x")));
+                        if (!loadReply.startsWith("-")) {
+                            clientReplies.add(ask(client, "EVALSHA", sha(loadReply), "1", "{s}", "x"));
                             client.call("MULTI");
                             ask(client, "EVAL", script, "1", "{s}", "x");
-                            ask(client, "EVALSHA", sha(loaded), "1", "{s}", "x");
+                            ask(client, "EVALSHA", sha(loadReply), "1", "{s}", "x");
                             clientReplies.add(client.call("EXEC"));
                         }
                         replies.add(clientReplies);
@@ -125,20 +125,20 @@ class ReplicatedScriptsTest {
         try (TestClient client = fleet.router.openClient()) {
             assertThat(ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "one"))
                     .isEqualTo(":1\r\n");
-            assertThat(atReplica("{q}", "HGET {q}job1 data")).isEqualTo(bulk("one"));
+            assertThat(callReplica("{q}", "HGET {q}job1 data")).isEqualTo(bulk("one"));
 
             client.call("MULTI");
             ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "two");
             assertThat(client.call("EXEC")).isEqualTo("*1\r\n:2\r\n");
-            assertThat(atReplica("{q}", "HGET {q}job2 data")).isEqualTo(bulk("two"));
+            assertThat(callReplica("{q}", "HGET {q}job2 data")).isEqualTo(bulk("two"));
 
-            String failing =
+            String failingScript =
                     "redis.call('DEL', '{q}none', '{q}job1') redis.pcall('RENAME', '{q}job2', '{q}\\0\\255,;') error('late')";
-            assertThat(ask(client, "EVAL", failing, "1", "{q}id"))
+            assertThat(ask(client, "EVAL", failingScript, "1", "{q}id"))
                     .startsWith("-ERR")
                     .contains("late");
-            assertThat(atReplica("{q}", "EXISTS {q}job1 {q}job2")).isEqualTo(":0\r\n");
-            assertThat(atReplica("{q}", "KEYS {q}*,;")).startsWith("*1\r\n");
+            assertThat(callReplica("{q}", "EXISTS {q}job1 {q}job2")).isEqualTo(":0\r\n");
+            assertThat(callReplica("{q}", "KEYS {q}*,;")).startsWith("*1\r\n");
         }
     }
 
@@ -162,7 +162,7 @@ class ReplicatedScriptsTest {
             String script = "for i = 1, 5000 do redis.call('SET', '{many}' .. i, i) end";
 
             assertThat(ask(client, "EVAL", script, "1", "{many}")).isEqualTo("$-1\r\n");
-            assertThat(atReplica("{many}", "KEYS {many}*")).startsWith("*5000\r\n");
+            assertThat(callReplica("{many}", "KEYS {many}*")).startsWith("*5000\r\n");
         }
     }
 
@@ -170,15 +170,15 @@ class ReplicatedScriptsTest {
     void aScriptThatAnotherRouterHasLoadedIsFoundAndReplicated() throws Exception {
         try (TestClient client = fleet.router.openClient();
                 TopologySource source = TopologySource.open(fleet.router.file());
-                Router other = Router.connect(source)) {
-            String sha = other.send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
+                Router otherRouter = Router.connect(source)) {
+            String sha = otherRouter.send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
                     .join()
                     .toString();
 
             assertThat(client.call("SCRIPT EXISTS " + sha + " " + "1".repeat(40)))
                     .isEqualTo("*2\r\n:1\r\n:0\r\n");
             assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
-            assertThat(atReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
+            assertThat(callReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
 
             client.call("SCRIPT FLUSH");
             assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).startsWith("-NOSCRIPT");
@@ -201,13 +201,13 @@ class ReplicatedScriptsTest {
 
     @Test
     void aScriptThatWasLoadedBeforeReplicationBeganIsReplicated(@TempDir Path folder) throws Exception {
-        try (ReplicatedFleet later = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT);
-                TestClient client = later.router.openClient()) {
+        try (ReplicatedFleet newFleet = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT);
+                TestClient client = newFleet.router.openClient()) {
             String sha = sha(ask(client, "SCRIPT", "LOAD", ENQUEUE));
-            later.startReplication(topology -> topology.withReplicas(2));
+            newFleet.startReplication(topology -> topology.withReplicas(2));
 
             assertThat(client.call("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
-            assertThat(later.callNode(later.holders("{q}").get(1), "HGET {q}job1 data"))
+            assertThat(newFleet.callNode(newFleet.holders("{q}").get(1), "HGET {q}job1 data"))
                     .isEqualTo(bulk("data"));
         }
     }
@@ -216,9 +216,9 @@ class ReplicatedScriptsTest {
     void aShebangKeepsItsFlags() throws IOException {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
         String script = "#!lua flags=no-writes\n\nreturn redis.call('SET', KEYS[1], 'v')";
-        try (TestClient routed = fleet.router.openClient();
-                TestClient direct = reference.connect()) {
-            assertThat(ask(routed, "EVAL", script, "1", "k"))
+        try (TestClient routedClient = fleet.router.openClient();
+                TestClient direct = referenceServer.connect()) {
+            assertThat(ask(routedClient, "EVAL", script, "1", "k"))
                     .startsWith("-")
                     .isEqualTo(ask(direct, "EVAL", script, "1", "k"));
         }

@@ -33,11 +33,11 @@ class ResyncSourceFlushTest {
     @Test
     void fullResyncFailsIfASourceIsFlushedDuringItsScan(@TempDir Path folder) throws Exception {
         ReplicatedFleet fleet = resources.add(ReplicatedFleet.of(folder, 3, 3));
-        Revision inSync = fleet.router.source().current();
+        Revision inSyncRevision = fleet.router.source().current();
         Member joiner = new Member(
-                "c", fleet.member("c").incarnation(), Member.State.JOINING, inSync.version(), Member.Missing.ALL);
-        Membership membership = Membership.of(inSync.withReplication(
-                Optional.of(inSync.replication().orElseThrow().with(joiner))));
+                "c", fleet.member("c").incarnation(), Member.State.JOINING, inSyncRevision.version(), Member.Missing.ALL);
+        Membership membership = Membership.of(inSyncRevision.withReplication(
+                Optional.of(inSyncRevision.replication().orElseThrow().with(joiner))));
         String key = fleet.keyStoredOn("k", "a");
         fleet.router.close(); // it would detect the flush, too
         fleet.callNode("a", "SET " + key + " v");

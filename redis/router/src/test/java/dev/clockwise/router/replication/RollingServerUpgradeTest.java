@@ -46,8 +46,8 @@ class RollingServerUpgradeTest {
 
     private static void writeAll(TestClient client) throws IOException {
         for (int i = 0; i < 10; i++) {
-            for (List<String> each : TRAFFIC) {
-                assertThat(client.call(each.get(0).replace("%", "" + i))).doesNotStartWith("-");
+            for (List<String> writeAndRead : TRAFFIC) {
+                assertThat(client.call(writeAndRead.get(0).replace("%", "" + i))).doesNotStartWith("-");
             }
         }
     }
@@ -78,13 +78,13 @@ class RollingServerUpgradeTest {
                     "RPUSH long" + " x".repeat(9000))) {
                 assertThat(client.call(line)).doesNotStartWith("-");
             }
-            String pending = client.call("XPENDING jobs g");
+            String pendingEntries = client.call("XPENDING jobs g");
             for (RedisBinary binary : upgrades) {
                 for (String id : IDS) {
                     upgrade(fleet, id, binary, client);
                     for (int i = 0; i < 10; i++) {
-                        for (List<String> each : TRAFFIC) {
-                            assertCopiesAgree(fleet, each.get(1).replace("%", "" + i));
+                        for (List<String> writeAndRead : TRAFFIC) {
+                            assertCopiesAgree(fleet, writeAndRead.get(1).replace("%", "" + i));
                         }
                         assertThat(fleet.callNode(fleet.holders("hash" + i).get(1), "TTL hash" + i))
                                 .matches(":[1-9]\\d{3}\r\n");
@@ -95,7 +95,7 @@ class RollingServerUpgradeTest {
                 }
             }
 
-            assertThat(client.call("XPENDING jobs g")).isEqualTo(pending);
+            assertThat(client.call("XPENDING jobs g")).isEqualTo(pendingEntries);
             assertThat(client.call("XREADGROUP GROUP g worker STREAMS jobs >"))
                     .contains("10-1")
                     .doesNotContain("2-1");

@@ -29,22 +29,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScriptKeyFallbackTest {
     private static final String[] WITHOUT_COMMAND = {"--rename-command", "COMMAND", ""};
 
-    private static RedisServer renamed;
-    private static RedisServer denied;
+    private static RedisServer serverWithoutCommand;
+    private static RedisServer serverDenyingCommand;
 
     @BeforeAll
     static void start() throws Exception {
-        renamed = RedisServer.start(WITHOUT_COMMAND);
-        denied = RedisServer.start();
-        try (TestClient client = denied.connect()) {
+        serverWithoutCommand = RedisServer.start(WITHOUT_COMMAND);
+        serverDenyingCommand = RedisServer.start();
+        try (TestClient client = serverDenyingCommand.connect()) {
             assertThat(client.call("ACL SETUSER default -command")).isEqualTo("+OK\r\n");
         }
     }
 
     @AfterAll
     static void stop() {
-        renamed.close();
-        denied.close();
+        serverWithoutCommand.close();
+        serverDenyingCommand.close();
     }
 
     @ParameterizedTest
@@ -79,9 +79,9 @@ class ScriptKeyFallbackTest {
             OBJECT ENCODING list                                | ''
             ZUNION 1 zset                                       | ''
             """)
-    void wrapperReportsTheWrittenKeysAndNoOtherArguments(String command, String keys) throws IOException {
+    void wrapperReportsTheWrittenKeysAndNoOtherArguments(String command, String expectedKeys) throws IOException {
         assumeTrue(runsInScripts(command), "this server version does not run the command in a script");
-        for (RedisServer server : List.of(renamed, denied)) {
+        for (RedisServer server : List.of(serverWithoutCommand, serverDenyingCommand)) {
             try (TestClient client = server.connect()) {
                 for (String line : List.of(
                         "FLUSHALL",
@@ -95,20 +95,20 @@ class ScriptKeyFallbackTest {
                     assertThat(client.call(line)).doesNotStartWith("-");
                 }
                 String script = "redis.call('" + command.replace(" ", "', '") + "')";
-                String wrapped = new String(ScriptWrapper.wrap(script.getBytes(UTF_8), "0".repeat(40)), UTF_8);
+                String wrappedScript = new String(ScriptWrapper.wrap(script.getBytes(UTF_8), "0".repeat(40)), UTF_8);
 
-                String reply = ask(client, "EVAL", wrapped, "0", ScriptWrapper.lastArgument(false));
+                String reply = ask(client, "EVAL", wrappedScript, "0", ScriptWrapper.lastArgument(false));
 
                 assertThat(reply).doesNotStartWith("-");
-                List<byte[]> written = new ArrayList<>();
-                ScriptWrapper.unwrap(Unpooled.copiedBuffer(reply, UTF_8), written)
+                List<byte[]> writtenKeys = new ArrayList<>();
+                ScriptWrapper.unwrap(Unpooled.copiedBuffer(reply, UTF_8), writtenKeys)
                         .release();
                 assertThat(String.join(
                                 " ",
-                                written.stream()
+                                writtenKeys.stream()
                                         .map(key -> new String(key, UTF_8))
                                         .toList()))
-                        .isEqualTo(keys);
+                        .isEqualTo(expectedKeys);
             }
         }
     }

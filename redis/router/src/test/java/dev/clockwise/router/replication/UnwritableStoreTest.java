@@ -27,6 +27,7 @@ class UnwritableStoreTest {
     @Test
     void replicatedFleetIsDegradedWhileItsStoreIsReadableButUnwritable(@TempDir Path folder) throws Exception {
         Path directory = Files.createDirectory(folder.resolve("mount"));
+        // A null period disables health checks.
         try (ReplicatedFleet fleet = new ReplicatedFleet(directory, 2, ReplicationOptions.DEFAULT);
                 TopologySource source = TopologySource.open(fleet.router.file());
                 Router router = Router.connect(
@@ -40,9 +41,9 @@ class UnwritableStoreTest {
             assertThat(router.health().problems().get(0).detail()).contains("ConfigMap");
             assertThat(router.health().writableShare()).isEqualTo(1);
 
-            Path moved = Files.move(fleet.router.file(), directory.resolve("moved"));
+            Path movedFile = Files.move(fleet.router.file(), directory.resolve("moved"));
             awaitCauses(router, HealthCause.STALE_TOPOLOGY);
-            Files.move(moved, fleet.router.file());
+            Files.move(movedFile, fleet.router.file());
             awaitCauses(router, HealthCause.STORE_UNWRITABLE);
 
             Files.delete(link);
@@ -71,6 +72,7 @@ class UnwritableStoreTest {
         }
     }
 
+    /** Waits until the router reports exactly these problems. Without causes, waits until it reports none. */
     private static void awaitCauses(Router router, HealthCause... causes) {
         await().atMost(ReplicatedFleet.WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(router.health().problems())

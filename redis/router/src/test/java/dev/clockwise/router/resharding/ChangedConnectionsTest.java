@@ -34,10 +34,11 @@ class ChangedConnectionsTest extends OnTwoServers {
 
         route(Duration.ofSeconds(5), ChangedConnectionsTest::withAnHourBetweenConnects, firstPort);
         List<TestClient> clients = new ArrayList<>();
-        for (int version : new int[] {2, 2, 3, 3}) {
+        // Cover RESP2 and RESP3 on each of the two event loops.
+        for (int protocolVersion : new int[] {2, 2, 3, 3}) {
             TestClient client = client();
             clients.add(client);
-            assertThat(client.call("HELLO " + version)).contains("proto");
+            assertThat(client.call("HELLO " + protocolVersion)).contains("proto");
             assertThat(client.call("SET k 1")).isEqualTo(OK);
         }
         first.call("CLIENT SETNAME " + ClientName.MOVER_PREFIX
@@ -75,11 +76,13 @@ class ChangedConnectionsTest extends OnTwoServers {
         route(Duration.ofSeconds(1), options -> options.withChecks(NO_CHECKS), network.port());
         TestClient client = client();
         assertThat(client.call("SET k " + "v".repeat(150_000))).isEqualTo(OK);
+        // At 100,000 bytes per second, the reply takes 1.5 s, which exceeds the reply timeout.
         network.setFault(NetworkFault.slow(Duration.ZERO, 100_000));
         send(client, "GETDEL k");
         eventually(() -> assertThat(first.call("EXISTS k")).isEqualTo(":0\r\n"));
         apply(Change.NODE_LEAVES);
         assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
+        // Only this test's direct connection remains.
         eventually(() -> assertThat(count(first, "connected_clients")).isOne());
     }
 
@@ -92,14 +95,14 @@ class ChangedConnectionsTest extends OnTwoServers {
         CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop)
                 .thenComposeAsync(
                         unused -> {
-                            NodeConnection one = loop.openExclusive(node, RedisProtocol.RESP2);
-                            NodeConnection two = loop.openExclusive(node, RedisProtocol.RESP2);
-                            return NodeClient.over(one)
+                            NodeConnection firstConnection = loop.openExclusive(node, RedisProtocol.RESP2);
+                            NodeConnection secondConnection = loop.openExclusive(node, RedisProtocol.RESP2);
+                            return NodeClient.over(firstConnection)
                                     .execute("BLPOP", "list", "0")
                                     .applyToEither(
-                                            NodeClient.over(two).execute("BLPOP", "list", "0"), element -> element)
+                                            NodeClient.over(secondConnection).execute("BLPOP", "list", "0"), element -> element)
                                     .thenCompose(element -> {
-                                        (one.pendingCount() > 0 ? one : two).abort();
+                                        (firstConnection.pendingCount() > 0 ? firstConnection : secondConnection).abort();
                                         return Futures.allOf(IntStream.range(0, 20)
                                                 .mapToObj(i -> NodeClient.over(
                                                                 loop.openExclusive(node, RedisProtocol.RESP2))

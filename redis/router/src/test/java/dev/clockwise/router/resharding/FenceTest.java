@@ -52,7 +52,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a fence blocks routers that missed a topology change, and never blocks up-to-date routers. */
+/**
+ * Checks that a fence blocks routers that missed a topology change, and never blocks up-to-date routers. Routers start
+ * at version 3 and read the fence with GETRANGE. {@code SteeredSource.away()} makes the store unreachable.
+ */
 @Tag("every-redis")
 class FenceTest {
     private static final String OK = "+OK\r\n";
@@ -122,6 +125,7 @@ class FenceTest {
             direct.call("FLUSHALL");
             direct.call("CONFIG RESETSTAT");
 
+            // Wait until the router has read the missing fence at least twice.
             await().until(() -> direct.call("INFO commandstats").matches("(?s).*getrange:calls=([2-9]|\\d\\d).*"));
             assertThat(trySet(router)).contains("fenced at version 4");
             assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
@@ -135,6 +139,7 @@ class FenceTest {
     }
 
     private static Router connect(TopologySource source) {
+        // A null period disables health checks.
         return Router.connect(source, FleetOptions.of(LONG_TIMEOUTS).withChecks(new Checks(null, 3, 3)));
     }
 
@@ -200,15 +205,15 @@ class FenceTest {
                     Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
             file = Files.move(file, mount.resolve("topology.yaml"));
         }
-        StoreSource first = TopologySource.open(file);
-        StoreSource second = TopologySource.open(file);
+        StoreSource firstSource = TopologySource.open(file);
+        StoreSource secondSource = TopologySource.open(file);
         if (kind.equals("missing")) {
             Files.delete(file);
         }
         setRawFence(direct, "9");
-        assertThat(trySetWithNewRouter(first)).isEqualTo(OK);
+        assertThat(trySetWithNewRouter(firstSource)).isEqualTo(OK);
         setFence(direct, 9);
-        assertThat(trySetWithNewRouter(second)).contains("NODEDOWN", "it is fenced at version 9");
+        assertThat(trySetWithNewRouter(secondSource)).contains("NODEDOWN", "it is fenced at version 9");
         assertThat(fenceVersion()).isEqualTo(9);
     }
 
@@ -227,16 +232,16 @@ class FenceTest {
     @ParameterizedTest
     @ValueSource(strings = {"4 RUN", "999 other", "0003 RUN", "9999999999999999999 RUN", "99999999999999999999 RUN"})
     void forgedFenceWithAValidChecksumIsRepaired(String fenceFields) throws IOException {
-        String forge = """
+        String forgeScript = """
                 local facts = ARGV[1]:gsub('RUN', redis.call('INFO', 'server'):match('run_id:(%w+)'))
                 return redis.call('SET', 'clockwise:fence', facts .. ' ' .. redis.sha1hex(facts):sub(1, 8))""";
         // Set the fence first. A router writing its initial fence would overwrite the forged one without a warning.
         setFence(direct, 3);
-        for (boolean file : new boolean[] {false, true}) {
-            try (TopologySource source = file ? openFileSource() : new SteeredSource(revisionAt(3));
+        for (boolean usesFileStore : new boolean[] {false, true}) {
+            try (TopologySource source = usesFileStore ? openFileSource() : new SteeredSource(revisionAt(3));
                     Router router = connectWithHealthChecks(source)) {
                 Warnings.take();
-                router.send("EVAL", forge, "1", "k", fenceFields).join();
+                router.send("EVAL", forgeScript, "1", "k", fenceFields).join();
                 Warnings.await("is invalid");
                 await().until(() -> fenceVersion() == 3);
                 assertThat(trySetWithNewRouter(new SteeredSource(revisionAt(3)).away()))
@@ -256,8 +261,8 @@ class FenceTest {
             try (TestClient mover = node.connect()) {
                 mover.call("CLIENT SETNAME clockwise:mover:7/0123abcd,version:8");
                 setFence(mover, 9);
-                long before = OnTwoServers.count(direct, "cmdstat_getrange");
-                await().until(() -> OnTwoServers.count(direct, "cmdstat_getrange") > before + 3);
+                long readsBefore = OnTwoServers.count(direct, "cmdstat_getrange");
+                await().until(() -> OnTwoServers.count(direct, "cmdstat_getrange") > readsBefore + 3);
                 assertThat(fenceVersion()).isEqualTo(9);
             }
             // The mover died before disconnecting any router, so no key has moved and the fence can be lowered.
@@ -270,11 +275,11 @@ class FenceTest {
         SteeredSource source = new SteeredSource(revisionAt(3)).local();
         try (Router router = connectWithHealthChecks(source)) {
             assertThat(trySet(router)).isEqualTo(OK);
-            CompletableFuture<Revision> first = setFenceAndAwaitStoreRead(5, source);
+            CompletableFuture<Revision> pendingStoreRead = setFenceAndAwaitStoreRead(5, source);
             int reads = source.reads.get();
             CompletableFuture<Revision> unused = source.nextAnswer(); // blocks the next repair's store read
             setFence(direct, 7);
-            first.complete(revisionAt(3));
+            pendingStoreRead.complete(revisionAt(3));
             await().until(() -> source.reads.get() > reads);
             assertThat(fenceVersion()).isEqualTo(7);
         }
@@ -283,9 +288,9 @@ class FenceTest {
     /** Sets a fence and waits until the router reads its store. Returns the pending read for the test to complete. */
     private CompletableFuture<Revision> setFenceAndAwaitStoreRead(long fence, SteeredSource source) throws IOException {
         CompletableFuture<Revision> answer = source.nextAnswer();
-        int before = source.reads.get();
+        int readsBefore = source.reads.get();
         setFence(direct, fence);
-        await().until(() -> source.reads.get() > before);
+        await().until(() -> source.reads.get() > readsBefore);
         return answer;
     }
 
@@ -295,9 +300,9 @@ class FenceTest {
         SteeredSource source = new SteeredSource(revisionAt(3));
         try (Router router = connectWithHealthChecks(source)) {
             assertThat(trySet(router)).isEqualTo(OK);
-            CompletableFuture<Revision> late = setFenceAndAwaitStoreRead(4, source);
+            CompletableFuture<Revision> lateStoreRead = setFenceAndAwaitStoreRead(4, source);
             source.nextAnswer().complete(revisionAt(4));
-            late.complete(revisionAt(3));
+            lateStoreRead.complete(revisionAt(3));
             await().until(() -> source.current().version() == 4 && fenceVersion() == 4);
         }
     }
@@ -309,10 +314,10 @@ class FenceTest {
         SteeredSource source = new SteeredSource(revisionAt(3));
         try (Router router = connectWithHealthChecks(source)) {
             assertThat(trySet(router)).isEqualTo(OK);
-            CompletableFuture<Revision> restored = setFenceAndAwaitStoreRead(5, source);
+            CompletableFuture<Revision> restoredStoreRead = setFenceAndAwaitStoreRead(5, source);
             direct.call("CLIENT KILL TYPE normal"); // as a mover does before cutover
             direct.call("DEL k");
-            restored.complete(revisionAt(3));
+            restoredStoreRead.complete(revisionAt(3));
             await().untilAsserted(() -> assertThat(trySet(router)).contains("version 5 or higher", "DEL " + Fence.KEY));
             assertThat(fenceVersion()).isEqualTo(5);
             assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
@@ -361,28 +366,28 @@ class FenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"fenced", "flushed", "restarted"})
-    void queuedCallIsSentOnlyIfItsRouteIsStillValid(String server) throws Exception {
-        switch (server) {
+    void queuedCallIsSentOnlyIfItsRouteIsStillValid(String serverState) throws Exception {
+        switch (serverState) {
             case "fenced" -> setFence(direct, 5);
             case "restarted" -> setRawFence(direct, Fence.encode(3, "earlier"));
             default -> {}
         }
         SteeredSource source = new SteeredSource(revisionAt(3));
-        CompletableFuture<Revision> stored = source.nextAnswer();
-        try (RedisServer joined = RedisServer.start();
+        CompletableFuture<Revision> storeRead = source.nextAnswer();
+        try (RedisServer joiningServer = RedisServer.start();
                 Router router = connect(source)) {
-            Revision after = Revision.of(6, revisionAt(3).topology().plus(TestFleet.node('b', joined.port())));
-            CompletableFuture<String> moved = outcome(router.set(keyOf("b", after), "1"));
+            Revision newRevision = Revision.of(6, revisionAt(3).topology().plus(TestFleet.node('b', joiningServer.port())));
+            CompletableFuture<String> movedKeyWrite = outcome(router.set(keyOf("b", newRevision), "1"));
             CompletableFuture<String> flush = outcome(router.send("FLUSHALL"));
-            CompletableFuture<String> stayed = outcome(router.set(keyOf("a", after), "1"));
+            CompletableFuture<String> stayingKeyWrite = outcome(router.set(keyOf("a", newRevision), "1"));
             FleetLoop loop = router.fleet().controlLoop();
             await().until(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
                     .anyMatch(status -> status.waiting() == 3));
-            stored.complete(after);
-            assertThat(moved.join()).contains("TRYAGAIN");
+            storeRead.complete(newRevision);
+            assertThat(movedKeyWrite.join()).contains("TRYAGAIN");
             assertThat(flush.join()).contains("TRYAGAIN");
-            assertThat(stayed.join()).isEqualTo(OK);
-            assertThat(direct.call("EXISTS " + keyOf("b", after))).isEqualTo(":0\r\n");
+            assertThat(stayingKeyWrite.join()).isEqualTo(OK);
+            assertThat(direct.call("EXISTS " + keyOf("b", newRevision))).isEqualTo(":0\r\n");
             assertThat(router.fleet().statuses()).noneMatch(status -> status.state() == NodeState.DOWN);
         }
     }
@@ -390,16 +395,16 @@ class FenceTest {
     @Test
     void aReadIsNotRepeatedAtTheOldOwner() throws Exception {
         try (FaultProxy network = FaultProxy.start(node.port());
-                RedisServer joined = RedisServer.start()) {
-            Topology before = Topology.of(TestFleet.node('a', network.port()));
-            Revision after = Revision.of(6, before.plus(TestFleet.node('b', joined.port())));
-            SteeredSource source = new SteeredSource(Revision.of(3, before));
+                RedisServer joiningServer = RedisServer.start()) {
+            Topology oldTopology = Topology.of(TestFleet.node('a', network.port()));
+            Revision newRevision = Revision.of(6, oldTopology.plus(TestFleet.node('b', joiningServer.port())));
+            SteeredSource source = new SteeredSource(Revision.of(3, oldTopology));
             try (Router router = connect(source)) {
                 assertThat(trySet(router)).isEqualTo(OK);
                 network.setFaultOnExisting(NetworkFault.DROP_REPLIES);
-                CompletableFuture<String> read = outcome(router.send("STRLEN", keyOf("b", after)));
+                CompletableFuture<String> read = outcome(router.send("STRLEN", keyOf("b", newRevision)));
                 await().until(() -> direct.call("INFO commandstats").contains("strlen"));
-                source.nextAnswer().complete(after);
+                source.nextAnswer().complete(newRevision);
                 setFence(direct, 5);
                 network.resetAll();
                 assertThat(read.join()).contains("TRYAGAIN");
@@ -435,10 +440,10 @@ class FenceTest {
             long[] version = {3};
             NodeConnection connection = NodeConnection.exclusive(
                     TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, any -> version[0], id -> {});
-            CompletableFuture<?> old = NodeClient.over(connection).execute("CLIENT", "GETNAME");
+            CompletableFuture<?> nameBeforeRename = NodeClient.over(connection).execute("CLIENT", "GETNAME");
             version[0] = 4;
             connection.announceVersion();
-            return old.thenCombine(
+            return nameBeforeRename.thenCombine(
                     NodeClient.over(connection).execute("CLIENT", "GETNAME"), (first, second) -> first + " " + second);
         });
         assertThat(names.join()).matches(".*,version:3 .*,version:4");
@@ -466,19 +471,19 @@ class FenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PING", "FLUSHALL"})
-    void supersededMoverDoesNotLowerTheFence(String meanwhile) throws Exception {
+    void supersededMoverDoesNotLowerTheFence(String interveningCommand) throws Exception {
         setFence(direct, 3);
         SteeredSource source = new SteeredSource(revisionAt(3));
-        CompletableFuture<Revision> late = source.nextAnswer();
-        CompletableFuture<Long> raised = withDialer(source, dialer -> {
+        CompletableFuture<Revision> lateStoreRead = source.nextAnswer();
+        CompletableFuture<Long> raisedVersion = withDialer(source, dialer -> {
             NodeConnection connection = moverConnection(dialer, 3);
             return NodeClient.over(connection).execute("FLUSHALL").thenCompose(done -> Fence.raise(connection, 3));
         });
         await().until(() -> source.reads.get() == 1);
         source.nextAnswer().complete(revisionAt(7));
         assertThat(raise(source, 7).join()).isEqualTo(7);
-        direct.call(meanwhile);
-        late.complete(revisionAt(3));
-        assertThat(raised.join()).isEqualTo(7).isEqualTo(fenceVersion());
+        direct.call(interveningCommand);
+        lateStoreRead.complete(revisionAt(3));
+        assertThat(raisedVersion.join()).isEqualTo(7).isEqualTo(fenceVersion());
     }
 }

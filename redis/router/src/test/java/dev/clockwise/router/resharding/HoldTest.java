@@ -49,6 +49,7 @@ class HoldTest extends OnTwoServers {
     @Test
     void theLogTellsWhyAJoiningNodeCannotBeReached() throws Exception {
         Warnings.take();
+        // Nothing listens on port 1.
         fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', 1))));
         Warnings.await("joining node \"b\"", "refused");
     }
@@ -85,6 +86,7 @@ class HoldTest extends OnTwoServers {
         startHold();
         submit(client, "INCR " + movingKey, "INCR " + stayingKey, "INCR " + movingKey);
         assertThat(client().call("INCR " + stayingKey)).isEqualTo(ONE);
+        // Start the new owner's counter at 10, so that the replies show which node ran the commands.
         second.call("SET " + movingKey + " 10");
         cutOver();
 
@@ -95,17 +97,17 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void pipelinedTransactionsWaitInOrderAndRunOnTheNewOwner() throws Exception {
-        TransactionPipeline moving = new TransactionPipeline(movingKey);
-        TransactionPipeline staying = new TransactionPipeline(stayingKey);
+        TransactionPipeline movingTransactions = new TransactionPipeline(movingKey);
+        TransactionPipeline stayingTransactions = new TransactionPipeline(stayingKey);
         startCopy();
         startHold();
 
-        staying.send(client);
+        stayingTransactions.send(client);
         client.send(("MULTI\r\nINCR " + movingKey + "\r\nEXISTS " + movingKey + "a\r\nEXEC\r\n")
                 .getBytes(StandardCharsets.UTF_8));
-        moving.send(client);
-        staying.send(client);
-        assertThat(staying.readErrors(client)).isEmpty();
+        movingTransactions.send(client);
+        stayingTransactions.send(client);
+        assertThat(stayingTransactions.readErrors(client)).isEmpty();
         assertThat(reply(client)).isEqualTo(OK);
         new TransactionPipeline(stayingKey + "other").run(client());
         assertThat(second.userKeys()).isEmpty();
@@ -113,19 +115,19 @@ class HoldTest extends OnTwoServers {
         cutOver();
 
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(QUEUED + QUEUED + "*2\r\n:11\r\n:0\r\n");
-        assertThat(moving.readErrors(client)).isEmpty();
-        assertThat(staying.readErrors(client)).isEmpty();
+        assertThat(movingTransactions.readErrors(client)).isEmpty();
+        assertThat(stayingTransactions.readErrors(client)).isEmpty();
         assertThat(first.userKeys()).noneMatch(key -> key.startsWith(movingKey));
     }
 
     /** After the hold, node a has a new address, while an earlier command is still stalled on the old connection. */
     @Test
     void aHeldCommandStaysBehindThoseBeforeIt() throws Exception {
-        try (FaultProxy old = FaultProxy.start(firstPort)) {
-            fleet.change(fleet.topology().with(TestFleet.node('a', old.port())));
+        try (FaultProxy oldAddress = FaultProxy.start(firstPort)) {
+            fleet.change(fleet.topology().with(TestFleet.node('a', oldAddress.port())));
             startCopy();
             startHold();
-            old.setFault(NetworkFault.STALLED);
+            oldAddress.setFault(NetworkFault.STALLED);
             submit(client, "SET " + stayingKey + " 1", "MSET " + stayingKey + " 2 " + movingKey + " 2");
             fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
             fleet.awaitRepliesFrom("a");
@@ -133,7 +135,7 @@ class HoldTest extends OnTwoServers {
                     .as("the held command stays behind")
                     .isEqualTo(NULL);
 
-            old.setFault(NetworkFault.NONE);
+            oldAddress.setFault(NetworkFault.NONE);
             assertThat(reply(client) + reply(client)).isEqualTo("+OK\r\n+OK\r\n");
             assertThat(value(first, "GET " + stayingKey)).hasToString("2");
         }
@@ -143,7 +145,7 @@ class HoldTest extends OnTwoServers {
     void everyCommandThatMayTouchAMovingKeyIsHeld() throws Exception {
         startCopy();
         startHold();
-        List<TestClient> waiting = new ArrayList<>();
+        List<TestClient> heldClients = new ArrayList<>();
         for (String line : List.of(
                 "GET " + movingKey,
                 "MSET " + stayingKey + " 1 " + movingKey + " 1",
@@ -159,16 +161,16 @@ class HoldTest extends OnTwoServers {
                 "RANDOMKEY")) {
             TestClient connection = client();
             submit(connection, line);
-            waiting.add(connection);
+            heldClients.add(connection);
         }
         assertThat(client.call("INFO")).contains("clockwise_nodes:1");
         assertThat(client.call("GET " + stayingKey)).isEqualTo(NULL);
         cutOver();
 
-        for (TestClient connection : waiting) {
+        for (TestClient connection : heldClients) {
             assertThat(reply(connection)).doesNotStartWith("-");
         }
-        assertThat(fleet.router().fleet().waits().commands()).isEqualTo(waiting.size());
+        assertThat(fleet.router().fleet().waits().commands()).isEqualTo(heldClients.size());
         assertThat(count(second, "cmdstat_flushall")).isOne();
     }
 
@@ -177,9 +179,9 @@ class HoldTest extends OnTwoServers {
         startCopy();
         fleet.serve(fleet.revision().thenPausing(List.of(movingKey.getBytes(StandardCharsets.UTF_8)), Instant.MAX));
         submit(client, "INCR " + movingKey);
-        TestClient other = client();
-        assertThat(other.call("GET " + movingKey)).isEqualTo(NULL);
-        assertThat(other.call("INCR " + movingKey + "small")).isEqualTo(ONE);
+        TestClient otherClient = client();
+        assertThat(otherClient.call("GET " + movingKey)).isEqualTo(NULL);
+        assertThat(otherClient.call("INCR " + movingKey + "small")).isEqualTo(ONE);
         startHold();
         cutOver();
 
@@ -189,15 +191,15 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void blockedConnectionsAreRenamedAndTheirCommandsResume() throws Exception {
-        TestClient staying = client();
+        TestClient stayingKeyClient = client();
         send(client, "BLPOP " + movingKey + " 0");
-        send(staying, "BLPOP " + stayingKey + " 0");
+        send(stayingKeyClient, "BLPOP " + stayingKey + " 0");
         awaitBlocked(first, 2);
         startCopy();
         startHold();
         first.call("RPUSH " + movingKey + " old");
         first.call("RPUSH " + stayingKey + " here");
-        assertThat(reply(staying)).contains("here");
+        assertThat(reply(stayingKeyClient)).contains("here");
         second.call("RPUSH " + movingKey + " new");
         cutOver();
 
@@ -221,19 +223,19 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void openTransactionsDoNotDelayTheHoldOrFail() throws Exception {
-        TestClient touched = client();
-        TestClient untouched = client();
-        touched.call("WATCH " + movingKey);
-        untouched.call("WATCH " + stayingKey);
-        for (TestClient connection : List.of(client, touched, untouched)) {
+        TestClient movingKeyWatcher = client();
+        TestClient stayingKeyWatcher = client();
+        movingKeyWatcher.call("WATCH " + movingKey);
+        stayingKeyWatcher.call("WATCH " + stayingKey);
+        for (TestClient connection : List.of(client, movingKeyWatcher, stayingKeyWatcher)) {
             connection.call("MULTI");
-            connection.call("INCR " + (connection == untouched ? stayingKey : movingKey));
+            connection.call("INCR " + (connection == stayingKeyWatcher ? stayingKey : movingKey));
         }
         startCopy();
         startHold();
         send(client, "EXEC");
-        assertThat(touched.call("EXEC")).isEqualTo("*-1\r\n");
-        assertThat(untouched.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
+        assertThat(movingKeyWatcher.call("EXEC")).isEqualTo("*-1\r\n");
+        assertThat(stayingKeyWatcher.call("EXEC")).isEqualTo("*1\r\n:1\r\n");
         cutOver();
 
         assertThat(reply(client)).isEqualTo("*1\r\n:1\r\n");
@@ -242,11 +244,11 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void aRouterThatSkippedCopyingHoldsAndEndsTheMoveAtItsDeadline() throws Exception {
-        Revision holding = expiredHold();
-        fleet.serve(holding);
+        Revision holdRevision = expiredHold();
+        fleet.serve(holdRevision);
 
         assertThat(client.call("INCR " + movingKey)).isEqualTo(ONE);
-        assertThat(fleet.revision()).isEqualTo(holding.then(holding.topology()));
+        assertThat(fleet.revision()).isEqualTo(holdRevision.then(holdRevision.topology()));
         assertThat(value(first, "GET " + movingKey)).hasToString("1");
     }
 
@@ -259,14 +261,14 @@ class HoldTest extends OnTwoServers {
     @Test
     void theJoiningNodeHasScriptsAndListenersBeforeTheSwitch() throws Exception {
         TestClient subscriber = client();
-        Value early = value(client, "SCRIPT LOAD return(1)");
+        Value shaBeforeCopy = value(client, "SCRIPT LOAD return(1)");
         subscriber.call("SUBSCRIBE " + movingKey);
         startCopy();
-        Value late = value(client, "SCRIPT LOAD return(2)");
+        Value shaDuringCopy = value(client, "SCRIPT LOAD return(2)");
         subscriber.call("SUBSCRIBE " + movingKey + "late");
 
         eventually(() -> {
-            assertThat(value(second, "SCRIPT EXISTS " + early + " " + late)).hasToString("[1, 1]");
+            assertThat(value(second, "SCRIPT EXISTS " + shaBeforeCopy + " " + shaDuringCopy)).hasToString("[1, 1]");
             assertThat(second.call("PUBSUB CHANNELS")).startsWith("*2");
         });
         startHold();
@@ -301,9 +303,9 @@ class HoldTest extends OnTwoServers {
     @Test
     void movingKeysAreNotReroutedAndNoStaleValueReturns() throws Exception {
         fleet.close();
-        RedisServer lost = closedLater(RedisServer.start());
-        route(Duration.ofSeconds(5), options -> options.withPolicy(FailurePolicy.REROUTE), firstPort, lost.port());
-        lost.close();
+        RedisServer failedServer = closedLater(RedisServer.start());
+        route(Duration.ofSeconds(5), options -> options.withPolicy(FailurePolicy.REROUTE), firstPort, failedServer.port());
+        failedServer.close();
         fleet.await("b", NodeState.DOWN);
         TestClient connection = client();
         assertThat(connection.call("SET " + movingKey + " new")).isEqualTo(OK);

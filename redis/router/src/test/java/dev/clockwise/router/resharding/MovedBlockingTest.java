@@ -32,6 +32,7 @@ class MovedBlockingTest extends OnTwoServers {
      */
     private record BlockingCase(String command, long time, String push) {}
 
+    /** Every timeout is 1,000 seconds. The stream commands take it in milliseconds. */
     private static final List<BlockingCase> CASES = List.of(
             new BlockingCase("BLPOP #other # ?", 1000, "RPUSH # element"),
             new BlockingCase("BRPOP # ?", 1000, "RPUSH # element"),
@@ -50,17 +51,17 @@ class MovedBlockingTest extends OnTwoServers {
     void everyCommandFollowsItsKeyWithTheTimeThatIsLeft(Change change) throws Exception {
         route(firstPort);
         Map<BlockingCase, TestClient> clients = new HashMap<>();
-        for (BlockingCase blocking : CASES) {
-            if (blocking.command().startsWith("XREADGROUP")) {
+        for (BlockingCase blockingCase : CASES) {
+            if (blockingCase.command().startsWith("XREADGROUP")) {
                 for (TestClient server : List.of(first, second)) {
-                    assertThat(server.call("XGROUP CREATE " + key(blocking) + " block $ MKSTREAM"))
+                    assertThat(server.call("XGROUP CREATE " + key(blockingCase) + " block $ MKSTREAM"))
                             .isEqualTo(OK);
                 }
             }
-            if (serversKnow(blocking.command())) {
+            if (serversKnow(blockingCase.command())) {
                 TestClient client = client();
-                clients.put(blocking, client);
-                send(client, blocking.command().replace("#", key(blocking)).replace("?", "" + blocking.time()));
+                clients.put(blockingCase, client);
+                send(client, blockingCase.command().replace("#", key(blockingCase)).replace("?", "" + blockingCase.time()));
             }
         }
         awaitBlocked(first, clients.size());
@@ -73,18 +74,18 @@ class MovedBlockingTest extends OnTwoServers {
         String monitorOutput = readMonitorOutput(monitor);
         TestClient producer = client();
         for (Map.Entry<BlockingCase, TestClient> client : clients.entrySet()) {
-            BlockingCase blocking = client.getKey();
-            assertThat(timeoutIn(monitorOutput, blocking.command().replace("#", key(blocking))))
-                    .as(blocking.command())
-                    .isStrictlyBetween(blocking.time() / 2.0, (double) blocking.time());
-            assertThat(producer.call(blocking.push().replace("#", key(blocking))))
+            BlockingCase blockingCase = client.getKey();
+            assertThat(timeoutIn(monitorOutput, blockingCase.command().replace("#", key(blockingCase))))
+                    .as(blockingCase.command())
+                    .isStrictlyBetween(blockingCase.time() / 2.0, (double) blockingCase.time());
+            assertThat(producer.call(blockingCase.push().replace("#", key(blockingCase))))
                     .doesNotStartWith("-");
-            assertThat(reply(client.getValue())).as(blocking.command()).contains("element");
+            assertThat(reply(client.getValue())).as(blockingCase.command()).contains("element");
         }
     }
 
-    private String key(BlockingCase blocking) {
-        return keyOf("b") + CASES.indexOf(blocking);
+    private String key(BlockingCase blockingCase) {
+        return keyOf("b") + CASES.indexOf(blockingCase);
     }
 
     private TestClient monitor() throws IOException {
@@ -112,12 +113,12 @@ class MovedBlockingTest extends OnTwoServers {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void commandWithoutTimeoutFollowsItsKeyAwayAndBackInOrder(int version) throws Exception {
+    void commandWithoutTimeoutFollowsItsKeyAwayAndBackInOrder(int protocolVersion) throws Exception {
         route(firstPort);
-        Topology before = fleet.topology();
+        Topology originalTopology = fleet.topology();
         String key = keyOf("b");
         TestClient client = client();
-        assertThat(client.call("HELLO " + version)).contains("proto");
+        assertThat(client.call("HELLO " + protocolVersion)).contains("proto");
         send(client, "BLPOP " + key + " 0");
         send(client, "LLEN " + key);
         awaitBlocked(first, 1);
@@ -125,7 +126,7 @@ class MovedBlockingTest extends OnTwoServers {
         apply(Change.NODE_JOINS);
         awaitBlocked(second, 1);
         assertThat(timeoutIn(readMonitorOutput(monitor), "BLPOP " + key + " ?")).isZero();
-        returnTo(before);
+        returnTo(originalTopology);
         awaitBlocked(first, 1);
         awaitBlocked(second, 0);
         assertThat(client().call("RPUSH " + key + " one two")).isEqualTo(":2\r\n");
@@ -136,13 +137,13 @@ class MovedBlockingTest extends OnTwoServers {
     @Test
     void onlyClientsOfMovedKeysAreTouched() throws Exception {
         route(firstPort);
-        TestClient moved = client();
+        TestClient movedKeyClient = client();
         send(client(), "BRPOP " + keyOf("a") + " 0");
-        send(moved, "BLPOP " + keyOf("b") + " 0");
+        send(movedKeyClient, "BLPOP " + keyOf("b") + " 0");
         awaitBlocked(first, 2);
         apply(Change.NODE_JOINS);
         awaitBlocked(second, 1);
-        moved.close();
+        movedKeyClient.close();
         awaitBlocked(second, 0);
         assertThat(count(first, "blocked_clients")).isOne();
         assertThat(count(first, "cmdstat_brpop")).isLessThan(2);
@@ -154,8 +155,8 @@ class MovedBlockingTest extends OnTwoServers {
         TestClient client = client();
         send(client, "BLPOP {t}1 {t}2 {t}3 {t}4 {t}5 {t}6 {t}7 {t}8 0");
         awaitBlocked(first, 1);
-        Topology withoutTags = fleet.topology().withRule(RingRule.NATIVE);
-        fleet.change(withoutTags.plus(TestFleet.node('b', secondPort)));
+        Topology topologyWithoutTags = fleet.topology().withRule(RingRule.NATIVE);
+        fleet.change(topologyWithoutTags.plus(TestFleet.node('b', secondPort)));
         awaitBlocked(first, 0);
         assertThat(reply(client)).startsWith("-CROSSNODE");
     }
@@ -169,6 +170,7 @@ class MovedBlockingTest extends OnTwoServers {
         TestClient client = client();
         send(client, "BLPOP " + key + " 0");
         awaitBlocked(first, 1);
+        // Delay the old owner's reply, so that it is in transit when the topology changes.
         network.setFault(NetworkFault.slow(Duration.ofMillis(300), 1 << 30));
         assertThat(second.call("RPUSH " + key + " new")).isEqualTo(":1\r\n");
         assertThat(first.call("RPUSH " + key + " old")).isEqualTo(":1\r\n");

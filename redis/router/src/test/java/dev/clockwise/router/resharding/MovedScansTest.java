@@ -26,7 +26,7 @@ class MovedScansTest extends OnTwoServers {
     private static final List<String> ELEMENTS =
             IntStream.range(0, 1000).mapToObj(i -> "e" + i).toList();
 
-    private final List<String> seen = new ArrayList<>();
+    private final List<String> scannedElements = new ArrayList<>();
     private String cursor = "0";
     private String command = "HSCAN";
     private String key;
@@ -40,13 +40,13 @@ class MovedScansTest extends OnTwoServers {
     }
 
     /** Writes the key at both servers, as a mover does. Then scans half of it. */
-    private void scanHalf(String write, String element) throws IOException {
+    private void scanHalf(String write, String elementTemplate) throws IOException {
         String line = ELEMENTS.stream()
-                .map(each -> element.replace("E", each))
+                .map(each -> elementTemplate.replace("E", each))
                 .collect(Collectors.joining(" ", write + " " + key + " ", ""));
         first.call(line);
         second.call(line);
-        while (seen.size() < ELEMENTS.size() / 2) {
+        while (scannedElements.size() < ELEMENTS.size() / 2) {
             recordPage(value(client, nextScanCommand()));
         }
         assertThat(cursor).isNotEqualTo("0");
@@ -62,27 +62,28 @@ class MovedScansTest extends OnTwoServers {
 
     private void recordPage(Value page) {
         cursor = values(page).get(0).toString();
+        // A double, such as a JavaScript number, represents integers exactly only up to 2^53.
         assertThat(Long.parseLong(cursor)).isBetween(0L, 1L << 53);
         values(values(page).get(1)).stream()
                 .map(Value::toString)
                 .filter(each -> each.startsWith("e"))
-                .forEach(seen::add);
+                .forEach(scannedElements::add);
     }
 
     private void scanRest() throws IOException {
         while (!cursor.equals("0")) {
             recordPage(value(client, nextScanCommand()));
         }
-        assertThat(ELEMENTS.stream().filter(each -> !seen.contains(each)).count())
+        assertThat(ELEMENTS.stream().filter(each -> !scannedElements.contains(each)).count())
                 .as("missed elements")
                 .isZero();
     }
 
     @ParameterizedTest
     @CsvSource({"HSCAN,HSET,E 1,NODE_JOINS", "SSCAN,SADD,E,NODE_LEAVES", "ZSCAN,ZADD,1 E,NEW_ADDRESS"})
-    void aScanMissesNothing(String scan, String write, String element, Change change) throws Exception {
+    void aScanMissesNothing(String scan, String write, String elementTemplate, Change change) throws Exception {
         command = scan;
-        scanHalf(write, element);
+        scanHalf(write, elementTemplate);
         apply(change);
         scanRest();
     }
@@ -103,20 +104,20 @@ class MovedScansTest extends OnTwoServers {
     @Test
     void aScanInATransactionMissesNothing() throws Exception {
         scanHalf("HSET", "E 1");
-        for (boolean changes : List.of(true, false)) {
+        for (boolean changesTopology : List.of(true, false)) {
             client.call("MULTI");
             client.call("HMGET " + key + " e1 e2");
             assertThat(client.call(nextScanCommand())).isEqualTo(QUEUED);
-            if (changes) {
+            if (changesTopology) {
                 apply(Change.NODE_JOINS);
-                seen.clear(); // The scan restarts exactly once, on the new server.
+                scannedElements.clear(); // The scan restarts exactly once, on the new server.
             }
             List<Value> replies = values(value(client, "EXEC"));
             assertThat(replies.get(0)).hasToString("[1, 1]");
             recordPage(replies.get(1));
         }
         scanRest();
-        assertThat(seen).hasSameSizeAs(ELEMENTS);
+        assertThat(scannedElements).hasSameSizeAs(ELEMENTS);
     }
 
     @Test
@@ -125,7 +126,7 @@ class MovedScansTest extends OnTwoServers {
         client = closedLater(closedLater(TestFleet.ofNodes(folder, List.of(TestFleet.node('x', firstPort))))
                 .openClient());
         scanRest();
-        assertThat(seen).hasSameSizeAs(ELEMENTS);
+        assertThat(scannedElements).hasSameSizeAs(ELEMENTS);
     }
 
     @Test

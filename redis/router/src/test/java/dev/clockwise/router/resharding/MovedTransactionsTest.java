@@ -99,6 +99,7 @@ class MovedTransactionsTest extends OnTwoServers {
     void watchedTransactionAbortsIfTheRouterSkippedVersions() throws Exception {
         assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
         begin(movingKey);
+        // The key may have moved away and back in the versions that the router never saw.
         fleet.serve(fleet.revision().withVersion(fleet.revision().version() + 6));
         assertRefused(NULL_ARRAY);
     }
@@ -107,9 +108,9 @@ class MovedTransactionsTest extends OnTwoServers {
     void movingAWatchedKeyAwayAndBackAbortsExec() throws Exception {
         assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
         begin(movingKey);
-        Topology before = fleet.topology();
+        Topology originalTopology = fleet.topology();
         apply(Change.NODE_JOINS);
-        returnTo(before);
+        returnTo(originalTopology);
         assertRefused(NULL_ARRAY);
     }
 

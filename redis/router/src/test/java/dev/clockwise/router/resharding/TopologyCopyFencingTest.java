@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A router with only a copy of the topology uses the fences of all servers to detect a move that it has missed. */
+/**
+ * A router with only a copy of the topology uses the fences of all servers to detect a move that it has missed. The
+ * copy has version 3, so a fence at version 4 shows that it is outdated.
+ */
 @Tag("every-redis")
 class TopologyCopyFencingTest {
     private static final String OK = "+OK\r\n";
@@ -78,6 +81,7 @@ class TopologyCopyFencingTest {
             direct.call("FLUSHALL");
             direct.call("CONFIG RESETSTAT");
 
+            // Wait until the router has read the missing fence at least twice.
             await().until(() -> direct.call("INFO commandstats").matches("(?s).*getrange:calls=([2-9]|\\d\\d).*"));
             assertThat(set(router, "k")).contains("fenced at version 4", source.name(), "redeploy");
             assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
@@ -86,16 +90,16 @@ class TopologyCopyFencingTest {
 
     @Test
     void routerWithAnOutdatedCopyLeavesUnfencedServersOnceItSeesAFence() throws Exception {
-        try (RedisServer fenced = RedisServer.start();
-                TestClient atFenced = fenced.connect()) {
-            Topology topology = Topology.of(TestFleet.node('a', node.port()), TestFleet.node('b', fenced.port()));
+        try (RedisServer fencedServer = RedisServer.start();
+                TestClient fencedServerClient = fencedServer.connect()) {
+            Topology topology = Topology.of(TestFleet.node('a', node.port()), TestFleet.node('b', fencedServer.port()));
             try (StoreSource source = openResource(write(topology));
                     Router router = Router.connect(source)) {
                 await().until(() -> router.send("DBSIZE")
                         .handle((size, error) -> error == null)
                         .join());
-                writeFence(atFenced, 4, EARLIER_RUN_ID);
-                atFenced.call("CLIENT KILL TYPE normal");
+                writeFence(fencedServerClient, 4, EARLIER_RUN_ID);
+                fencedServerClient.call("CLIENT KILL TYPE normal");
 
                 await().atMost(Duration.ofSeconds(30))
                         .until(() -> router.health()
@@ -112,13 +116,13 @@ class TopologyCopyFencingTest {
     @ValueSource(booleans = {false, true})
     void routerThatStartsWithAnOutdatedCopyWritesNothingBeforeADistantFenceIsRead(boolean fencePredatesRestart)
             throws Exception {
-        try (RedisServer fenced = RedisServer.start();
-                TestClient atFenced = fenced.connect();
-                FaultProxy distant = FaultProxy.start(fenced.port())) {
-            writeFence(atFenced, 4, fencePredatesRestart ? EARLIER_RUN_ID : runId(atFenced));
-            distant.setFault(NetworkFault.slow(Duration.ofMillis(300), 1_000_000));
+        try (RedisServer fencedServer = RedisServer.start();
+                TestClient fencedServerClient = fencedServer.connect();
+                FaultProxy slowProxy = FaultProxy.start(fencedServer.port())) {
+            writeFence(fencedServerClient, 4, fencePredatesRestart ? EARLIER_RUN_ID : runId(fencedServerClient));
+            slowProxy.setFault(NetworkFault.slow(Duration.ofMillis(300), 1_000_000));
 
-            assertThat(firstWriteWithACopy(distant, LONG_TIMEOUTS)).contains("fenced at version 4");
+            assertThat(firstWriteWithACopy(slowProxy, LONG_TIMEOUTS)).contains("fenced at version 4");
             assertThat(direct.call("DBSIZE")).isEqualTo(":0\r\n");
         }
     }
@@ -127,13 +131,13 @@ class TopologyCopyFencingTest {
     @ParameterizedTest
     @ValueSource(strings = {"unfenced", "fenced", "fenced before a restart", "down"})
     void routerThatStartsWithACurrentCopyServesOnceItHasTriedEveryNode(String otherState) throws Exception {
-        try (RedisServer other = RedisServer.start();
-                TestClient atOther = other.connect();
-                FaultProxy proxy = FaultProxy.start(other.port())) {
+        try (RedisServer otherServer = RedisServer.start();
+                TestClient otherServerClient = otherServer.connect();
+                FaultProxy proxy = FaultProxy.start(otherServer.port())) {
             if (otherState.equals("down")) {
                 proxy.setFault(NetworkFault.REFUSING);
             } else if (otherState.startsWith("fenced")) {
-                writeFence(atOther, 3, otherState.equals("fenced") ? runId(atOther) : EARLIER_RUN_ID);
+                writeFence(otherServerClient, 3, otherState.equals("fenced") ? runId(otherServerClient) : EARLIER_RUN_ID);
             }
             NodeOptions options =
                     LONG_TIMEOUTS.withConnectTimeout(Duration.ofDays(1)).withReplyTimeout(Duration.ofDays(2));
@@ -144,20 +148,20 @@ class TopologyCopyFencingTest {
 
     @Test
     void routerThatStartsWithACopyServesOtherNodesWhileOneHangs() throws Exception {
-        try (FaultProxy hung = FaultProxy.start(node.port())) {
-            hung.setFault(NetworkFault.STALLED);
+        try (FaultProxy stalledProxy = FaultProxy.start(node.port())) {
+            stalledProxy.setFault(NetworkFault.STALLED);
 
-            assertThat(firstWriteWithACopy(hung, LONG_TIMEOUTS.withConnectTimeout(Duration.ofSeconds(2))))
+            assertThat(firstWriteWithACopy(stalledProxy, LONG_TIMEOUTS.withConnectTimeout(Duration.ofSeconds(2))))
                     .isEqualTo(OK);
         }
     }
 
     @Test
     void shortReplyTimeoutDoesNotShortenTheWaitForOtherFences() throws Exception {
-        try (FaultProxy hung = FaultProxy.start(node.port())) {
-            hung.setFault(NetworkFault.STALLED);
+        try (FaultProxy stalledProxy = FaultProxy.start(node.port())) {
+            stalledProxy.setFault(NetworkFault.STALLED);
 
-            assertThat(firstWriteWithACopy(hung, LONG_TIMEOUTS.withReplyTimeout(Duration.ofSeconds(1))))
+            assertThat(firstWriteWithACopy(stalledProxy, LONG_TIMEOUTS.withReplyTimeout(Duration.ofSeconds(1))))
                     .contains("nothing was sent");
             assertThat(direct.call("DBSIZE")).isEqualTo(":0\r\n");
         }
@@ -179,13 +183,13 @@ class TopologyCopyFencingTest {
     }
 
     private StoreSource openResource(Path file) throws IOException {
-        ClassLoader original = Thread.currentThread().getContextClassLoader();
+        ClassLoader originalLoader = Thread.currentThread().getContextClassLoader();
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
             Thread.currentThread().setContextClassLoader(loader);
             return TopologySource.open("classpath:" + file.getFileName());
         } finally {
-            Thread.currentThread().setContextClassLoader(original);
+            Thread.currentThread().setContextClassLoader(originalLoader);
         }
     }
 

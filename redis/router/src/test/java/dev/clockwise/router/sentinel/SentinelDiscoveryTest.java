@@ -34,7 +34,7 @@ class SentinelDiscoveryTest {
 
     private final List<Integer> ports = FreePorts.take(3).stream().sorted().toList();
 
-    private RedisServer server(String name) throws Exception {
+    private RedisServer startNamedServer(String name) throws Exception {
         RedisServer server = resources.add(RedisServer.start());
         resources.add(server.connect()).call("SET name " + name);
         return server;
@@ -54,8 +54,8 @@ class SentinelDiscoveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 7})
     void newRouterFollowsTheMajority(int epochOfMinority) throws Exception {
-        RedisServer primary = server("right");
-        startSentinel(0, server("wrong"), epochOfMinority);
+        RedisServer primary = startNamedServer("right");
+        startSentinel(0, startNamedServer("wrong"), epochOfMinority);
         startSentinel(1, primary, 0);
         startSentinel(2, primary, 0);
         assertThat(startRouter().call("GET name")).contains("right");
@@ -64,20 +64,20 @@ class SentinelDiscoveryTest {
 
     @Test
     void runningRouterIgnoresTheHigherEpochOfAnotherReplicationGroup() throws Exception {
-        RedisServer primary = server("right");
+        RedisServer primary = startNamedServer("right");
         startSentinel(1, primary, 0);
         startSentinel(2, primary, 0);
         TestClient client = startRouter();
         assertThat(client.call("GET name")).contains("right");
-        startSentinel(0, server("wrong"), 7);
+        startSentinel(0, startNamedServer("wrong"), 7);
         Warnings.await("disagree", ":" + ports.get(0));
         assertThat(client.call("GET name")).contains("right");
     }
 
     @Test
     void tieIsRefusedUntilAnotherSentinelBreaksIt() throws Exception {
-        RedisServer primary = server("right");
-        startSentinel(0, server("wrong"), 0);
+        RedisServer primary = startNamedServer("right");
+        startSentinel(0, startNamedServer("wrong"), 0);
         startSentinel(1, primary, 0);
         TestClient client = startRouter();
         assertThat(client.call("GET name")).startsWith("-NODEDOWN").contains("disagree");
@@ -88,10 +88,10 @@ class SentinelDiscoveryTest {
 
     @Test
     void routerThatReachedOnlyTheMinoritySwitchesToTheMajority() throws Exception {
-        startSentinel(0, server("wrong"), 0);
+        startSentinel(0, startNamedServer("wrong"), 0);
         TestClient client = startRouter();
         assertThat(client.call("GET name")).contains("wrong");
-        RedisServer primary = server("right");
+        RedisServer primary = startNamedServer("right");
         startSentinel(1, primary, 0);
         startSentinel(2, primary, 0);
         await().atMost(Duration.ofSeconds(30))

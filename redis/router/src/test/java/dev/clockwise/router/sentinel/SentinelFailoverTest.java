@@ -42,17 +42,17 @@ class SentinelFailoverTest {
         final List<String> errors = new CopyOnWriteArrayList<>();
         final AtomicInteger sent = new AtomicInteger();
         private final AtomicBoolean done = new AtomicBoolean();
-        private final CompletableFuture<Void> running;
+        private final CompletableFuture<Void> writeTask;
 
         Writer(TestFleet fleet) {
-            running = CompletableFuture.runAsync(() -> write(fleet), task -> new Thread(task).start());
+            writeTask = CompletableFuture.runAsync(() -> write(fleet), task -> new Thread(task).start());
         }
 
         private void write(TestFleet fleet) {
             try (TestClient connection = fleet.openClient()) {
                 while (!done.get()) {
-                    int first = sent.getAndAdd(10);
-                    List<List<Integer>> steps = IntStream.range(first, first + 10)
+                    int firstNumber = sent.getAndAdd(10);
+                    List<List<Integer>> steps = IntStream.range(firstNumber, firstNumber + 10)
                             .filter(i -> !startsTransaction(i - 1))
                             .mapToObj(i -> startsTransaction(i) ? List.of(i, i + 1) : List.of(i))
                             .toList();
@@ -61,7 +61,7 @@ class SentinelFailoverTest {
                     }
                     for (List<Integer> step : steps) {
                         String reply = "";
-                        for (long left = request(step).lines().count(); left > 0; left--) {
+                        for (long repliesLeft = request(step).lines().count(); repliesLeft > 0; repliesLeft--) {
                             reply = new String(connection.read(), StandardCharsets.UTF_8);
                         }
                         boolean unused = reply.matches("(?s)[:*].*") ? acknowledged.addAll(step) : errors.add(reply);
@@ -84,12 +84,12 @@ class SentinelFailoverTest {
 
         void awaitMore() {
             int before = acknowledged.size();
-            until(() -> acknowledged.size() > before + 50 || running.isDone());
+            until(() -> acknowledged.size() > before + 50 || writeTask.isDone());
         }
 
         void stop() {
             done.set(true);
-            running.join();
+            writeTask.join();
         }
     }
 
@@ -114,19 +114,19 @@ class SentinelFailoverTest {
     void aPlannedFailoverLosesNoWriteAndFailsNone() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")));
-                TestClient blocked = fleet.openClient();
+                TestClient blockedClient = fleet.openClient();
                 TestClient client = fleet.openClient()) {
-            RedisServer old = group.primary();
+            RedisServer oldPrimary = group.primary();
             Writer writer = new Writer(fleet);
             String sha = client.call("SCRIPT LOAD return(7)").split("\r\n", -1)[1];
-            blocked.send("BLPOP", "jobs", "0");
+            blockedClient.send("BLPOP", "jobs", "0");
             writer.awaitMore();
 
             group.failOver();
             until(() -> group.askSentinel(0, "SENTINEL MASTER shop").matches("(?s).*(wait_promotion|reconf_slaves).*")
-                    || !group.primary().equals(old));
+                    || !group.primary().equals(oldPrimary));
             client.send("MULTI\r\nINCR n\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
-            RedisServer successor = group.awaitSuccessor(old);
+            RedisServer successor = group.awaitSuccessor(oldPrimary);
             writer.awaitMore();
             writer.stop();
 
@@ -137,39 +137,40 @@ class SentinelFailoverTest {
                     .asString()
                     .isEqualTo("*1\r\n:1\r\n");
             assertThat(ask(successor, "GET n")).isEqualTo("$1\r\n1\r\n");
-            assertThat(blocked.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("another primary");
+            assertThat(blockedClient.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("another primary");
             until(() -> client.call("EVALSHA " + sha + " 0").equals(":7\r\n"));
         }
     }
 
     @Test
     void crashLosesOnlyUnreplicatedWritesAndTheOldPrimaryGetsNoMore() throws Exception {
+        // The Sentinels consider the primary down after 1,000 ms.
         try (WatchedPrimary group = new WatchedPrimary(folder, 1000);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")))) {
-            RedisServer old = group.primary();
+            RedisServer oldPrimary = group.primary();
             Writer writer = new Writer(fleet);
             writer.awaitMore();
 
-            old.close();
-            List<Integer> first = storedNumbers(group.servers.get(1));
-            List<Integer> second = storedNumbers(group.servers.get(2));
-            int beforeCrash = writer.sent.get();
-            RedisServer successor = group.awaitSuccessor(old);
+            oldPrimary.close();
+            List<Integer> numbersOnFirstReplica = storedNumbers(group.servers.get(1));
+            List<Integer> numbersOnSecondReplica = storedNumbers(group.servers.get(2));
+            int sentBeforeCrash = writer.sent.get();
+            RedisServer successor = group.awaitSuccessor(oldPrimary);
             writer.awaitMore();
             // The old server restarts as a primary, and the Sentinels take about ten seconds to demote it.
-            try (RedisServer returned = RedisServer.start(old.port())) {
+            try (RedisServer restartedPrimary = RedisServer.start(oldPrimary.port())) {
                 writer.awaitMore();
                 writer.stop();
-                assertThat(ask(returned, "INFO commandstats")).doesNotContain("cmdstat_rpush");
+                assertThat(ask(restartedPrimary, "INFO commandstats")).doesNotContain("cmdstat_rpush");
             }
 
             assertThat(storedNumbers(successor))
                     .isSorted()
                     .doesNotHaveDuplicates()
-                    .containsAll(first)
-                    .containsAll(second)
+                    .containsAll(numbersOnFirstReplica)
+                    .containsAll(numbersOnSecondReplica)
                     .containsAll(writer.acknowledged.stream()
-                            .filter(number -> number >= beforeCrash)
+                            .filter(number -> number >= sentBeforeCrash)
                             .toList());
             assertThat(writer.errors)
                     .isNotEmpty()
@@ -182,22 +183,22 @@ class SentinelFailoverTest {
     void aFrozenPrimaryGetsNothingAfterTheSwitch() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, 1000);
                 TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")))) {
-            RedisServer old = group.primary();
+            RedisServer oldPrimary = group.primary();
             Writer writer = new Writer(fleet);
             writer.awaitMore();
 
-            old.signal("STOP");
-            RedisServer successor = group.awaitSuccessor(old);
-            int atSwitch = writer.sent.get();
+            oldPrimary.signal("STOP");
+            RedisServer successor = group.awaitSuccessor(oldPrimary);
+            int sentAtSwitch = writer.sent.get();
             writer.awaitMore();
-            old.signal("CONT");
+            oldPrimary.signal("CONT");
             writer.awaitMore();
             writer.stop();
 
-            assertThat(storedNumbers(old)).allMatch(number -> number < atSwitch);
+            assertThat(storedNumbers(oldPrimary)).allMatch(number -> number < sentAtSwitch);
             assertThat(storedNumbers(successor))
                     .containsAll(writer.acknowledged.stream()
-                            .filter(number -> number >= atSwitch)
+                            .filter(number -> number >= sentAtSwitch)
                             .toList());
         }
     }
@@ -205,15 +206,15 @@ class SentinelFailoverTest {
     @Test
     void wrongCredentialsOrPrimaryNameAreReported() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS)) {
-            String good = String.valueOf(group.node("a").address());
-            assertThat(error(group.address("shop"))).startsWith("-NODEDOWN").contains("add ?sentinel-password=");
-            assertThat(error(good.replace("/shop", "/shed")))
+            String validAddress = String.valueOf(group.node("a").address());
+            assertThat(getThroughNewRouter(group.address("shop"))).startsWith("-NODEDOWN").contains("add ?sentinel-password=");
+            assertThat(getThroughNewRouter(validAddress.replace("/shop", "/shed")))
                     .contains("does not monitor a primary named shed")
                     .doesNotContain("cret");
         }
     }
 
-    private String error(String address) throws IOException {
+    private String getThroughNewRouter(String address) throws IOException {
         try (TestFleet fleet = TestFleet.ofNodes(folder, List.of(Node.of("a").withAddress(address)));
                 TestClient client = fleet.openClient()) {
             return client.call("GET k");

@@ -40,18 +40,18 @@ class EventLoopsTest {
                                 .await()
                                 .isSuccess())
                         .isTrue();
-                CountDownLatch busy = new CountDownLatch(1);
+                CountDownLatch taskStarted = new CountDownLatch(1);
                 loop.execute(() -> {
-                    busy.countDown();
+                    taskStarted.countDown();
                     while (!loop.isShuttingDown()) {
                         LockSupport.parkNanos(1_000_000);
                     }
                 });
-                busy.await();
+                taskStarted.await();
             }
-            try (Socket accepted = server.accept()) {
-                accepted.setSoTimeout(10_000);
-                assertThat(accepted.getInputStream().read()).isEqualTo(-1);
+            try (Socket acceptedSocket = server.accept()) {
+                acceptedSocket.setSoTimeout(10_000);
+                assertThat(acceptedSocket.getInputStream().read()).isEqualTo(-1);
             }
         }
     }

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AdminAccessTest {
 
     private static final String TOKEN = "0123456789abcdef-token";
-    private static final Path TLS = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final InetSocketAddress LOCAL_ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @TempDir
@@ -73,7 +73,7 @@ class AdminAccessTest {
         node.close();
     }
 
-    private AdminServer admin(AdminOptions options) throws IOException {
+    private AdminServer startAdmin(AdminOptions options) throws IOException {
         return AdminServer.start(options, AdminContext.of(List.of(fleet.listener()), "1"), false);
     }
 
@@ -82,17 +82,17 @@ class AdminAccessTest {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.body()).doesNotContain(TOKEN);
-        assertThat(answer.body().contains("fingerprint") || answer.body().contains("Fingerprint"))
-                .isEqualTo(answer.statusCode() == 200);
-        return answer.statusCode();
+        HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.body()).doesNotContain(TOKEN);
+        assertThat(response.body().contains("fingerprint") || response.body().contains("Fingerprint"))
+                .isEqualTo(response.statusCode() == 200);
+        return response.statusCode();
     }
 
     @Test
     void requestWithoutValidTokenRevealsNothing() throws Exception {
         HttpClient client = HttpClient.newHttpClient();
-        try (AdminServer admin = admin(new AdminOptions(LOCAL_ADDRESS, TOKEN, null))) {
+        try (AdminServer admin = startAdmin(new AdminOptions(LOCAL_ADDRESS, TOKEN, null))) {
             assertThat(status(client, admin)).isEqualTo(401);
             assertThat(status(client, admin, "Authorization", TOKEN)).isEqualTo(401);
             assertThat(status(client, admin, "Authorization", "Bearer ")).isEqualTo(401);
@@ -108,22 +108,22 @@ class AdminAccessTest {
 
     @Test
     void servesHttpsWithConfiguredCertificate() throws Exception {
-        KeyStore store = certificate();
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
+        KeyStore store = generateCertificate();
+        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trustManagerFactory.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(null, trustManagerFactory.getTrustManagers(), null);
         HttpClient client = HttpClient.newBuilder().sslContext(context).build();
         TlsFiles tls = TlsFiles.open(folder.resolve("admin.crt"), folder.resolve("admin.key"));
-        InetSocketAddress everywhere = new InetSocketAddress("0.0.0.0", 0);
-        try (AdminServer admin = admin(new AdminOptions(everywhere, TOKEN, tls))) {
+        InetSocketAddress wildcardAddress = new InetSocketAddress("0.0.0.0", 0);
+        try (AdminServer admin = startAdmin(new AdminOptions(wildcardAddress, TOKEN, tls))) {
             String url = "https://localhost:" + admin.address().getPort() + "/topology";
             HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                     .header("Authorization", "Bearer " + TOKEN)
                     .build();
-            HttpResponse<String> answer = client.send(request, HttpResponse.BodyHandlers.ofString());
-            assertThat(answer.statusCode()).isEqualTo(200);
-            assertThat(answer.sslSession().orElseThrow().getProtocol()).isEqualTo("TLSv1.3");
+            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.sslSession().orElseThrow().getProtocol()).isEqualTo("TLSv1.3");
             assertThatThrownBy(() -> HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()))
                     .as("who does not trust it")
                     .isInstanceOf(SSLHandshakeException.class);
@@ -133,16 +133,17 @@ class AdminAccessTest {
     /** New connections get the new certificate only after both the certificate and the key have been replaced. */
     @Test
     void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
-        Path certificate = Files.copy(TLS.resolve("server.crt"), folder.resolve("admin.crt"));
-        Path key = Files.copy(TLS.resolve("server.key"), folder.resolve("admin.key"));
+        Path certificate = Files.copy(TLS_DIRECTORY.resolve("server.crt"), folder.resolve("admin.crt"));
+        Path key = Files.copy(TLS_DIRECTORY.resolve("server.key"), folder.resolve("admin.key"));
         TlsFiles tls = TlsFiles.open(certificate, key);
-        try (AdminServer admin = admin(new AdminOptions(LOCAL_ADDRESS, TOKEN, tls))) {
+        try (AdminServer admin = startAdmin(new AdminOptions(LOCAL_ADDRESS, TOKEN, tls))) {
             assertThat(presentedCertificateName(admin)).contains("CN=localhost");
-            Files.copy(TLS.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(TLS_DIRECTORY.resolve("other.crt"), certificate, StandardCopyOption.REPLACE_EXISTING);
+            // Changed files are reloaded once two consecutive polls see the same contents.
             tls.files().poll();
             tls.files().poll();
             assertThat(presentedCertificateName(admin)).contains("CN=localhost");
-            Files.copy(TLS.resolve("other.key"), key, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(TLS_DIRECTORY.resolve("other.key"), key, StandardCopyOption.REPLACE_EXISTING);
             tls.files().poll();
             tls.files().poll();
             assertThat(presentedCertificateName(admin)).contains("CN=other");
@@ -151,19 +152,19 @@ class AdminAccessTest {
 
     /** Returns the name in the admin server's certificate, using a client that trusts both test certificates. */
     private static String presentedCertificateName(AdminServer admin) throws Exception {
-        KeyStore both = KeyStore.getInstance("PKCS12");
-        both.load(null, null);
+        KeyStore trustStore = KeyStore.getInstance("PKCS12");
+        trustStore.load(null, null);
         for (String name : List.of("server.crt", "other.crt")) {
-            try (InputStream in = Files.newInputStream(TLS.resolve(name))) {
-                both.setCertificateEntry(
+            try (InputStream in = Files.newInputStream(TLS_DIRECTORY.resolve(name))) {
+                trustStore.setCertificateEntry(
                         name, CertificateFactory.getInstance("X.509").generateCertificate(in));
             }
         }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(both);
+        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trustManagerFactory.init(trustStore);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        HttpResponse<String> answer = HttpClient.newBuilder()
+        context.init(null, trustManagerFactory.getTrustManagers(), null);
+        HttpResponse<String> response = HttpClient.newBuilder()
                 .sslContext(context)
                 .build()
                 .send(
@@ -171,14 +172,14 @@ class AdminAccessTest {
                                 .header("Authorization", "Bearer " + TOKEN)
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).isEqualTo(200);
-        return ((X509Certificate) answer.sslSession().orElseThrow().getPeerCertificates()[0])
+        assertThat(response.statusCode()).isEqualTo(200);
+        return ((X509Certificate) response.sslSession().orElseThrow().getPeerCertificates()[0])
                 .getSubjectX500Principal()
                 .getName();
     }
 
     /** Generates a certificate for localhost with keytool, and writes its PEM files to the temporary directory. */
-    private KeyStore certificate() throws Exception {
+    private KeyStore generateCertificate() throws Exception {
         Path file = folder.resolve("admin.p12");
         Process tool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home", ""), "bin", "keytool")
@@ -210,10 +211,10 @@ class AdminAccessTest {
         Certificate certificate = store.getCertificate("admin");
         writePem("admin.key", "PRIVATE KEY", key.getEncoded());
         writePem("admin.crt", "CERTIFICATE", certificate.getEncoded());
-        KeyStore trusted = KeyStore.getInstance("PKCS12");
-        trusted.load(null, null);
-        trusted.setCertificateEntry("admin", certificate);
-        return trusted;
+        KeyStore trustStore = KeyStore.getInstance("PKCS12");
+        trustStore.load(null, null);
+        trustStore.setCertificateEntry("admin", certificate);
+        return trustStore;
     }
 
     private void writePem(String name, String kind, byte[] bytes) throws IOException {
@@ -241,17 +242,17 @@ class AdminAccessTest {
 
     @Test
     void nonLoopbackAddressRequiresTokenAndTls() throws Exception {
-        InetSocketAddress everywhere = new InetSocketAddress("0.0.0.0", 0);
-        TlsFiles tls = TlsFiles.open(TLS.resolve("server.crt"), TLS.resolve("server.key"));
-        assertThatThrownBy(() -> new AdminOptions(everywhere, null, null))
+        InetSocketAddress wildcardAddress = new InetSocketAddress("0.0.0.0", 0);
+        TlsFiles tls = TlsFiles.open(TLS_DIRECTORY.resolve("server.crt"), TLS_DIRECTORY.resolve("server.key"));
+        assertThatThrownBy(() -> new AdminOptions(wildcardAddress, null, null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("the non-loopback admin address 0.0.0.0 requires a token and TLS, but has neither:"
                         + " configure both, or bind to 127.0.0.1; nothing was started");
-        assertThatThrownBy(() -> new AdminOptions(everywhere, TOKEN, null))
+        assertThatThrownBy(() -> new AdminOptions(wildcardAddress, TOKEN, null))
                 .hasMessageContaining("has no TLS")
                 .hasMessageNotContaining(TOKEN);
-        assertThatThrownBy(() -> new AdminOptions(everywhere, null, tls)).hasMessageContaining("has no token");
-        assertThat(new AdminOptions(everywhere, TOKEN, tls).toString()).doesNotContain(TOKEN);
+        assertThatThrownBy(() -> new AdminOptions(wildcardAddress, null, tls)).hasMessageContaining("has no token");
+        assertThat(new AdminOptions(wildcardAddress, TOKEN, tls).toString()).doesNotContain(TOKEN);
     }
 
     @ParameterizedTest
@@ -286,14 +287,15 @@ class AdminAccessTest {
 
     @Test
     void requestWithBodyClosesTheConnection() throws IOException {
-        String answer = sendRawRequest(
+        String response = sendRawRequest(
                 fleet.admin(),
                 "GET /health HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000\r\n\r\nand so on");
-        assertThat(answer).startsWith("HTTP/1.1 200 ").containsIgnoringCase("Connection: close");
+        assertThat(response).startsWith("HTTP/1.1 200 ").containsIgnoringCase("Connection: close");
     }
 
     @Test
     void aRequestThatIsTooLongIsRefused() throws IOException {
+        // The request line is limited to 256 KiB.
         String path = "/explain?key=" + "a".repeat(300_000);
         assertThat(sendRawRequest(
                         fleet.admin(), "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
@@ -303,22 +305,22 @@ class AdminAccessTest {
     /** Other clients must get their responses before the incomplete requests time out. */
     @ParameterizedTest
     @ValueSource(strings = "GET /health HTTP/1.1\r\nHost: localhost\r\nX")
-    void incompleteRequestsDoNotDelayOtherClients(String beginning) throws Exception {
-        Socket[] slow = new Socket[20];
-        for (int i = 0; i < slow.length; i++) {
-            slow[i] = new Socket(
+    void incompleteRequestsDoNotDelayOtherClients(String partialRequest) throws Exception {
+        Socket[] slowSockets = new Socket[20];
+        for (int i = 0; i < slowSockets.length; i++) {
+            slowSockets[i] = new Socket(
                     fleet.admin().address().getAddress(),
                     fleet.admin().address().getPort());
-            slow[i].getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
+            slowSockets[i].getOutputStream().write(partialRequest.getBytes(StandardCharsets.US_ASCII));
         }
         assertThat(fleet.get("/health").statusCode()).isEqualTo(200);
-        for (Socket each : slow) {
+        for (Socket each : slowSockets) {
             each.setSoTimeout(1);
             assertThatThrownBy(each.getInputStream()::read)
                     .as("still there when another has its answer")
                     .isInstanceOf(SocketTimeoutException.class);
         }
-        for (Socket each : slow) {
+        for (Socket each : slowSockets) {
             each.setSoTimeout(30_000);
             assertThat(isClosed(each)).isTrue();
             each.close();
@@ -328,24 +330,24 @@ class AdminAccessTest {
     @ParameterizedTest
     @ValueSource(strings = {"G", "GET /health HTT"})
     @Tag("exhaustive")
-    void incompleteRequestLinesDoNotDelayOtherClients(String beginning) throws Exception {
-        incompleteRequestsDoNotDelayOtherClients(beginning);
+    void incompleteRequestLinesDoNotDelayOtherClients(String partialRequest) throws Exception {
+        incompleteRequestsDoNotDelayOtherClients(partialRequest);
     }
 
     @ParameterizedTest
     @CsvSource({"80, ''", "80, GET /hea", "1000, ''", "1000, GET /hea"})
-    void manyIdleConnectionsDoNotBlockHealth(int count, String beginning) throws IOException {
-        List<Socket> crowd = new ArrayList<>();
+    void manyIdleConnectionsDoNotBlockHealth(int count, String partialRequest) throws IOException {
+        List<Socket> idleSockets = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
-                crowd.add(new Socket(
+                idleSockets.add(new Socket(
                         LOCAL_ADDRESS.getAddress(), fleet.admin().address().getPort()));
-                crowd.get(i).getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
+                idleSockets.get(i).getOutputStream().write(partialRequest.getBytes(StandardCharsets.US_ASCII));
             }
             assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.0\r\n\r\n"))
                     .startsWith("HTTP/1.1 200 ");
         } finally {
-            for (Socket each : crowd) {
+            for (Socket each : idleSockets) {
                 each.close();
             }
         }
@@ -390,7 +392,7 @@ class AdminAccessTest {
     void closeReleasesThePort() throws IOException {
         InetSocketAddress address = new InetSocketAddress(LOCAL_ADDRESS.getAddress(), FreePorts.take());
         for (int i = 0; i < 100; i++) {
-            try (AdminServer admin = admin(new AdminOptions(address, null, null))) {
+            try (AdminServer admin = startAdmin(new AdminOptions(address, null, null))) {
                 new Socket(address.getAddress(), admin.address().getPort()).close();
             }
         }

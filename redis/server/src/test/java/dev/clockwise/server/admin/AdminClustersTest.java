@@ -50,23 +50,23 @@ class AdminClustersTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private RedisServer first;
-    private RedisServer second;
+    private RedisServer sessionsServer;
+    private RedisServer cacheServer;
     private RouterServer server;
     private AdminServer admin;
 
     @BeforeEach
     void start() throws Exception {
-        first = RedisServer.start();
-        second = RedisServer.start();
-        topology("sessions", 3, "one", first);
-        topology("cache", 5, "two", second);
+        sessionsServer = RedisServer.start();
+        cacheServer = RedisServer.start();
+        writeTopology("sessions", 3, "one", sessionsServer);
+        writeTopology("cache", 5, "two", cacheServer);
         ServerDocument document = ServerDocument.parse(DOCUMENT, folder.resolve("server.yaml"));
         server = RouterServer.start(document);
-        AdminSettings told = document.admin();
-        assertThat(told).isNotNull();
+        AdminSettings adminSettings = document.admin();
+        assertThat(adminSettings).isNotNull();
         admin = AdminServer.start(
-                AdminOptions.of(told),
+                AdminOptions.of(adminSettings),
                 AdminContext.of(
                         server.clusters().stream()
                                 .map(RouterServer.RunningCluster::listener)
@@ -76,19 +76,19 @@ class AdminClustersTest {
         await().atMost(TIMEOUT).until(() -> json("/ready").get("up").asInt() == 2);
     }
 
-    private void topology(String cluster, int epoch, String node, RedisServer at) throws IOException {
+    private void writeTopology(String cluster, int epoch, String node, RedisServer redis) throws IOException {
         Files.writeString(
                 folder.resolve(cluster + ".yaml"),
                 "clockwise: 1\nepoch: " + epoch + "\nnodes:\n  - { id: " + node + ", address: \"redis://127.0.0.1:"
-                        + at.port() + "\" }\n");
+                        + redis.port() + "\" }\n");
     }
 
     @AfterEach
     void close() {
         admin.close();
         server.close();
-        first.close();
-        second.close();
+        sessionsServer.close();
+        cacheServer.close();
     }
 
     private HttpResponse<String> get(String target) throws IOException, InterruptedException {
@@ -107,9 +107,9 @@ class AdminClustersTest {
     @ParameterizedTest
     @ValueSource(strings = {"/topology", "/topology?cluster=cash", "/explain?key=k", "/explain?key=k&cluster="})
     void missingClusterParameterErrorListsTheNames(String target) throws Exception {
-        HttpResponse<String> answer = get(target);
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).contains("one of sessions, cache").hasLineCount(1);
+        HttpResponse<String> response = get(target);
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("one of sessions, cache").hasLineCount(1);
     }
 
     @Test
@@ -127,10 +127,10 @@ class AdminClustersTest {
 
     @Test
     void routerStaysReadyWhileOneClusterIsServed() throws Exception {
-        JsonNode ready = json("/ready");
-        assertThat(ready.get("nodes").asInt()).isEqualTo(2);
-        assertThat(ready.get("missing")).isEmpty();
-        second.close();
+        JsonNode readiness = json("/ready");
+        assertThat(readiness.get("nodes").asInt()).isEqualTo(2);
+        assertThat(readiness.get("missing")).isEmpty();
+        cacheServer.close();
         await().atMost(TIMEOUT).until(() -> get("/readyz?cluster=cache").statusCode() == 503);
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
         assertThat(get("/readyz?cluster=none").body()).doesNotContain("sessions");
@@ -139,15 +139,15 @@ class AdminClustersTest {
                         .get("health")
                         .findValuesAsString("state")
                         .equals(List.of("healthy", "unavailable")));
-        JsonNode not = json("/ready?cluster=cache");
-        assertThat(not.get("reason").asString())
+        JsonNode cacheReadiness = json("/ready?cluster=cache");
+        assertThat(cacheReadiness.get("reason").asString())
                 .startsWith("cluster cache: none of 1 active nodes can be reached: \"two\" is ")
                 .doesNotContain("sessions");
-        assertThat(not.get("missing").get(0).get("cluster").asString()).isEqualTo("cache");
+        assertThat(cacheReadiness.get("missing").get(0).get("cluster").asString()).isEqualTo("cache");
         assertThat(get("/ready?cluster=sessions").statusCode()).isEqualTo(200);
         assertThat(get("/ready?cluster=cache").statusCode()).isEqualTo(503);
         assertThat(get("/ready?cluster=none").statusCode()).isEqualTo(400);
-        first.close();
+        sessionsServer.close();
         await().atMost(TIMEOUT).until(() -> get("/ready").statusCode() == 503);
         assertThat(json("/ready").get("reason").asString()).startsWith("cluster sessions");
         assertThat(json("/ready").get("reason").asString()).contains("; cluster cache: none of 1");
@@ -191,14 +191,15 @@ class AdminClustersTest {
                 .contains(
                         "clockwise_clients_refused_total{cluster=\"cache\",reason=\"clients\"} 0.0",
                         "clockwise_client_pauses_total{cluster=\"cache\"} 0.0");
-        try (TestClient only = new TestClient(port(1));
-                TestClient other = new TestClient(port(0))) {
+        // The cache cluster allows one client and ten commands per second.
+        try (TestClient cacheClient = new TestClient(port(1));
+                TestClient sessionsClient = new TestClient(port(0))) {
             for (int i = 0; i < 5; i++) {
-                assertThat(only.call("PING")).isEqualTo("+PONG\r\n");
-                assertThat(other.call("PING")).isEqualTo("+PONG\r\n");
+                assertThat(cacheClient.call("PING")).isEqualTo("+PONG\r\n");
+                assertThat(sessionsClient.call("PING")).isEqualTo("+PONG\r\n");
             }
-            try (TestClient more = new TestClient(port(1))) {
-                assertThat(new String(more.read(), StandardCharsets.US_ASCII)).startsWith("-ERR max number of clients");
+            try (TestClient excessClient = new TestClient(port(1))) {
+                assertThat(new String(excessClient.read(), StandardCharsets.US_ASCII)).startsWith("-ERR max number of clients");
             }
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(get("/metrics").body())

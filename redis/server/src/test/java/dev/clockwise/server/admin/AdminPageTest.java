@@ -98,17 +98,18 @@ class AdminPageTest {
     @Test
     void healthIsAnsweredWhileThePageIsStuckAndFlooded() throws IOException {
         try (AdminServer admin = AdminServer.start(AdminOptions.loopback(0), adminContext, false)) {
-            List<CompletableFuture<Integer>> asked;
+            List<CompletableFuture<Integer>> responseStatuses;
+            // Holding this lock blocks /page/load. Sixteen page requests may be pending, so 4 of the 20 get a 429.
             synchronized (adminContext.clusters().get(0)) {
-                asked = Stream.generate(() -> status(admin, "/page/load"))
+                responseStatuses = Stream.generate(() -> status(admin, "/page/load"))
                         .limit(20)
                         .toList();
                 await().atMost(Duration.ofSeconds(25))
                         .until(() ->
-                                asked.stream().filter(CompletableFuture::isDone).count() == 4);
+                                responseStatuses.stream().filter(CompletableFuture::isDone).count() == 4);
                 assertThat(status(admin, "/health").join()).isEqualTo(200);
             }
-            assertThat(asked.stream().map(CompletableFuture::join))
+            assertThat(responseStatuses.stream().map(CompletableFuture::join))
                     .containsOnly(200, 429)
                     .filteredOn(status -> status == 200)
                     .hasSize(16);
@@ -117,27 +118,27 @@ class AdminPageTest {
 
     @Test
     void thePageGivesTheEventLoopsNoWork() throws Exception {
-        CompletableFuture<Boolean> free = new CompletableFuture<>();
+        CompletableFuture<Boolean> releaseLoops = new CompletableFuture<>();
         List<SingleThreadEventLoop> loops = fleet.listener().fleet().loops().stream()
                 .map(each -> (SingleThreadEventLoop) each.eventLoop())
                 .toList();
-        CountDownLatch held = new CountDownLatch(loops.size());
+        CountDownLatch loopsBlocked = new CountDownLatch(loops.size());
         loops.forEach(loop -> loop.execute(() -> {
-            held.countDown();
-            free.join();
+            loopsBlocked.countDown();
+            releaseLoops.join();
         }));
         try {
-            held.await();
-            int tasks = loops.get(0).pendingTasks();
+            loopsBlocked.await();
+            int tasksBefore = loops.get(0).pendingTasks();
             for (int i = 0; i < 10; i++) {
                 assertThat(DATA_ENDPOINTS)
                         .allMatch(path -> status(fleet.admin(), path).join() == 200);
             }
-            assertThat(loops.get(0).pendingTasks() - tasks)
+            assertThat(loops.get(0).pendingTasks() - tasksBefore)
                     .as("fewer than one task a round; the router has a few of its own")
                     .isLessThan(10);
         } finally {
-            free.complete(true);
+            releaseLoops.complete(true);
         }
     }
 
@@ -155,9 +156,9 @@ class AdminPageTest {
             fleet?cluster=none    | one of redis
             whatif?change=drop    | change must be add, remove or weight
             """)
-    void invalidQueriesReturnAnError(String target, String line) throws Exception {
+    void invalidQueriesReturnAnError(String target, String expectedError) throws Exception {
         assertThat(fleet.get("/page/" + target).statusCode()).isEqualTo(400);
-        assertThat(fleet.json("/page/" + target).get("error").asString()).contains(line);
+        assertThat(fleet.json("/page/" + target).get("error").asString()).contains(expectedError);
     }
 
     @ParameterizedTest

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Tests the admin API on four nodes with a replication factor of 2. Each key has one copy in each zone. */
+/**
+ * Tests the admin API on four nodes with a replication factor of 2. Each key has one copy in each zone. Nodes a1 and a2
+ * are in zone a, and b1 and b2 in zone b.
+ */
 @Tag("long")
 class AdminReplicationTest {
 
@@ -64,7 +67,7 @@ class AdminReplicationTest {
         return Objects.requireNonNull(servers.get(id));
     }
 
-    private JsonNode router() throws Exception {
+    private JsonNode explainRouting() throws Exception {
         return fleet.json("/explain?key=user:42").get("router");
     }
 
@@ -75,9 +78,9 @@ class AdminReplicationTest {
 
     @Test
     void aFailoverAndAHintedHandoffAreReported() throws Exception {
-        String owner = router().at("/owners/0/node").asString();
-        String replica = router().at("/owners/1/node").asString();
-        assertThat(router().at("/replication/primary").asString()).isEqualTo(owner);
+        String owner = explainRouting().at("/owners/0/node").asString();
+        String replica = explainRouting().at("/owners/1/node").asString();
+        assertThat(explainRouting().at("/replication/primary").asString()).isEqualTo(owner);
 
         server(owner).signal("STOP");
         awaitMetric("node_sync_state{cluster=\"redis\",node=\"" + owner + "\",state=\"out-of-sync\"} 1.0");
@@ -87,19 +90,19 @@ class AdminReplicationTest {
         awaitMetric("node_hints{cluster=\"redis\",node=\"" + replica + "\"} 1.0");
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 1.0");
         assertThat(fleet.get("/ready").statusCode()).isEqualTo(200);
-        JsonNode router = router();
-        assertThat(router.get("servedBy").asString()).isEqualTo(replica);
-        assertThat(router.get("replication"))
+        JsonNode routing = explainRouting();
+        assertThat(routing.get("servedBy").asString()).isEqualTo(replica);
+        assertThat(routing.get("replication"))
                 .hasToString("{\"primary\":\"" + replica + "\",\"replicas\":2,\"inSync\":1,\"minInSync\":1}");
-        assertThat(router.at("/owners/0/replication/missing").asString()).isEqualTo("hinted");
-        assertThat(router.at("/owners/1/replication/hints").asInt()).isEqualTo(1);
+        assertThat(routing.at("/owners/0/replication/missing").asString()).isEqualTo("hinted");
+        assertThat(routing.at("/owners/1/replication/hints").asInt()).isEqualTo(1);
         assertThat(fleet.json("/topology").at("/document/replication/members").toString())
                 .contains("out-of-sync");
 
         server(owner).signal("CONT");
         awaitMetric("replication_refills_total{cluster=\"redis\"} 1.0");
-        await().atMost(TIMEOUT).until(() -> router().at("/replication/inSync").asInt() == 2);
-        assertThat(router().get("servedBy").asString()).isEqualTo(owner);
+        await().atMost(TIMEOUT).until(() -> explainRouting().at("/replication/inSync").asInt() == 2);
+        assertThat(explainRouting().get("servedBy").asString()).isEqualTo(owner);
     }
 
     @Test
@@ -120,6 +123,7 @@ class AdminReplicationTest {
         assertThat(fleet.get("/readyz").statusCode())
                 .as("no other router could serve more")
                 .isEqualTo(200);
+        // Only b2 is left, and it holds about half of the keys.
         assertThat(fleet.json("/topology").at("/replication/unavailableShare").asDouble())
                 .isBetween(0.4, 0.6);
         for (String route : List.of("/topology", "/ready", "/explain?key=k", "/metrics")) {

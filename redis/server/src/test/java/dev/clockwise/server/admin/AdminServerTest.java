@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** Tests the admin API over HTTP. The router has three nodes, one of which requires a password. */
+/**
+ * Tests the admin API over HTTP. The router has two event loops and starts at epoch 7. Nodes a, b and c are active, and
+ * b requires a password. Node d has weight 0 and no server.
+ */
 @Tag("long")
 class AdminServerTest {
 
@@ -49,16 +52,16 @@ class AdminServerTest {
 
     @BeforeEach
     void start() throws Exception {
-        List<Node> named = new ArrayList<>();
+        List<Node> topologyNodes = new ArrayList<>();
         for (String id : List.of("a", "b", "c")) {
-            boolean secret = id.equals("b");
-            RedisServer node = secret ? RedisServer.start("--requirepass", SECRET) : RedisServer.start();
+            boolean requiresPassword = id.equals("b");
+            RedisServer node = requiresPassword ? RedisServer.start("--requirepass", SECRET) : RedisServer.start();
             nodes.add(node);
-            named.add(Node.of(id)
-                    .withAddress("redis://" + (secret ? ":" + SECRET + "@" : "") + "127.0.0.1:" + node.port()));
+            topologyNodes.add(Node.of(id)
+                    .withAddress("redis://" + (requiresPassword ? ":" + SECRET + "@" : "") + "127.0.0.1:" + node.port()));
         }
-        named.add(Node.of("d").withAddress("redis://127.0.0.1:1").withWeight(0));
-        fleet = TestServer.ofNodes(folder, named);
+        topologyNodes.add(Node.of("d").withAddress("redis://127.0.0.1:1").withWeight(0));
+        fleet = TestServer.ofNodes(folder, topologyNodes);
         await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 3);
     }
 
@@ -70,45 +73,45 @@ class AdminServerTest {
 
     @Test
     void healthIsOkIfEventLoopsRespond() throws Exception {
-        HttpResponse<String> answer = fleet.get("/health");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("Content-Type")).hasValue("application/json");
-        assertThat(answer.headers().firstValue("Cache-Control")).hasValue("no-store");
-        assertThat(answer.body()).isEqualTo("{\"status\":\"ok\",\"loops\":2}\n");
+        HttpResponse<String> response = fleet.get("/health");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type")).hasValue("application/json");
+        assertThat(response.headers().firstValue("Cache-Control")).hasValue("no-store");
+        assertThat(response.body()).isEqualTo("{\"status\":\"ok\",\"loops\":2}\n");
     }
 
     @Test
     void aLoopThatIsStuckIsNamed() throws Exception {
-        CountDownLatch stuck = new CountDownLatch(1);
+        CountDownLatch releaseLoop = new CountDownLatch(1);
         FleetLoop loop = fleet.listener().fleet().loops().get(1);
         Future<?> unused = loop.eventLoop().submit(() -> {
-            stuck.await();
+            releaseLoop.await();
             return 0;
         });
         try {
-            HttpResponse<String> answer = fleet.get("/health");
-            assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(answer.body()).contains("\"status\":\"stuck\"", "event loop 1 of 2 did not respond within 1 s");
+            HttpResponse<String> response = fleet.get("/health");
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body()).contains("\"status\":\"stuck\"", "event loop 1 of 2 did not respond within 1 s");
             assertThat(fleet.get("/metrics").body())
                     .contains("clockwise_loop_answers{loop=\"0\"} 1.0", "clockwise_loop_answers{loop=\"1\"} 0.0");
         } finally {
-            stuck.countDown();
+            releaseLoop.countDown();
         }
         assertThat(fleet.get("/health").statusCode()).isEqualTo(200);
     }
 
     @Test
     void readyRequiresAReachableNode() throws Exception {
-        JsonNode ready = fleet.json("/ready");
-        assertThat(ready.get("status").asString()).isEqualTo("ready");
-        assertThat(ready.get("nodes").asInt()).isEqualTo(3);
-        assertThat(ready.get("missing")).isEmpty();
+        JsonNode readiness = fleet.json("/ready");
+        assertThat(readiness.get("status").asString()).isEqualTo("ready");
+        assertThat(readiness.get("nodes").asInt()).isEqualTo(3);
+        assertThat(readiness.get("missing")).isEmpty();
 
         nodes.get(0).close();
         await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 2);
         assertThat(fleet.get("/ready").statusCode()).as("two are left").isEqualTo(200);
-        JsonNode missing = fleet.json("/ready").get("missing").get(0);
-        assertThat(missing.get("node").asString()).isEqualTo("a");
+        JsonNode missingNode = fleet.json("/ready").get("missing").get(0);
+        assertThat(missingNode.get("node").asString()).isEqualTo("a");
 
         nodes.forEach(RedisServer::close);
         await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 0);
@@ -132,14 +135,14 @@ class AdminServerTest {
     @ValueSource(strings = {"user:42", "{user1000}.following", "", "a b", "100%", "a+b", "ключ"})
     void explainReportsTheNodeThatReceivesTheKey(String key) throws Exception {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        StringBuilder percent = new StringBuilder();
+        StringBuilder percentEncodedKey = new StringBuilder();
         for (byte each : bytes) {
-            percent.append(String.format("%%%02x", each));
+            percentEncodedKey.append(String.format("%%%02x", each));
         }
-        JsonNode explained = fleet.json("/explain?key=" + percent);
-        JsonNode coded = fleet.json("/explain?keyBase64=" + Base64.getEncoder().encodeToString(bytes));
-        assertThat(coded).isEqualTo(explained);
-        assertThat(explained.get("key").asString()).isEqualTo(key);
+        JsonNode explanation = fleet.json("/explain?key=" + percentEncodedKey);
+        JsonNode base64Explanation = fleet.json("/explain?keyBase64=" + Base64.getEncoder().encodeToString(bytes));
+        assertThat(base64Explanation).isEqualTo(explanation);
+        assertThat(explanation.get("key").asString()).isEqualTo(key);
         try (TestClient client = fleet.openClient()) {
             client.call("SET".getBytes(StandardCharsets.US_ASCII), bytes, new byte[] {'1'});
         }
@@ -149,26 +152,26 @@ class AdminServerTest {
                 if (id.equals("b")) {
                     direct.call("AUTH " + SECRET);
                 }
-                String has = id.equals(explained.get("owner").asString()) ? ":1\r\n" : ":0\r\n";
+                String expectedReply = id.equals(explanation.get("owner").asString()) ? ":1\r\n" : ":0\r\n";
                 assertThat(direct.call("EXISTS".getBytes(StandardCharsets.US_ASCII), bytes))
                         .asString(StandardCharsets.US_ASCII)
-                        .isEqualTo(has);
+                        .isEqualTo(expectedReply);
             }
         }
-        assertThat(explained.get("epoch").asLong()).isEqualTo(7);
-        assertThat(explained.get("documentFingerprint").asString())
+        assertThat(explanation.get("epoch").asLong()).isEqualTo(7);
+        assertThat(explanation.get("documentFingerprint").asString())
                 .isEqualTo(fleet.topology().documentFingerprint().toString());
-        JsonNode owner = explained.get("router").get("owners").get(0);
-        assertThat(owner.get("node")).isEqualTo(explained.get("owner"));
+        JsonNode owner = explanation.get("router").get("owners").get(0);
+        assertThat(owner.get("node")).isEqualTo(explanation.get("owner"));
         assertThat(owner.get("state").asString()).isEqualTo("up");
         assertThat(owner.get("connections").get("ready").asInt()).isPositive();
     }
 
     @Test
     void explainAcceptsBinaryKeys() throws Exception {
-        JsonNode explained = fleet.json("/explain?key=%ff%00");
-        assertThat(explained.get("keyBase64").asString()).isEqualTo("/wA=");
-        assertThat(explained.get("owner").asString())
+        JsonNode explanation = fleet.json("/explain?key=%ff%00");
+        assertThat(explanation.get("keyBase64").asString()).isEqualTo("/wA=");
+        assertThat(explanation.get("owner").asString())
                 .isEqualTo(fleet.listener()
                         .fleet()
                         .table()
@@ -190,22 +193,22 @@ class AdminServerTest {
                 "/explain?key=a&copies=many"
             })
     void invalidQueryIsRejected(String target) throws Exception {
-        HttpResponse<String> answer = fleet.get(target);
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).startsWith("{\"error\":\"").hasLineCount(1);
+        HttpResponse<String> response = fleet.get(target);
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).startsWith("{\"error\":\"").hasLineCount(1);
     }
 
     @Test
     void topologyEndpointIncludesFingerprints() throws Exception {
-        JsonNode told = fleet.json("/topology");
-        assertThat(told.get("epoch").asLong()).isEqualTo(7);
-        assertThat(told.get("placementFingerprint").asString())
+        JsonNode topologyJson = fleet.json("/topology");
+        assertThat(topologyJson.get("epoch").asLong()).isEqualTo(7);
+        assertThat(topologyJson.get("placementFingerprint").asString())
                 .isEqualTo(fleet.topology().placementFingerprint().toString());
-        assertThat(told.get("documentFingerprint").asString())
+        assertThat(topologyJson.get("documentFingerprint").asString())
                 .isEqualTo(fleet.topology().documentFingerprint().toString());
-        assertThat(told.get("nodes").get(0).get("state").asString()).isEqualTo("up");
-        assertThat(told.get("nodes").get(3).get("state").asString()).isEqualTo("drained");
-        JsonNode document = told.get("document");
+        assertThat(topologyJson.get("nodes").get(0).get("state").asString()).isEqualTo("up");
+        assertThat(topologyJson.get("nodes").get(3).get("state").asString()).isEqualTo("drained");
+        JsonNode document = topologyJson.get("document");
         assertThat(document.get("epoch").asLong()).isEqualTo(7);
         assertThat(document.get("nodes")).hasSize(4);
         assertThat(document.get("nodes").get(1).get("address").asString())
@@ -216,14 +219,14 @@ class AdminServerTest {
     void rejectedTopologyIsReportedUntilFixed() throws Exception {
         assertThat(fleet.json("/topology").get("refused").isNull()).isTrue();
         assertThat(fleet.get("/metrics").body()).contains("clockwise_topology_refused{cluster=\"redis\"} 0.0");
-        String good = TopologyDocument.write(fleet.topology(), DocumentFormat.YAML);
+        String validDocument = TopologyDocument.write(fleet.topology(), DocumentFormat.YAML);
 
         fleet.replace("nonsense");
         await().atMost(TIMEOUT).until(() -> !topologyRejectionReason().isEmpty());
         assertThat(topologyRejectionReason()).contains("topology.yaml");
         assertThat(fleet.get("/metrics").body()).contains("clockwise_topology_refused{cluster=\"redis\"} 1.0");
 
-        fleet.replace(good);
+        fleet.replace(validDocument);
         await().atMost(TIMEOUT).until(() -> topologyRejectionReason().isEmpty());
 
         fleet.replace(TopologyDocument.write(
@@ -237,8 +240,8 @@ class AdminServerTest {
     }
 
     private String topologyRejectionReason() throws Exception {
-        JsonNode refused = fleet.json("/topology").get("refused");
-        return refused.isNull() ? "" : refused.asString();
+        JsonNode rejection = fleet.json("/topology").get("refused");
+        return rejection.isNull() ? "" : rejection.asString();
     }
 
     @Test
@@ -255,6 +258,7 @@ class AdminServerTest {
 
     @Test
     void noPasswordIsShown() throws Exception {
+        // Check once with all nodes up, and once with all nodes down.
         for (int i = 0; i < 2; i++) {
             for (String target :
                     List.of("/health", "/ready", "/metrics", "/explain?key=k1&copies=3", "/topology", "/")) {
@@ -267,15 +271,15 @@ class AdminServerTest {
 
     @Test
     void otherPathsAreListedAndOtherMethodsRefused() throws Exception {
-        HttpResponse<String> answer = fleet.get("/metric");
-        assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body())
+        HttpResponse<String> response = fleet.get("/metric");
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(response.body())
                 .contains(
                         "/, /explain, /health, /hot, /livez, /metrics, /page/count, /page/explain, /page/fleet, /page/frame, /page/keys, /page/load, /page/modulo, /page/owners, /page/replicas, /page/walk, /page/whatif, /ready, /readyz, /status, /topology");
         for (String method : List.of("POST", "PUT", "DELETE", "OPTIONS", "TRACE")) {
-            HttpResponse<String> refused = fleet.send(method, "/health");
-            assertThat(refused.statusCode()).as(method).isEqualTo(HttpURLConnection.HTTP_BAD_METHOD);
-            assertThat(refused.headers().firstValue("Allow")).hasValue("GET, HEAD");
+            HttpResponse<String> rejection = fleet.send(method, "/health");
+            assertThat(rejection.statusCode()).as(method).isEqualTo(HttpURLConnection.HTTP_BAD_METHOD);
+            assertThat(rejection.headers().firstValue("Allow")).hasValue("GET, HEAD");
         }
         HttpResponse<String> head = fleet.send("HEAD", "/health");
         assertThat(head.statusCode()).isEqualTo(200);
@@ -286,11 +290,11 @@ class AdminServerTest {
 
     @Test
     void portInUseIsReported() {
-        int taken = fleet.admin().address().getPort();
+        int usedPort = fleet.admin().address().getPort();
         assertThatThrownBy(() -> AdminServer.start(
-                        AdminOptions.loopback(taken), AdminContext.of(List.of(fleet.listener()), "1"), false))
+                        AdminOptions.loopback(usedPort), AdminContext.of(List.of(fleet.listener()), "1"), false))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("cannot listen on localhost:" + taken)
+                .hasMessageContaining("cannot listen on localhost:" + usedPort)
                 .hasMessageContaining("choose another port, or 0 for any free one");
     }
 }

@@ -89,11 +89,11 @@ class HealthContractTest {
     }
 
     private String startSentinels(RedisServer primary) throws Exception {
-        List<Integer> free = FreePorts.take(3);
-        for (int port : free) {
+        List<Integer> sentinelPorts = FreePorts.take(3);
+        for (int port : sentinelPorts) {
             sentinels.add(resources.add(new SentinelServer(port, primary, 0)));
         }
-        return SentinelServer.address(free);
+        return SentinelServer.address(sentinelPorts);
     }
 
     private String send(int node, String command) throws IOException {
@@ -154,9 +154,10 @@ class HealthContractTest {
     void nodeAtMaxclientsStillServesOverOpenConnections() throws Exception {
         MonitoredRouter router = start(Backend.STANDALONE, "");
         send(0, "CONFIG SET maxclients 1");
-        try (TestClient firstOfResp3 = router.connect()) {
-            firstOfResp3.call("HELLO 3");
-            assertThat(firstOfResp3.call("DBSIZE")).startsWith("-NODEDOWN");
+        // The first RESP3 client needs a new connection to the node, which the node refuses.
+        try (TestClient resp3Client = router.connect()) {
+            resp3Client.call("HELLO 3");
+            assertThat(resp3Client.call("DBSIZE")).startsWith("-NODEDOWN");
         }
         router.awaitFault("node-refuses", NOTHING, "Degraded");
     }

@@ -32,8 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
 class LessonRunTest {
 
     private static final String TOKEN = "0123456789abcdef";
-    private static final String MISS = "/page/run?scene=miss";
-    private static final String FULL = "/page/run?scene=full";
+    private static final String MISS_SCENE = "/page/run?scene=miss";
+    private static final String FULL_CACHE_SCENE = "/page/run?scene=full";
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -54,21 +54,21 @@ class LessonRunTest {
 
     @AfterEach
     void noProcessIsLeft() {
-        List<ProcessHandle> started = started();
+        List<ProcessHandle> processes = startedProcesses();
         admin.close();
         fleet.close();
-        await().until(() -> started.stream().noneMatch(ProcessHandle::isAlive));
+        await().until(() -> processes.stream().noneMatch(ProcessHandle::isAlive));
     }
 
-    private List<ProcessHandle> started() {
+    private List<ProcessHandle> startedProcesses() {
         return ProcessHandle.current()
                 .descendants()
                 .filter(each -> !preexistingProcesses.contains(each))
                 .toList();
     }
 
-    private ProcessHandle redis() {
-        return started().stream()
+    private ProcessHandle redisProcess() {
+        return startedProcesses().stream()
                 .filter(each -> each.info().command().orElse("").matches(".*/(redis|valkey)[^/]*"))
                 .findFirst()
                 .orElseThrow();
@@ -88,23 +88,23 @@ class LessonRunTest {
         return send(method, target, headers).join().statusCode();
     }
 
-    private static JsonNode json(CompletableFuture<HttpResponse<String>> answer) {
-        assertThat(answer.join().statusCode()).as(answer.join().body()).isEqualTo(200);
-        return JsonMapper.shared().readTree(answer.join().body());
+    private static JsonNode json(CompletableFuture<HttpResponse<String>> response) {
+        assertThat(response.join().statusCode()).as(response.join().body()).isEqualTo(200);
+        return JsonMapper.shared().readTree(response.join().body());
     }
 
     @Test
     void concurrentVisitorsEachSeeMissHitAndEviction() {
         for (int round = 0; round < 10; round++) {
-            var misses = List.of(send("POST", MISS), send("POST", MISS));
-            var fulls = IntStream.rangeClosed(1, 5)
-                    .mapToObj(read -> send("POST", FULL + "&read=" + read))
+            var missResponses = List.of(send("POST", MISS_SCENE), send("POST", MISS_SCENE));
+            var fullCacheResponses = IntStream.rangeClosed(1, 5)
+                    .mapToObj(read -> send("POST", FULL_CACHE_SCENE + "&read=" + read))
                     .toList();
-            for (var miss : misses) {
-                assertThat(json(miss).findValues("reply")).hasToString("[null, \"OK\", \"Ada\"]");
+            for (var missRun : missResponses) {
+                assertThat(json(missRun).findValues("reply")).hasToString("[null, \"OK\", \"Ada\"]");
             }
-            for (int read = 0; read < fulls.size(); read++) {
-                JsonNode run = json(fulls.get(read));
+            for (int read = 0; read < fullCacheResponses.size(); read++) {
+                JsonNode run = json(fullCacheResponses.get(read));
                 assertThat(run.get("read").asString()).isEqualTo(LessonRedis.KEYS.get(read));
                 assertThat(run.get("before").propertyNames()).containsExactlyElementsOf(LessonRedis.KEYS);
                 assertThat(run.get("after").propertyNames())
@@ -114,68 +114,69 @@ class LessonRunTest {
     }
 
     @Test
-    void everyKeyBelongsToDAndEveryFieldIsDescribed() throws IOException {
-        JsonNode miss = json(send("POST", MISS));
-        JsonNode full = json(send("POST", FULL));
+    void everyKeyBelongsToNodeDAndEveryFieldIsDocumented() throws IOException {
+        JsonNode missRun = json(send("POST", MISS_SCENE));
+        JsonNode fullCacheRun = json(send("POST", FULL_CACHE_SCENE));
         assertThat(Stream.concat(
                         LessonRedis.KEYS.stream(),
-                        Stream.of(miss.get("key").asString(), full.get("added").asString())))
+                        Stream.of(missRun.get("key").asString(), fullCacheRun.get("added").asString())))
                 .map(key ->
                         json(send("GET", "/page/walk?key=" + key)).get("owner").asString())
                 .containsOnly("D");
         String document = Files.readString(Path.of("README.md"));
-        assertThat(Stream.of(miss, full).flatMap(run -> run.propertyNames().stream()))
+        assertThat(Stream.of(missRun, fullCacheRun).flatMap(run -> run.propertyNames().stream()))
                 .allMatch(name -> document.contains("`" + name + "`"));
     }
 
     @Test
     void onlyAValidPostStartsTheServer() {
         assertThat(status("GET", "/")).isEqualTo(200);
-        assertThat(status("GET", MISS)).isEqualTo(405);
+        assertThat(status("GET", MISS_SCENE)).isEqualTo(405);
         assertThat(status("POST", "/page/load")).isEqualTo(405);
-        assertThat(status("POST", MISS, "Authorization", "Bearer wrong")).isEqualTo(401);
+        assertThat(status("POST", MISS_SCENE, "Authorization", "Bearer wrong")).isEqualTo(401);
         for (String origin :
                 List.of("null", "http://example.org", "http://127.0.0.1:1", admin.url() + ".example.org")) {
-            assertThat(status("POST", MISS, "Origin", origin)).as(origin).isEqualTo(403);
+            assertThat(status("POST", MISS_SCENE, "Origin", origin)).as(origin).isEqualTo(403);
         }
-        assertThat(status("POST", MISS, "Sec-Fetch-Site", "same-site")).isEqualTo(403);
-        assertThat(List.of("/page/run", "/page/run?scene=FLUSHALL", FULL + "&read=6", MISS + "&key=k"))
+        assertThat(status("POST", MISS_SCENE, "Sec-Fetch-Site", "same-site")).isEqualTo(403);
+        assertThat(List.of("/page/run", "/page/run?scene=FLUSHALL", FULL_CACHE_SCENE + "&read=6", MISS_SCENE + "&key=k"))
                 .allMatch(target -> status("POST", target) == 400);
-        assertThat(started()).isEmpty();
-        assertThat(status("POST", MISS, "Origin", admin.url())).isEqualTo(200);
-        assertThat(status("POST", MISS, "Origin", "https://proxy.example.org", "Sec-Fetch-Site", "same-origin"))
+        assertThat(startedProcesses()).isEmpty();
+        assertThat(status("POST", MISS_SCENE, "Origin", admin.url())).isEqualTo(200);
+        assertThat(status("POST", MISS_SCENE, "Origin", "https://proxy.example.org", "Sec-Fetch-Site", "same-origin"))
                 .isEqualTo(200);
-        assertThat(started()).isNotEmpty();
+        assertThat(startedProcesses()).isNotEmpty();
     }
 
     @Test
     @Tag("every-redis")
     void othersOnThisMachineCannotRunCodeThroughItsServer() throws IOException {
-        try (TestClient stranger =
-                new TestClient(json(send("POST", FULL)).get("port").asInt())) {
-            assertThat(stranger.call("CONFIG SET dir /")).startsWith("-");
-            assertThat(stranger.call("DEBUG SLEEP 0")).startsWith("-");
-            var unused = stranger.call("ACL SETUSER default +@all");
-            assertThat(stranger.call("CONFIG SET dir /")).startsWith("-");
-            assertThat(stranger.call("DBSIZE")).startsWith(":");
+        try (TestClient directClient =
+                new TestClient(json(send("POST", FULL_CACHE_SCENE)).get("port").asInt())) {
+            assertThat(directClient.call("CONFIG SET dir /")).startsWith("-");
+            assertThat(directClient.call("DEBUG SLEEP 0")).startsWith("-");
+            var unused = directClient.call("ACL SETUSER default +@all");
+            assertThat(directClient.call("CONFIG SET dir /")).startsWith("-");
+            assertThat(directClient.call("DBSIZE")).startsWith(":");
         }
     }
 
     @Test
     void runEndpointIsAbsentWithoutEmbeddedNodes() throws Exception {
-        assertThat(fleet.send("POST", MISS).statusCode()).isEqualTo(405);
-        assertThat(fleet.get(MISS).statusCode()).isEqualTo(404);
+        assertThat(fleet.send("POST", MISS_SCENE).statusCode()).isEqualTo(405);
+        assertThat(fleet.get(MISS_SCENE).statusCode()).isEqualTo(404);
     }
 
     @Test
     void aStuckServerDelaysNoOtherPathAndALostOneIsReplaced() throws Exception {
-        assertThat(status("POST", MISS)).isEqualTo(200);
-        ProcessHandle redis = redis();
+        assertThat(status("POST", MISS_SCENE)).isEqualTo(200);
+        ProcessHandle redis = redisProcess();
         assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + redis.pid())
                         .start()
                         .waitFor())
                 .isZero();
-        var runs = Stream.generate(() -> send("POST", MISS)).limit(9).toList();
+        // Eight runs may be pending, so the ninth gets a 429. The run that loses its server gets a 503.
+        var runs = Stream.generate(() -> send("POST", MISS_SCENE)).limit(9).toList();
         try {
             await().until(() -> runs.stream().anyMatch(CompletableFuture::isDone));
             assertThat(status("GET", "/health")).isEqualTo(200);

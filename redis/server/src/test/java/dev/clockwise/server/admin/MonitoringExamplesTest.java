@@ -40,7 +40,7 @@ class MonitoringExamplesTest {
         return Files.readString(EXAMPLES.resolve(name));
     }
 
-    private static List<String> all(String pattern, String text) {
+    private static List<String> distinctMatches(String pattern, String text) {
         return Pattern.compile(pattern)
                 .matcher(text)
                 .results()
@@ -51,16 +51,17 @@ class MonitoringExamplesTest {
 
     @Test
     void everyMetricHasASampleOnARealRouter() throws Exception {
-        List<String> used = all("(clockwise_\\w+)", read("alerts.yaml") + read("dashboard.json"));
-        assertThat(used).contains("clockwise_node_up", "clockwise_reply_seconds_bucket");
+        List<String> referencedMetrics = distinctMatches("(clockwise_\\w+)", read("alerts.yaml") + read("dashboard.json"));
+        assertThat(referencedMetrics).contains("clockwise_node_up", "clockwise_reply_seconds_bucket");
+        // Some metrics exist only with TLS files or replication, so configure both.
         NodeCredentials tls = NodeOptions.of("test")
                 .withTlsFiles(Path.of("src/test/resources/tls/server.crt"), null, null)
                 .credentials();
-        try (RedisServer a = RedisServer.start();
-                RedisServer b = RedisServer.start();
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
                 TestServer fleet = TestServer.ofNodes(
                         folder,
-                        List.of(node("a", a), node("b", b)),
+                        List.of(node("a", serverA), node("b", serverB)),
                         options -> new FleetOptions(
                                 options.nodes().withCredentials(tls),
                                 options.policy(),
@@ -72,27 +73,27 @@ class MonitoringExamplesTest {
                 try (TestClient client = fleet.openClient()) {
                     assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
                 }
-                assertThat(all("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body()))
-                        .containsAll(used);
+                assertThat(distinctMatches("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body()))
+                        .containsAll(referencedMetrics);
             });
         }
     }
 
     @Test
-    void aMoveIsRunningUntilItEnds() throws Exception {
-        try (RedisServer a = RedisServer.start();
-                RedisServer b = RedisServer.start();
-                TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", a)))) {
-            awaitRunning(fleet, 0);
+    void moveRunningGaugeIsOneOnlyDuringAMove() throws Exception {
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", serverA)))) {
+            awaitMoveRunningGauge(fleet, 0);
             fleet.serve(fleet.revision()
-                    .thenCopying(Topology.of(fleet.topology().rule(), List.of(node("a", a), node("b", b)))));
-            awaitRunning(fleet, 1);
+                    .thenCopying(Topology.of(fleet.topology().rule(), List.of(node("a", serverA), node("b", serverB)))));
+            awaitMoveRunningGauge(fleet, 1);
             fleet.serve(fleet.revision().then(fleet.topology()));
-            awaitRunning(fleet, 0);
+            awaitMoveRunningGauge(fleet, 0);
         }
     }
 
-    private static void awaitRunning(TestServer fleet, int value) {
+    private static void awaitMoveRunningGauge(TestServer fleet, int value) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(fleet.get("/metrics").body())
                         .contains("\nclockwise_move_running{cluster=\"redis\"} " + value));
@@ -104,8 +105,8 @@ class MonitoringExamplesTest {
 
     @Test
     void prometheusAcceptsTheRulesAndEachOneFires() throws Exception {
-        List<String> alerts = all("- alert: (\\w+)", read("alerts.yaml"));
-        assertThat(all("- alertname: (\\w+)\\s+eval_time: \\w+\\s+exp_alerts:\\s+- ", read("alerts-test.yaml")))
+        List<String> alerts = distinctMatches("- alert: (\\w+)", read("alerts.yaml"));
+        assertThat(distinctMatches("- alertname: (\\w+)\\s+eval_time: \\w+\\s+exp_alerts:\\s+- ", read("alerts-test.yaml")))
                 .as("alerts that must fire in a test")
                 .isEqualTo(alerts);
         assertThat(promtool("check", "rules", "alerts.yaml")).contains(alerts.size() + " rules found");

@@ -11,8 +11,8 @@ class ClientLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"64, 8", "512, 64", "4096, 512", "8192, 512", "9000000000, 512"})
-    void requestSizeIsLimitedToAnEighthOfMemory(long memory, int request) {
-        assertThat(new MemoryBudget(memory << 20).maxValueBytes()).isEqualTo(request << 20);
+    void requestSizeIsLimitedToAnEighthOfMemoryUpTo512Mebibytes(long memoryMebibytes, int requestMebibytes) {
+        assertThat(new MemoryBudget(memoryMebibytes << 20).maxValueBytes()).isEqualTo(requestMebibytes << 20);
     }
 
     @Test

@@ -19,13 +19,13 @@ class PasswordAuthenticatorTest {
 
     private final Queue<Runnable> pendingHashes = new ArrayDeque<>();
     private final Queue<Runnable> timers = new ArrayDeque<>();
-    private long now;
+    private long nowNanos;
     private int guesses;
     private final PasswordAuthenticator authenticator = new PasswordAuthenticator(
             List.of(new User("ada", List.of(PasswordHash.of("right".toCharArray(), 1)))),
             pendingHashes::add,
             new RejectionCounters(),
-            () -> now,
+            () -> nowNanos,
             timers::add);
 
     private CompletableFuture<Result> login(String password, String address) {
@@ -44,8 +44,8 @@ class PasswordAuthenticatorTest {
 
     private void advanceSeconds(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            now += 1_000_000_000L;
-            for (int left = timers.size(); left > 0; left--) {
+            nowNanos += 1_000_000_000L;
+            for (int timersLeft = timers.size(); timersLeft > 0; timersLeft--) {
                 timers.remove().run();
             }
             if (!pendingHashes.isEmpty()) {
@@ -70,25 +70,25 @@ class PasswordAuthenticatorTest {
 
     @Test
     void addedPasswordIsAcceptedDespiteEarlierFailureAndThrottling() {
-        var early = login("next", SHARED_ADDRESS);
+        var loginBeforeChange = login("next", SHARED_ADDRESS);
         guess(30, SHARED_ADDRESS);
         advanceSeconds(35);
-        assertThat(early).isCompletedWithValue(Result.REJECTED);
+        assertThat(loginBeforeChange).isCompletedWithValue(Result.REJECTED);
         setPasswords("right", "next");
         assertLoginSucceedsWithin(SHARED_ADDRESS, 2);
         guess(30, SHARED_ADDRESS);
-        var second = login("next", SHARED_ADDRESS);
+        var loginAfterChange = login("next", SHARED_ADDRESS);
         advanceSeconds(35);
-        assertThat(second).isCompletedWithValue(Result.ACCEPTED);
+        assertThat(loginAfterChange).isCompletedWithValue(Result.ACCEPTED);
     }
 
     @Test
     void removedPasswordIsRejectedDespiteTheCache() {
         assertLoginSucceedsWithin(SHARED_ADDRESS, 1);
         setPasswords("next");
-        var old = login("right", SHARED_ADDRESS);
+        var oldPasswordLogin = login("right", SHARED_ADDRESS);
         advanceSeconds(1);
-        assertThat(old).isCompletedWithValue(Result.REJECTED);
+        assertThat(oldPasswordLogin).isCompletedWithValue(Result.REJECTED);
     }
 
     @Test
@@ -104,42 +104,43 @@ class PasswordAuthenticatorTest {
     @Test
     void firstLoginSucceedsAfterQueuedGuesses() {
         guess(300, SHARED_ADDRESS);
-        var first = login("right", SHARED_ADDRESS);
+        var firstLogin = login("right", SHARED_ADDRESS);
         guess(300, SHARED_ADDRESS);
+        // Allow one second for each of the 300 earlier guesses, and one for this login.
         advanceSeconds(301);
-        assertThat(first).isCompletedWithValue(Result.ACCEPTED);
+        assertThat(firstLogin).isCompletedWithValue(Result.ACCEPTED);
     }
 
     @Test
     void fullQueueDoesNotDelayOtherAddresses() {
-        var all = guess(PasswordAuthenticator.MAX_QUEUED + 5, SHARED_ADDRESS);
+        var logins = guess(PasswordAuthenticator.MAX_QUEUED + 5, SHARED_ADDRESS);
         assertLoginSucceedsWithin("10.0.0.2:1", 2);
-        assertThat(all).filteredOn(each -> each.getNow(null) == Result.BUSY).hasSize(5);
+        assertThat(logins).filteredOn(each -> each.getNow(null) == Result.BUSY).hasSize(5);
         advanceSeconds(PasswordAuthenticator.MAX_QUEUED);
-        assertThat(all).allMatch(CompletableFuture::isDone);
+        assertThat(logins).allMatch(CompletableFuture::isDone);
     }
 
     @Test
     void throttledAddressGetsNoVerdictBeforeTheDelay() {
         assertLoginSucceedsWithin(SHARED_ADDRESS, 1);
         guess(FailedLogins.MAX_FAILURES, SHARED_ADDRESS);
-        var both = List.of(login("right", SHARED_ADDRESS), login("wrong", SHARED_ADDRESS));
-        assertThat(both).noneMatch(CompletableFuture::isDone);
+        var rightAndWrongLogins = List.of(login("right", SHARED_ADDRESS), login("wrong", SHARED_ADDRESS));
+        assertThat(rightAndWrongLogins).noneMatch(CompletableFuture::isDone);
         advanceSeconds(1);
-        assertThat(both).map(each -> each.getNow(Result.BUSY)).containsExactly(Result.ACCEPTED, Result.REJECTED);
+        assertThat(rightAndWrongLogins).map(each -> each.getNow(Result.BUSY)).containsExactly(Result.ACCEPTED, Result.REJECTED);
         advanceSeconds(2);
         assertLoginSucceedsWithin(SHARED_ADDRESS, 0);
     }
 
     @Test
     void clientsThatStartTogetherShareOneHash() {
-        List<CompletableFuture<Result>> all = new ArrayList<>();
+        List<CompletableFuture<Result>> logins = new ArrayList<>();
         for (int i = 0; i < PasswordAuthenticator.MAX_QUEUED; i++) {
-            all.add(login("right", SHARED_ADDRESS));
+            logins.add(login("right", SHARED_ADDRESS));
         }
         assertThat(login("right", SHARED_ADDRESS)).isCompletedWithValue(Result.BUSY);
         assertThat(pendingHashes).hasSize(1);
         advanceSeconds(1);
-        assertThat(all).allMatch(each -> each.getNow(null) == Result.ACCEPTED);
+        assertThat(logins).allMatch(each -> each.getNow(null) == Result.ACCEPTED);
     }
 }

@@ -21,11 +21,11 @@ class PasswordHashTest {
     void matchesOnlyTheCorrectPassword() {
         PasswordHash hash = PasswordHash.of("pässword".toCharArray());
         assertThat(hash.text()).startsWith("pbkdf2-sha256:600000:");
-        PasswordHash read = PasswordHash.parse(hash.text());
-        assertThat(read.matches("pässword".toCharArray())).isTrue();
-        assertThat(read.matches("passwort".toCharArray())).isFalse();
-        assertThat(read.matches(new char[0])).isFalse();
-        assertThat(read.text()).isEqualTo(hash.text());
+        PasswordHash parsedHash = PasswordHash.parse(hash.text());
+        assertThat(parsedHash.matches("pässword".toCharArray())).isTrue();
+        assertThat(parsedHash.matches("passwort".toCharArray())).isFalse();
+        assertThat(parsedHash.matches(new char[0])).isFalse();
+        assertThat(parsedHash.text()).isEqualTo(hash.text());
     }
 
     @Test
@@ -76,11 +76,11 @@ class PasswordHashTest {
     void passwordWithTrailingNulDoesNotMatch() {
         PasswordHash hash = PasswordHash.of("right".toCharArray(), 100_000);
         assertThat(hash.matches("right".toCharArray())).isTrue();
-        for (String other : new String[] {"right\0", "right\0\0\0", "\0", "ri\0ght"}) {
-            assertThat(hash.matches(other.toCharArray()))
-                    .as("%d", other.length())
+        for (String passwordWithNul : new String[] {"right\0", "right\0\0\0", "\0", "ri\0ght"}) {
+            assertThat(hash.matches(passwordWithNul.toCharArray()))
+                    .as("%d", passwordWithNul.length())
                     .isFalse();
-            assertThatThrownBy(() -> PasswordHash.of(other.toCharArray())).hasMessageContaining("U+0000");
+            assertThatThrownBy(() -> PasswordHash.of(passwordWithNul.toCharArray())).hasMessageContaining("U+0000");
         }
     }
 

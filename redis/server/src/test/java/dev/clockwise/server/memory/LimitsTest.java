@@ -79,6 +79,7 @@ class LimitsTest {
         public static void main(String[] arguments) throws IOException {
             try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                     Router router = Router.connect(source)) {
+                // 136 values of 256 KiB are 34 MiB, and the heap has 128 MiB.
                 List<byte[]> keys =
                         IntStream.range(0, 136).mapToObj(i -> bytes("k" + i)).toList();
                 keys.forEach(key -> router.set(key, new byte[MEBIBYTE / 4]).join());
@@ -96,7 +97,7 @@ class LimitsTest {
                 "clockwise: 1\nepoch: 1\nplacement: { type: ring }\nnodes:\n"
                         + "  - { id: a, address: \"redis://127.0.0.1:" + server.port() + "\" }\n");
         router = startJvm(RouterProgram.class, "-Xmx128m", topology.toString());
-        port = Integer.parseInt(line(router));
+        port = Integer.parseInt(readOutputLine(router));
     }
 
     @AfterEach
@@ -126,7 +127,7 @@ class LimitsTest {
         return process;
     }
 
-    private static String line(Process process) throws IOException {
+    private static String readOutputLine(Process process) throws IOException {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
         return Objects.requireNonNull(out.readLine(), "the program ended before it printed anything");
     }
@@ -135,7 +136,7 @@ class LimitsTest {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private void assertBounded() throws IOException {
+    private void assertMemoryIsBounded() throws IOException {
         assertThat(ProcessMemory.of(router.toHandle()).peakBytes()).isLessThan(MAX_MEMORY_BYTES);
     }
 
@@ -150,40 +151,41 @@ class LimitsTest {
                 assertThat(new String(client.call(bytes("SET"), key, value), StandardCharsets.US_ASCII))
                         .isEqualTo("+OK\r\n");
                 byte[] reply = client.call(bytes("GET"), key);
-                int head = ("$" + value.length + "\r\n").length();
-                assertThat(reply).hasSize(head + value.length + 2);
-                assertThat(Arrays.equals(reply, head, head + value.length, value, 0, value.length))
+                int headerLength = ("$" + value.length + "\r\n").length();
+                assertThat(reply).hasSize(headerLength + value.length + 2);
+                assertThat(Arrays.equals(reply, headerLength, headerLength + value.length, value, 0, value.length))
                         .isTrue();
             }
         }
-        assertBounded();
+        assertMemoryIsBounded();
     }
 
     @Test
     void embeddedRouterClientIsNeverClosedForMemoryUse() throws Exception {
-        try (RedisServer other = RedisServer.start()) {
-            Path two = Files.writeString(
+        try (RedisServer secondServer = RedisServer.start()) {
+            Path twoNodeTopology = Files.writeString(
                     folder.resolve("two.yaml"),
                     Files.readString(folder.resolve("topology.yaml")) + "  - { id: b, address: \"redis://127.0.0.1:"
-                            + other.port() + "\" }\n");
-            Process program = startJvm(ReadingProgram.class, "-Xmx128m", two.toString());
-            assertThat(line(program)).isEqualTo("136");
-            assertThat(line(program)).isEqualTo("" + MEBIBYTE / 4);
+                            + secondServer.port() + "\" }\n");
+            Process program = startJvm(ReadingProgram.class, "-Xmx128m", twoNodeTopology.toString());
+            assertThat(readOutputLine(program)).isEqualTo("136");
+            assertThat(readOutputLine(program)).isEqualTo("" + MEBIBYTE / 4);
         }
     }
 
     @Test
     void handlesManyIdleClients() throws Exception {
-        Process idle = startJvm(IdleClients.class, "-Xmx64m", "" + port, "1000");
-        assertThat(line(idle)).isEqualTo("open");
+        Process idleClientsProcess = startJvm(IdleClients.class, "-Xmx64m", "" + port, "1000");
+        assertThat(readOutputLine(idleClientsProcess)).isEqualTo("open");
         try (TestClient client = new TestClient(port)) {
             for (int i = 0; i < 100; i++) {
                 assertThat(client.call("INCR n")).isEqualTo(":" + (i + 1) + "\r\n");
             }
+            // The 1,000 idle clients and this one.
             assertThat(client.call("CLIENT LIST").lines().filter(line -> line.startsWith("id=")))
                     .hasSize(1001);
         }
-        assertBounded();
+        assertMemoryIsBounded();
     }
 
     @Test
@@ -206,7 +208,7 @@ class LimitsTest {
                 for (int i = 0; i < 100; i++) {
                     assertThat(client.call("INCR n")).isEqualTo(":" + (i + 1) + "\r\n");
                 }
-                assertBounded();
+                assertMemoryIsBounded();
                 assertThat(readers.closedByServer()).isZero();
             }
             assertThat(client.call("INCR n")).isEqualTo(":101\r\n");

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a router with 256 MiB rejects clients that would exhaust its memory, and keeps serving the others. */
+/**
+ * Tests that a router with 256 MiB rejects clients that would exhaust its memory, and keeps serving the others. A
+ * request or reply is limited to an eighth of that memory, about 32 MiB.
+ */
 @Tag("long")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SmallMemoryTest {
@@ -46,16 +49,17 @@ class SmallMemoryTest {
     private Path folder = Path.of("");
 
     private final List<TestClient> clients = new ArrayList<>();
-    private RedisServer a;
-    private RedisServer b;
+    private RedisServer serverA;
+    private RedisServer serverB;
     private Topology topology;
     private SmallRouter router;
 
     @BeforeEach
     void start() throws Exception {
-        a = RedisServer.start();
-        b = RedisServer.start();
-        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(List.of(a.port(), b.port())));
+        serverA = RedisServer.start();
+        serverB = RedisServer.start();
+        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(List.of(serverA.port(), serverB.port())));
+        // The router has eight event loops.
         router = new SmallRouter(folder, topology, 8);
     }
 
@@ -66,8 +70,8 @@ class SmallMemoryTest {
                     + router.peakResidentMebibytes() + " MiB resident");
         } finally {
             router.close();
-            a.close();
-            b.close();
+            serverA.close();
+            serverB.close();
             for (TestClient client : clients) {
                 client.close();
             }
@@ -88,19 +92,19 @@ class SmallMemoryTest {
                 .orElseThrow();
     }
 
-    private static byte[] set(String key, int bytes) {
+    private static byte[] setRequest(String key, int bytes) {
         return TestClient.request(TestClient.splitArguments("SET " + key + " " + "v".repeat(bytes)));
     }
 
     /** The beginning of the next reply. */
-    private static String read(TestClient client) throws IOException {
+    private static String readReplyPrefix(TestClient client) throws IOException {
         byte[] reply = client.read();
         return new String(reply, 0, Math.min(400, reply.length), ISO_8859_1);
     }
 
     private static void writeAndRead(TestClient client, String key, int bytes) throws IOException {
-        client.send(set(key, bytes));
-        assertThat(read(client)).isEqualTo(OK);
+        client.send(setRequest(key, bytes));
+        assertThat(readReplyPrefix(client)).isEqualTo(OK);
         client.send("GET", key);
         assertThat(Arrays.mismatch(client.readBytes(), "v".repeat(bytes).getBytes(ISO_8859_1)))
                 .isEqualTo(-1);
@@ -117,16 +121,16 @@ class SmallMemoryTest {
     @ParameterizedTest(name = "half-sent requests of {0} MiB")
     @ValueSource(ints = {1, 20})
     void survivesHalfSentRequests(int mebibytes) throws IOException {
-        byte[] whole = set("half", mebibytes * MIB);
-        byte[] begin = Arrays.copyOf(whole, whole.length - 2);
+        byte[] completeRequest = setRequest("half", mebibytes * MIB);
+        byte[] partialRequest = Arrays.copyOf(completeRequest, completeRequest.length - 2);
         for (int i = 0; i < 400 / mebibytes; i++) {
-            client().send(begin);
+            client().send(partialRequest);
         }
-        List<TestClient> greedy = List.copyOf(clients);
+        List<TestClient> greedyClients = List.copyOf(clients);
         assertOtherClientsAreServed();
-        for (TestClient client : greedy) {
+        for (TestClient client : greedyClients) {
             client.send(new byte[] {'\r', '\n'});
-            assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED this client");
+            assertThat(readReplyPrefix(client)).containsAnyOf(OK, "-OVERLOADED this client");
         }
     }
 
@@ -135,26 +139,26 @@ class SmallMemoryTest {
     @ValueSource(ints = {20, 60, 100})
     @Tag("exhaustive")
     void survivesThousandsOfSmallHalfSentRequests(int kilobytes) throws IOException {
-        byte[] whole = set("half", kilobytes * 1000);
-        byte[] begin = Arrays.copyOf(whole, whole.length - 2);
+        byte[] completeRequest = setRequest("half", kilobytes * 1000);
+        byte[] partialRequest = Arrays.copyOf(completeRequest, completeRequest.length - 2);
         for (int i = 0; i < 110_000 / kilobytes; i++) {
-            client().send(begin);
+            client().send(partialRequest);
         }
-        byte[] ordinary = set("other", 150_000);
+        byte[] ordinaryRequest = setRequest("other", 150_000);
         for (int round = 0; round < 25; round++) {
-            List<TestClient> others = new ArrayList<>();
-            while (others.size() < 10) {
-                TestClient other = client();
-                others.add(other);
-                other.send(Arrays.copyOf(ordinary, ordinary.length - 2));
-                client().send(begin);
+            List<TestClient> otherClients = new ArrayList<>();
+            while (otherClients.size() < 10) {
+                TestClient otherClient = client();
+                otherClients.add(otherClient);
+                otherClient.send(Arrays.copyOf(ordinaryRequest, ordinaryRequest.length - 2));
+                client().send(partialRequest);
             }
-            for (TestClient other : others) {
-                other.send("\r\nGET other\r\n".getBytes(ISO_8859_1));
+            for (TestClient otherClient : otherClients) {
+                otherClient.send("\r\nGET other\r\n".getBytes(ISO_8859_1));
             }
-            for (TestClient other : others) {
-                assertThat(read(other)).isEqualTo(OK);
-                assertThat(read(other)).startsWith("$150000\r\n");
+            for (TestClient otherClient : otherClients) {
+                assertThat(readReplyPrefix(otherClient)).isEqualTo(OK);
+                assertThat(readReplyPrefix(otherClient)).startsWith("$150000\r\n");
             }
         }
     }
@@ -163,7 +167,7 @@ class SmallMemoryTest {
     @Test
     @Tag("exhaustive")
     void survivesRequestsForManyDownNodes() throws Exception {
-        List<Integer> ports = new ArrayList<>(List.of(a.port()));
+        List<Integer> ports = new ArrayList<>(List.of(serverA.port()));
         ports.addAll(FreePorts.take(5));
         topology = Topology.of(topology.rule(), TestFleet.nodes(ports));
         router.close();
@@ -178,7 +182,7 @@ class SmallMemoryTest {
             String name = "{" + key + "}" + "k".repeat(200_000);
             for (int i = 0; i < 300; i++) {
                 client.send("DEL", name + i);
-                assertThat(read(client)).isEqualTo(":0\r\n");
+                assertThat(readReplyPrefix(client)).isEqualTo(":0\r\n");
             }
         }
         assertThat(router.usedMebibytes()).isLessThan(128);
@@ -192,11 +196,11 @@ class SmallMemoryTest {
             TestClient client = client();
             assertThat(client.call("MULTI")).isEqualTo(OK);
             client.send(echo);
-            assertThat(read(client)).isEqualTo("+QUEUED\r\n");
+            assertThat(readReplyPrefix(client)).isEqualTo("+QUEUED\r\n");
         }
-        List<TestClient> greedy = List.copyOf(clients);
+        List<TestClient> greedyClients = List.copyOf(clients);
         assertOtherClientsAreServed();
-        for (TestClient client : greedy) {
+        for (TestClient client : greedyClients) {
             assertThat(client.call("DISCARD")).containsAnyOf(OK, "-OVERLOADED this client");
         }
     }
@@ -206,19 +210,19 @@ class SmallMemoryTest {
         TestClient client = client();
         writeAndRead(client, keyOf("a"), MIB);
         writeAndRead(client, keyOf("b"), MIB);
-        String one = " " + keyOf("a");
-        String both = one + " " + keyOf("b");
+        String keyOnA = " " + keyOf("a");
+        String keysOnBothNodes = keyOnA + " " + keyOf("b");
         int count = 0;
-        for (String keys : List.of(one.repeat(150), both.repeat(75), both.repeat(25))) {
+        for (String keys : List.of(keyOnA.repeat(150), keysOnBothNodes.repeat(75), keysOnBothNodes.repeat(25))) {
             // The write follows the large reply on the shared connection, so it would fail if that were closed.
             client.send(("MGET" + keys + "\r\nINCR n{" + keyOf("a") + "}\r\n").getBytes(ISO_8859_1));
-            assertThat(read(client)).startsWith("-TOOLARGE ");
+            assertThat(readReplyPrefix(client)).startsWith("-TOOLARGE ");
             assertThat(client.readNumber()).isEqualTo(++count);
         }
-        assertThat(client.call(TestClient.splitArguments("MGET" + both.repeat(15))).length)
+        assertThat(client.call(TestClient.splitArguments("MGET" + keysOnBothNodes.repeat(15))).length)
                 .isGreaterThan(30 * MIB);
         client.send("EVAL", "return {ok=string.rep('x',40000000)}", "1", keyOf("a"));
-        assertThat(read(client)).startsWith("-TOOLARGE ");
+        assertThat(readReplyPrefix(client)).startsWith("-TOOLARGE ");
         assertOtherClientsAreServed();
     }
 
@@ -228,13 +232,14 @@ class SmallMemoryTest {
         long limit = 0;
         for (int mebibytes : new int[] {34, 60}) {
             TestClient client = client();
-            client.send(set("k", mebibytes * MIB));
-            String refusal = read(client);
+            client.send(setRequest("k", mebibytes * MIB));
+            String refusal = readReplyPrefix(client);
             assertThat(refusal).startsWith("-ERR Protocol error: the request or reply exceeds the limit of ");
             limit = Long.parseLong(refusal.replaceAll("\\D", ""));
         }
         assertThat(limit).isGreaterThan(30 * MIB);
         for (int i = 0; i < 3; i++) {
+            // Subtract the request's framing. Each pair of dots stands for a CRLF.
             writeAndRead(client(), "k", (int) limit - "*3..$3..SET..$1..k..$12345678....".length());
         }
     }
@@ -245,12 +250,12 @@ class SmallMemoryTest {
         TestClient client = client();
         // After a pipeline of small replies the router expects no large ones. So the write does not wait.
         client.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
-        assertThat(read(client) + read(client)).isEqualTo("$-1\r\n$-1\r\n");
+        assertThat(readReplyPrefix(client) + readReplyPrefix(client)).isEqualTo("$-1\r\n$-1\r\n");
         client.send(("GET k\r\n".repeat(6) + "RPUSH done{k} 1\r\n").getBytes(ISO_8859_1));
         assertThat(client().call("BLPOP done{k} 0")).startsWith("*2");
-        assertThat(read(client)).startsWith("$");
+        assertThat(readReplyPrefix(client)).startsWith("$");
         for (int i = 1; i < 6; i++) {
-            assertThat(read(client)).containsAnyOf("$" + 30 * MIB, "-TOOLARGE ");
+            assertThat(readReplyPrefix(client)).containsAnyOf("$" + 30 * MIB, "-TOOLARGE ");
         }
         assertThat(client.readNumber()).isOne();
     }
@@ -261,20 +266,21 @@ class SmallMemoryTest {
         String key = keyOf("a");
         TestClient writer = client();
         writer.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
-        assertThat(read(writer) + read(writer)).isEqualTo("$-1\r\n$-1\r\n");
+        assertThat(readReplyPrefix(writer) + readReplyPrefix(writer)).isEqualTo("$-1\r\n$-1\r\n");
         writeAndRead(writer, key, 20 * MIB);
         TestClient client = newClient ? client() : writer;
         for (int i = 0; i < 200; i++) {
             client.call("PING");
         }
-        try (TestClient direct = a.connect()) {
+        try (TestClient direct = serverA.connect()) {
             direct.call("CONFIG RESETSTAT");
             client.send((("GET " + key + "\r\n").repeat(6) + "DEL " + key + "\r\n").getBytes(ISO_8859_1));
+            // Wait until the node has run a GET and emptied its output buffers (omem).
             await().until(() -> direct.call("INFO commandstats").contains("cmdstat_get:")
                     && !direct.call("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
         }
         for (int i = 0; i < 6; i++) {
-            assertThat(read(client)).startsWith("$" + 20 * MIB);
+            assertThat(readReplyPrefix(client)).startsWith("$" + 20 * MIB);
         }
         assertThat(client.readNumber()).isOne();
     }
@@ -284,17 +290,18 @@ class SmallMemoryTest {
     void aValueThatGrewTooLargeIsReadInParts() throws IOException {
         TestClient client = client();
         String key = keyOf("a");
-        int part = 20 * MIB;
-        byte[] expected = new byte[part];
-        expected[part - 1] = 1;
-        client.call("SETRANGE " + key + " " + (part - 1) + " \1");
-        client.call("SETBIT " + key + " " + (16L * part - 1) + " 1");
+        int partBytes = 20 * MIB;
+        byte[] expected = new byte[partBytes];
+        expected[partBytes - 1] = 1;
+        // Each command adds an identical part: zero bytes followed by a 1. SETBIT sets the second part's last bit.
+        client.call("SETRANGE " + key + " " + (partBytes - 1) + " \1");
+        client.call("SETBIT " + key + " " + (16L * partBytes - 1) + " 1");
         client.call("APPEND " + key + " " + new String(expected, ISO_8859_1));
         client.send("GET", key);
         assertOtherClientsAreServed();
-        assertThat(read(client)).startsWith("-TOOLARGE ").contains("GETRANGE");
-        for (int from = 0; from < 3 * part; from += part) {
-            client.send("GETRANGE", key, "" + from, "" + (from + part - 1));
+        assertThat(readReplyPrefix(client)).startsWith("-TOOLARGE ").contains("GETRANGE");
+        for (int from = 0; from < 3 * partBytes; from += partBytes) {
+            client.send("GETRANGE", key, "" + from, "" + (from + partBytes - 1));
             assertThat(Arrays.mismatch(client.readBytes(), expected)).isEqualTo(-1);
         }
     }
@@ -320,26 +327,26 @@ class SmallMemoryTest {
 
     @Test
     void survivesRequestsForAHungNode() throws Exception {
-        byte[] request = set(keyOf("b"), MIB);
-        b.signal("STOP");
+        byte[] request = setRequest(keyOf("b"), MIB);
+        serverB.signal("STOP");
         for (int i = 0; i < 400; i++) {
             client().send(request);
         }
-        List<TestClient> greedy = List.copyOf(clients);
+        List<TestClient> greedyClients = List.copyOf(clients);
         assertOtherClientsAreServed();
-        b.signal("CONT");
-        for (TestClient client : greedy) {
-            assertThat(read(client)).containsAnyOf(OK, "-OVERLOADED ", "-NODEDOWN ", "-OUTCOMEUNKNOWN ");
+        serverB.signal("CONT");
+        for (TestClient client : greedyClients) {
+            assertThat(readReplyPrefix(client)).containsAnyOf(OK, "-OVERLOADED ", "-NODEDOWN ", "-OUTCOMEUNKNOWN ");
         }
     }
 
     private TestClient sendGets(int thousands) throws IOException {
         TestClient client = client();
         writeAndRead(client, "user:1234567", 100);
-        byte[] thousand =
+        byte[] thousandGets =
                 "*2\r\n$3\r\nGET\r\n$12\r\nuser:1234567\r\n".repeat(1000).getBytes(ISO_8859_1);
         for (int i = 0; i < thousands; i++) {
-            client.send(thousand);
+            client.send(thousandGets);
         }
         return client;
     }
@@ -358,9 +365,9 @@ class SmallMemoryTest {
     @Test
     void fiveMillionPipelinedRequestsGetAnError() throws IOException {
         TestClient client = sendGets(5000);
-        String reply = read(client);
+        String reply = readReplyPrefix(client);
         while (reply.startsWith("$100\r\n")) {
-            reply = read(client);
+            reply = readReplyPrefix(client);
         }
         assertThat(reply).startsWith("-OVERLOADED this client");
         assertThat(client.isClosed()).isTrue();
@@ -376,14 +383,14 @@ class SmallMemoryTest {
         await().untilAsserted(() -> assertThat(client.call("SET " + key + " v")).isEqualTo(OK));
     }
 
-    private List<TestClient> subscribers(int count, String command) throws IOException {
-        List<TestClient> all = new ArrayList<>();
-        while (all.size() < count) {
+    private List<TestClient> openSubscribers(int count, String command) throws IOException {
+        List<TestClient> subscribers = new ArrayList<>();
+        while (subscribers.size() < count) {
             TestClient client = client();
             assertThat(client.call(command)).endsWith(":1\r\n");
-            all.add(client);
+            subscribers.add(client);
         }
-        return all;
+        return subscribers;
     }
 
     private static void publish(TestClient client, String channel, int bytes) throws IOException {
@@ -393,19 +400,19 @@ class SmallMemoryTest {
     @Test
     void aMessageThatIsTooLargeClosesOnlyItsSubscribers() throws IOException {
         String channel = "{" + keyOf("a") + "}";
-        List<TestClient> others = subscribers(8, "SUBSCRIBE " + channel + "other");
-        List<TestClient> missing = subscribers(1, "SUBSCRIBE " + channel);
-        missing.addAll(subscribers(1, "PSUBSCRIBE {*}"));
-        try (TestClient direct = a.connect()) {
+        List<TestClient> otherClients = openSubscribers(8, "SUBSCRIBE " + channel + "other");
+        List<TestClient> affectedSubscribers = openSubscribers(1, "SUBSCRIBE " + channel);
+        affectedSubscribers.addAll(openSubscribers(1, "PSUBSCRIBE {*}"));
+        try (TestClient direct = serverA.connect()) {
             direct.send("CONFIG", "SET", "client-output-buffer-limit", "pubsub 0 0 0");
-            assertThat(read(direct)).isEqualTo(OK);
+            assertThat(readReplyPrefix(direct)).isEqualTo(OK);
             publish(direct, channel, 33 * MIB);
             publish(direct, channel + "other", 3);
         }
-        for (TestClient client : others) {
-            assertThat(read(client)).endsWith("\nvvv\r\n");
+        for (TestClient client : otherClients) {
+            assertThat(readReplyPrefix(client)).endsWith("\nvvv\r\n");
         }
-        for (TestClient client : missing) {
+        for (TestClient client : affectedSubscribers) {
             assertThat(client.isClosed()).isTrue();
         }
     }
@@ -413,17 +420,17 @@ class SmallMemoryTest {
     @Test
     @Tag("exhaustive")
     void aMessageCountsOnceForAllSubscribersOfAThread() throws IOException {
-        List<TestClient> all = subscribers(40, "SUBSCRIBE news");
+        List<TestClient> subscribers = openSubscribers(40, "SUBSCRIBE news");
         publish(client(), "news", 5 * MIB);
-        for (TestClient client : all) {
+        for (TestClient client : subscribers) {
             assertThat(client.read().length).isGreaterThan(5 * MIB);
         }
     }
 
     @Test
     void survivesUnreadPubSubMessages() throws IOException {
-        subscribers(16, "SUBSCRIBE news");
-        TestClient reader = subscribers(1, "SUBSCRIBE news").get(0);
+        openSubscribers(16, "SUBSCRIBE news");
+        TestClient reader = openSubscribers(1, "SUBSCRIBE news").get(0);
         TestClient publisher = client();
         for (int i = 0; i < 160; i++) {
             publish(publisher, "news", MIB / 4);
@@ -436,7 +443,7 @@ class SmallMemoryTest {
     void aPipelineOfLargeReadsWaitsForItsClient() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
         try (TestClient client = new TestClient(socket);
-                TestClient direct = a.connect()) {
+                TestClient direct = serverA.connect()) {
             writeAndRead(client, keyOf("a"), MIB);
             writeAndRead(client, keyOf("b"), MIB + 1);
             for (int i = 0; i < 200; i++) {
@@ -451,11 +458,11 @@ class SmallMemoryTest {
             await().until(() -> OnTwoServers.count(direct, "cmdstat_mget") > 0
                     && !direct.call("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
             for (int i = 0; i < 40; i++) {
-                assertThat(read(client)).startsWith("$" + MIB);
-                assertThat(read(client)).startsWith("$" + (MIB + 1));
+                assertThat(readReplyPrefix(client)).startsWith("$" + MIB);
+                assertThat(readReplyPrefix(client)).startsWith("$" + (MIB + 1));
                 assertThat(client.read().length).isGreaterThan(2 * MIB);
             }
-            assertThat(read(client)).isEqualTo("+RESET\r\n");
+            assertThat(readReplyPrefix(client)).isEqualTo("+RESET\r\n");
             assertThat(client.isClosed()).isTrue();
         }
     }
@@ -484,8 +491,8 @@ class SmallMemoryTest {
         TestClient client = client();
         writeAndRead(client, keyOf("a"), 32_000);
         writeAndRead(client, keyOf("b"), 32_000);
-        for (int atA = 50; atA <= 500; atA += 50) {
-            String keys = (" " + keyOf("a")).repeat(atA) + (" " + keyOf("b")).repeat(1000 - atA);
+        for (int keysOnA = 50; keysOnA <= 500; keysOnA += 50) {
+            String keys = (" " + keyOf("a")).repeat(keysOnA) + (" " + keyOf("b")).repeat(1000 - keysOnA);
             assertThat(client.call(TestClient.splitArguments("MGET" + keys)).length)
                     .isGreaterThan(32_000_000);
         }

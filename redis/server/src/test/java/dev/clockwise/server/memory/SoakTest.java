@@ -36,7 +36,7 @@ class SoakTest {
     private static final int CLIENTS = 2000;
     private static final int THREADS = 20;
     private static final int STEP_SECONDS = 3;
-    private static final List<Kind> COMMON = List.of(
+    private static final List<Kind> COMMON_KINDS = List.of(
             Kind.PIPELINE,
             Kind.TRANSACTION,
             Kind.BLOCKING,
@@ -58,7 +58,7 @@ class SoakTest {
             while (servers.size() < 4) {
                 servers.add(RedisServer.start());
             }
-            try (SmallRouter router = new SmallRouter(folder, next(4), 2)) {
+            try (SmallRouter router = new SmallRouter(folder, nextTopology(4), 2)) {
                 soak(router, threads);
             }
         } finally {
@@ -72,44 +72,44 @@ class SoakTest {
     }
 
     private void soak(SmallRouter router, ExecutorService threads) throws Exception {
-        Placement placement = Placement.of(next(4));
+        Placement placement = Placement.of(nextTopology(4));
         for (int i = 0; i < CLIENTS; i++) {
             Kind kind = i == 2
                     ? Kind.GLUTTON
-                    : i % 100 == 0 ? Kind.HOARDER : i % 100 == 1 ? Kind.SLOW_READER : COMMON.get(i % COMMON.size());
+                    : i % 100 == 0 ? Kind.HOARDER : i % 100 == 1 ? Kind.SLOW_READER : COMMON_KINDS.get(i % COMMON_KINDS.size());
             clients.add(new SoakClient(
                     kind,
                     router.port(),
                     key(placement, "k" + i, kind == Kind.ON_DYING_NODE ? "cd" : "ab"),
                     key(placement, "none" + i, "ab")));
         }
-        List<Future<?>> running = new ArrayList<>();
+        List<Future<?>> driverTasks = new ArrayList<>();
         for (int from = 0; from < CLIENTS; from += CLIENTS / THREADS) {
-            List<SoakClient> some = clients.subList(from, from + CLIENTS / THREADS);
-            running.add(threads.submit(() -> drive(router, some)));
+            List<SoakClient> clientGroup = clients.subList(from, from + CLIENTS / THREADS);
+            driverTasks.add(threads.submit(() -> drive(router, clientGroup)));
         }
-        List<Integer> heap = new ArrayList<>();
-        List<Integer> buffers = new ArrayList<>();
+        List<Integer> heapSamples = new ArrayList<>();
+        List<Integer> bufferSamples = new ArrayList<>();
         int steps = Integer.getInteger("soak.minutes", 1) * 60 / STEP_SECONDS;
         for (int step = 0; step < steps && !finished.await(STEP_SECONDS, TimeUnit.SECONDS); step++) {
             disturb(router, step);
-            SmallRouter.Used used = router.used();
-            heap.add(used.heap());
-            buffers.add(used.buffers());
+            SmallRouter.Used usage = router.used();
+            heapSamples.add(usage.heap());
+            bufferSamples.add(usage.buffers());
         }
         finished.countDown();
-        for (Future<?> each : running) {
+        for (Future<?> each : driverTasks) {
             each.get();
         }
         System.out.println("soak: "
                 + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most "
-                + router.peakResidentMebibytes() + " MiB resident, MiB of heap: " + heap + ", of buffers: " + buffers);
+                + router.peakResidentMebibytes() + " MiB resident, MiB of heap: " + heapSamples + ", of buffers: " + bufferSamples);
         assertThat(clients).allMatch(client -> client.turns() > 1);
         // A leak raises the minimum heap usage. Buffer usage depends on the clients, so it is checked after they have
         // disconnected.
-        assertThat(Collections.min(heap.subList(steps * 3 / 4, steps)))
-                .as("the heap is flat: %s", heap)
-                .isLessThanOrEqualTo(Collections.min(heap.subList(steps / 4, steps / 2)) + 4);
+        assertThat(Collections.min(heapSamples.subList(steps * 3 / 4, steps)))
+                .as("the heap is flat: %s", heapSamples)
+                .isLessThanOrEqualTo(Collections.min(heapSamples.subList(steps / 4, steps / 2)) + 4);
         for (SoakClient client : clients) {
             client.close();
         }
@@ -122,9 +122,9 @@ class SoakTest {
                     > 1) {
                 Thread.onSpinWait();
             }
-            int left = router.usedMebibytes();
-            System.out.println("soak: " + left + " MiB in use after the clients have left");
-            assertThat(left).isLessThan(40);
+            int remainingMebibytes = router.usedMebibytes();
+            System.out.println("soak: " + remainingMebibytes + " MiB in use after the clients have left");
+            assertThat(remainingMebibytes).isLessThan(40);
             assertThat(connection.call("SET " + key(placement, "last", "c") + " " + "v".repeat(30 << 20)))
                     .as("the new node serves, and there is room")
                     .isEqualTo("+OK\r\n");
@@ -136,34 +136,34 @@ class SoakTest {
             case 0 -> servers.get(2).close();
             case 1 -> {
                 servers.set(2, RedisServer.start());
-                router.change(next(4));
+                router.change(nextTopology(4));
             }
-            case 2 -> router.change(next(3));
-            default -> router.change(next(4));
+            case 2 -> router.change(nextTopology(3));
+            default -> router.change(nextTopology(4));
         }
     }
 
-    private void drive(SmallRouter router, List<SoakClient> some) {
-        SoakClient current = some.get(0);
+    private void drive(SmallRouter router, List<SoakClient> clientGroup) {
+        SoakClient currentClient = clientGroup.get(0);
         try (TestClient partner = router.openClient()) {
             while (finished.getCount() > 0) {
-                for (SoakClient client : some) {
-                    current = client;
+                for (SoakClient client : clientGroup) {
+                    currentClient = client;
                     client.turn(partner);
                 }
             }
-            for (SoakClient client : some) {
-                current = client;
+            for (SoakClient client : clientGroup) {
+                currentClient = client;
                 client.check(partner);
             }
         } catch (IOException | AssertionError e) {
-            throw new AssertionError(current.kind + " in turn " + current.turns(), e);
+            throw new AssertionError(currentClient.kind + " in turn " + currentClient.turns(), e);
         } finally {
             finished.countDown();
         }
     }
 
-    private Topology next(int nodes) {
+    private Topology nextTopology(int nodes) {
         return Topology.of(
                         RingRule.NATIVE.withTag(HashTag.BRACES),
                         TestFleet.nodes(servers.stream()

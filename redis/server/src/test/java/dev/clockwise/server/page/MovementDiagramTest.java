@@ -34,10 +34,10 @@ class MovementDiagramTest {
                         Placement.modulo("a", "b", "c"),
                         Placement.of(Topology.of(SlotsRule.NATIVE, NODES)),
                         Placement.of(Topology.of(RendezvousRule.NATIVE, NODES)))
-                .flatMap(each -> Stream.of(
-                        Movement.of(each, each),
-                        Movement.of(each, each.minus("a")),
-                        Movement.of(each.minus("a"), each)));
+                .flatMap(placement -> Stream.of(
+                        Movement.of(placement, placement),
+                        Movement.of(placement, placement.minus("a")),
+                        Movement.of(placement.minus("a"), placement)));
     }
 
     private static JsonNode frame(Movement movement, int maxArcs) {
@@ -48,7 +48,7 @@ class MovementDiagramTest {
         return JsonMapper.shared().readTree(out.toByteArray());
     }
 
-    private static void assertLength(JsonNode frame, Predicate<JsonNode> arcs, double share) {
+    private static void assertTotalArcLength(JsonNode frame, Predicate<JsonNode> arcs, double share) {
         assertThat(frame.get("arcs")
                         .valueStream()
                         .filter(arcs)
@@ -62,15 +62,15 @@ class MovementDiagramTest {
     @MethodSource("movements")
     void arcsAddUpToTheSharesAndToWhatMoves(Movement movement) {
         JsonNode frame = frame(movement, 1440);
-        assertLength(frame, arc -> true, 1);
-        assertLength(
+        assertTotalArcLength(frame, arc -> true, 1);
+        assertTotalArcLength(
                 frame,
                 arc -> !arc.get("before").equals(arc.get("after")),
                 movement.moved().toDouble());
         for (int i = 0; i < frame.get("nodes").size(); i++) {
             int node = i;
             for (String side : List.of("before", "after")) {
-                assertLength(
+                assertTotalArcLength(
                         frame,
                         arc -> arc.get(side).asInt() == node,
                         frame.get("nodes").get(node).path(side).path("share").asDouble(0));
@@ -90,10 +90,12 @@ class MovementDiagramTest {
     }
 
     @Test
-    void tooManyFlowsAreSummedUp() {
+    void flowsBeyondTheLimitAreMergedBySourceNode() {
         JsonNode frame =
                 frame(Movement.of(Placement.modulo("a", "b", "c", "d"), Placement.modulo("a", "b", "c", "d", "e")), 2);
+        // Two flows are drawn separately. Each of the four old nodes also has a merged arc and an unmoved arc.
         assertThat(frame.get("arcs")).hasSize(2 + 4 + 4);
-        assertLength(frame, arc -> arc.get("after").asInt() == -2, 0.8 - 2 * 0.05);
+        // The index -2 marks a merged arc. Sixteen flows of 0.05 move 0.8 of the keys, and all but two are merged.
+        assertTotalArcLength(frame, arc -> arc.get("after").asInt() == -2, 0.8 - 2 * 0.05);
     }
 }

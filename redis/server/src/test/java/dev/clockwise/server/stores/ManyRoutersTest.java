@@ -36,7 +36,7 @@ class ManyRoutersTest {
     private final List<FaultProxy> proxies = new ArrayList<>();
 
     private String scheme = "";
-    private String name = "";
+    private String storeUri = "";
 
     @SuppressWarnings("NullAway.Init") // Each test begins with start.
     private Ensemble ensemble;
@@ -44,19 +44,19 @@ class ManyRoutersTest {
     private void start(String scheme) throws Exception {
         this.scheme = scheme;
         ensemble = Ensemble.start(scheme, 3);
-        name = ensemble.storeUri("/site");
+        storeUri = ensemble.storeUri("/site");
         for (int port : ensemble.ports()) {
             proxies.add(FaultProxy.start(port));
         }
         routers.start(
-                name, ensemble.storeUri(proxies.stream().map(FaultProxy::port).toList(), "/site"));
+                storeUri, ensemble.storeUri(proxies.stream().map(FaultProxy::port).toList(), "/site"));
         routers.startClients();
     }
 
     @AfterEach
     void stop() throws IOException {
-        Ensemble ending = ensemble;
-        try (ending) {
+        Ensemble ensembleToClose = ensemble;
+        try (ensembleToClose) {
             routers.close();
             proxies.forEach(FaultProxy::close);
         }
@@ -65,14 +65,14 @@ class ManyRoutersTest {
     @Test
     void routersFollowChangesInZooKeeper() throws Exception {
         start("zk");
-        fourWritersMakeTwoHundredChangesAndNoneIsLost();
+        assertConcurrentWritersLoseNoChange();
     }
 
     @Test
     @Tag("exhaustive")
     void routersFollowChangesInEtcd() throws Exception {
         start("etcd");
-        fourWritersMakeTwoHundredChangesAndNoneIsLost();
+        assertConcurrentWritersLoseNoChange();
     }
 
     @Test
@@ -88,17 +88,17 @@ class ManyRoutersTest {
         assertStoreFailuresDoNotAffectClients();
     }
 
-    private void fourWritersMakeTwoHundredChangesAndNoneIsLost() throws Exception {
-        Map<String, Revision> accepted = new ConcurrentHashMap<>();
+    private void assertConcurrentWritersLoseNoChange() throws Exception {
+        Map<String, Revision> acceptedChanges = new ConcurrentHashMap<>();
         Callable<Integer> fiftyChanges = () -> {
             int conflicts = 0;
-            try (TopologySource writer = TopologySource.open(name)) {
-                for (int done = 0; done < 50; ) {
-                    String command = Thread.currentThread().getName() + " try " + (done + conflicts);
-                    Optional<Revision> published = routers.change(writer, command);
-                    if (published.isPresent()) {
-                        accepted.put(command, published.get());
-                        done++;
+            try (TopologySource writer = TopologySource.open(storeUri)) {
+                for (int changesMade = 0; changesMade < 50; ) {
+                    String command = Thread.currentThread().getName() + " try " + (changesMade + conflicts);
+                    Optional<Revision> publishedRevision = routers.change(writer, command);
+                    if (publishedRevision.isPresent()) {
+                        acceptedChanges.put(command, publishedRevision.get());
+                        changesMade++;
                     } else {
                         conflicts++;
                     }
@@ -116,67 +116,68 @@ class ManyRoutersTest {
             writers.shutdownNow();
         }
 
+        // The store starts at version 1, and four writers add 50 versions each.
         routers.awaitAll(201);
         routers.assertNoErrors();
         assertThat(conflicts).isPositive();
-        try (TopologySource reader = TopologySource.open(name)) {
+        try (TopologySource reader = TopologySource.open(storeUri)) {
             assertThat(reader.history(2, 201).stream()
                             .collect(Collectors.toMap(HistoryEntry::command, HistoryEntry::revision)))
                     .hasSize(200)
-                    .isEqualTo(accepted);
+                    .isEqualTo(acceptedChanges);
         }
         ManyRouters.print(scheme, "200 changes by four writers", conflicts + " conflicts");
     }
 
     private void assertStoreFailuresDoNotAffectClients() throws Exception {
-        try (TopologySource writer = TopologySource.open(name)) {
+        try (TopologySource writer = TopologySource.open(storeUri)) {
             int leader = ensemble.awaitLeader();
             ensemble.kill(leader);
-            recover(writer, "the leader is killed");
+            awaitRecovery(writer, "the leader is killed");
             ensemble.restart(leader);
-            recover(writer, "that member is restarted");
+            awaitRecovery(writer, "that member is restarted");
 
             ensemble.invalidateWatches();
-            recover(writer, scheme.equals("zk") ? "all sessions expire" : "compacted under the watches");
+            awaitRecovery(writer, scheme.equals("zk") ? "all sessions expire" : "compacted under the watches");
 
             proxies.get(0).setFault(NetworkFault.STALLED);
-            recover(writer, "one member goes silent for 10 routers, and stays so");
+            awaitRecovery(writer, "one member goes silent for 10 routers, and stays so");
 
             for (FaultProxy proxy : proxies) {
                 proxy.setFault(NetworkFault.DROP_REPLIES);
             }
             publish(writer);
-            long missed = publish(writer);
-            routers.awaitStoreUnreachable(ManyRouters.COUNT / 2, missed);
+            long missedVersion = publish(writer);
+            routers.awaitStoreUnreachable(ManyRouters.COUNT / 2, missedVersion);
             routers.assertNoErrors();
             ensemble.invalidateWatches();
             for (FaultProxy proxy : proxies) {
                 proxy.setFault(NetworkFault.NONE); // Connections that lost bytes stay silent.
             }
-            recover(() -> missed, "10 routers were cut off, and missed two changes");
+            awaitRecovery(() -> missedVersion, "10 routers were cut off, and missed two changes");
 
             for (int member = 0; member < 3; member++) {
                 ensemble.kill(member);
             }
-            routers.awaitStoreUnreachable(ManyRouters.COUNT, missed);
+            routers.awaitStoreUnreachable(ManyRouters.COUNT, missedVersion);
             routers.assertNoErrors();
             for (int member = 0; member < 3; member++) {
                 ensemble.restart(member);
             }
-            recover(writer, "all members were killed, and are restarted");
+            awaitRecovery(writer, "all members were killed, and are restarted");
         }
         ManyRouters.print(scheme, "clients during these faults", routers.commands() + " commands, 0 errors");
     }
 
-    private void recover(TopologySource writer, String cause) {
-        recover(() -> publish(writer), cause);
+    private void awaitRecovery(TopologySource writer, String cause) {
+        awaitRecovery(() -> publish(writer), cause);
     }
 
-    private void recover(LongSupplier version, String cause) {
-        long begin = System.nanoTime();
+    private void awaitRecovery(LongSupplier version, String cause) {
+        long startNanos = System.nanoTime();
         routers.awaitAll(version.getAsLong());
         ManyRouters.print(
-                scheme, cause, "right after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
+                scheme, cause, "right after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms");
         routers.assertNoErrors();
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class InfoMergerTest {
 
-    private static final String A = """
+    private static final String INFO_A = """
             # Server
             redis_version:7.10.0
             redis_mode:standalone
@@ -35,7 +35,7 @@ class InfoMergerTest {
             db0:keys=3,expires=1,avg_ttl=100
             """;
 
-    private static final String B = A.replace("7.10.0", "7.9.1")
+    private static final String INFO_B = INFO_A.replace("7.10.0", "7.9.1")
             .replace("port:1", "port:2")
             .replace(":90", ":80")
             .replace("loading:0", "loading:1")
@@ -47,7 +47,8 @@ class InfoMergerTest {
 
     @Test
     void mergedFieldsAreConsistentWithEachOther() {
-        assertThat(InfoMerger.merge(List.of(A, B)).lines().filter(line -> line.contains(":")))
+        // Averages are weighted: usec_per_call is (10 + 3) / (1 + 3), and avg_ttl is (1 * 100 + 3 * 500) / 4.
+        assertThat(InfoMerger.merge(List.of(INFO_A, INFO_B)).lines().filter(line -> line.contains(":")))
                 .containsExactly(
                         "redis_version:7.9.1",
                         "redis_mode:standalone",
@@ -67,13 +68,13 @@ class InfoMergerTest {
 
     @Test
     void maxmemoryIsZeroIfAnyNodeHasNoLimit() {
-        assertThat(InfoMerger.merge(List.of(A, A.replace("1073741824", "0"))))
+        assertThat(InfoMerger.merge(List.of(INFO_A, INFO_A.replace("1073741824", "0"))))
                 .contains("maxmemory:0\r\nmaxmemory_human:0B\r\n");
     }
 
     @Test
     void oneNodeKeepsAllItsFields() {
-        assertThat(InfoMerger.merge(List.of(A)).lines().filter(line -> !line.isEmpty()))
-                .containsExactlyElementsOf(A.lines().toList());
+        assertThat(InfoMerger.merge(List.of(INFO_A)).lines().filter(line -> !line.isEmpty()))
+                .containsExactlyElementsOf(INFO_A.lines().toList());
     }
 }

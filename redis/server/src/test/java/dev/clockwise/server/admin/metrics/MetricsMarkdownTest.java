@@ -61,9 +61,9 @@ class MetricsMarkdownTest {
 
     @Test
     void referencePageMatchesExportedMetrics(@TempDir Path directory) throws Exception {
-        try (RedisServer first = RedisServer.start();
-                RedisServer second = RedisServer.start();
-                TestServer router = TestServer.ofNodes(directory, List.of(node("a", first), node("b", second)))) {
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                TestServer router = TestServer.ofNodes(directory, List.of(node("a", serverA), node("b", serverB)))) {
             await().until(() -> router.json("/ready").get("up").asInt() == 2);
             // Some metrics exist only with replication.
             router.serve(ReplicationBootstrap.initialize(

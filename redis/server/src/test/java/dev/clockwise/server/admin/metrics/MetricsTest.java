@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Prometheus metrics of a router with two nodes. */
+/**
+ * Tests the Prometheus metrics of a router with two nodes. {@link TestServer} gives it two event loops, epoch 7 and the
+ * version 9.8.7.
+ */
 class MetricsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -43,13 +46,14 @@ class MetricsTest {
 
     @BeforeEach
     void start() throws Exception {
-        List<Node> named = new ArrayList<>();
+        List<Node> topologyNodes = new ArrayList<>();
+        // The second ID needs escaping in a label.
         for (String id : List.of("a", "odd \"id\" \\")) {
             RedisServer node = RedisServer.start();
             nodes.add(node);
-            named.add(Node.of(id).withAddress("redis://127.0.0.1:" + node.port()));
+            topologyNodes.add(Node.of(id).withAddress("redis://127.0.0.1:" + node.port()));
         }
-        fleet = TestServer.ofNodes(folder, named);
+        fleet = TestServer.ofNodes(folder, topologyNodes);
         await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 2);
     }
 
@@ -61,12 +65,12 @@ class MetricsTest {
 
     /** Returns the samples by name and labels, asserting that each is well-formed and in a declared metric family. */
     private Map<String, Double> scrape() throws Exception {
-        HttpResponse<String> answer = fleet.get("/metrics");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("Content-Type")).hasValue("text/plain; version=0.0.4; charset=utf-8");
+        HttpResponse<String> response = fleet.get("/metrics");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Content-Type")).hasValue("text/plain; version=0.0.4; charset=utf-8");
         Map<String, Double> samples = new HashMap<>();
         Set<String> families = new HashSet<>();
-        for (String line : answer.body().split("\n", -1)) {
+        for (String line : response.body().split("\n", -1)) {
             if (line.isEmpty()) {
                 continue;
             }
@@ -119,6 +123,7 @@ class MetricsTest {
                                 + each.node().id().replace("\\", "\\\\").replace("\"", "\\\"") + "\"}"))
                         .isEqualTo(each.share().toDouble()));
         assertThat(sum(samples, "clockwise_node_up{")).isEqualTo(2);
+        // Each of the two event loops has one connection to each node.
         assertThat(sum(samples, "clockwise_connections{")).isEqualTo(4);
         assertThat(samples.get("clockwise_connections{cluster=\"redis\",loop=\"0\",node=\"a\",state=\"ready\"}"))
                 .isEqualTo(1);
@@ -128,8 +133,8 @@ class MetricsTest {
     void countersGrowByWhatWasSent() throws Exception {
         try (TestClient client = fleet.openClient()) {
             assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
-            Map<String, Double> before = scrape();
-            assertThat(before.get("clockwise_clients{cluster=\"redis\"}")).isEqualTo(1);
+            Map<String, Double> samplesBefore = scrape();
+            assertThat(samplesBefore.get("clockwise_clients{cluster=\"redis\"}")).isEqualTo(1);
             for (int i = 0; i < 100; i++) {
                 assertThat(client.call("SET k" + i + " value")).isEqualTo("+OK\r\n");
                 assertThat(client.call("GET k" + i)).isEqualTo("$5\r\nvalue\r\n");
@@ -137,26 +142,27 @@ class MetricsTest {
             assertThat(client.call("LPUSH k1 x")).startsWith("-WRONGTYPE");
             client.call("DEL k1");
             client.call("DBSIZE");
-            Map<String, Double> after = scrape();
-            assertThat(counterIncrease(before, after, "overwrite", "answered")).isEqualTo(100);
-            assertThat(counterIncrease(before, after, "read", "answered")).isEqualTo(100);
-            assertThat(counterIncrease(before, after, "modify", "error")).isEqualTo(1);
-            assertThat(counterIncrease(before, after, "delete", "answered")).isEqualTo(1);
-            assertThat(counterIncrease(before, after, "keyless", "answered"))
+            Map<String, Double> samplesAfter = scrape();
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "overwrite", "answered")).isEqualTo(100);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "answered")).isEqualTo(100);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "modify", "error")).isEqualTo(1);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "delete", "answered")).isEqualTo(1);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "keyless", "answered"))
                     .as("DBSIZE of two")
                     .isEqualTo(2);
             String owner =
                     fleet.listener().fleet().table().placement().owner("k1").id();
             assertThat(owner).isNotEmpty();
-            assertThat(sum(after, "clockwise_reply_seconds_count") - sum(before, "clockwise_reply_seconds_count"))
+            // 100 SETs, 100 GETs, LPUSH, DEL, and DBSIZE on both nodes.
+            assertThat(sum(samplesAfter, "clockwise_reply_seconds_count") - sum(samplesBefore, "clockwise_reply_seconds_count"))
                     .isEqualTo(204);
-            assertThat(sum(after, "clockwise_reply_seconds_sum")).isPositive().isLessThan(3600);
-            assertThat(after.get("clockwise_reply_seconds_bucket{cluster=\"redis\",node=\"a\",le=\"+Inf\"}"))
-                    .isEqualTo(after.get("clockwise_reply_seconds_count{cluster=\"redis\",node=\"a\"}"));
-            int sets = "*3\r\n$3\r\nSET\r\n$2\r\nk0\r\n$5\r\nvalue\r\n".length() * 100;
-            assertThat(sum(after, "clockwise_sent_bytes_total") - sum(before, "clockwise_sent_bytes_total"))
-                    .isGreaterThan(sets);
-            assertThat(sum(after, "clockwise_received_bytes_total") - sum(before, "clockwise_received_bytes_total"))
+            assertThat(sum(samplesAfter, "clockwise_reply_seconds_sum")).isPositive().isLessThan(3600);
+            assertThat(samplesAfter.get("clockwise_reply_seconds_bucket{cluster=\"redis\",node=\"a\",le=\"+Inf\"}"))
+                    .isEqualTo(samplesAfter.get("clockwise_reply_seconds_count{cluster=\"redis\",node=\"a\"}"));
+            int minSetBytes = "*3\r\n$3\r\nSET\r\n$2\r\nk0\r\n$5\r\nvalue\r\n".length() * 100;
+            assertThat(sum(samplesAfter, "clockwise_sent_bytes_total") - sum(samplesBefore, "clockwise_sent_bytes_total"))
+                    .isGreaterThan(minSetBytes);
+            assertThat(sum(samplesAfter, "clockwise_received_bytes_total") - sum(samplesBefore, "clockwise_received_bytes_total"))
                     .isGreaterThan(100 * ("+OK\r\n".length() + "$5\r\nvalue\r\n".length()));
         }
         await().atMost(TIMEOUT).until(() -> scrape().getOrDefault("clockwise_clients{cluster=\"redis\"}", -1.0) == 0);
@@ -166,28 +172,28 @@ class MetricsTest {
 
     @Test
     void failedCommandsAreCountedByOutcome() throws Exception {
-        Node lost = fleet.topology().node("a").orElseThrow();
+        Node failedNode = fleet.topology().node("a").orElseThrow();
         String key = "k";
-        while (!fleet.listener().fleet().table().placement().owner(key).equals(lost)) {
+        while (!fleet.listener().fleet().table().placement().owner(key).equals(failedNode)) {
             key += "k";
         }
         nodes.get(0).close();
         await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 1);
         try (TestClient client = fleet.openClient()) {
-            String asked = key;
-            await().atMost(TIMEOUT).until(() -> client.call("GET " + asked).startsWith("-NODEDOWN"));
-            Map<String, Double> before = scrape();
+            String keyOnFailedNode = key;
+            await().atMost(TIMEOUT).until(() -> client.call("GET " + keyOnFailedNode).startsWith("-NODEDOWN"));
+            Map<String, Double> samplesBefore = scrape();
             assertThat(client.call("GET " + key)).startsWith("-NODEDOWN");
-            Map<String, Double> after = scrape();
-            assertThat(counterIncrease(before, after, "read", "down")).isEqualTo(1);
-            assertThat(after.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))
+            Map<String, Double> samplesAfter = scrape();
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "down")).isEqualTo(1);
+            assertThat(samplesAfter.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))
                     .isZero();
         }
     }
 
     private static double counterIncrease(
-            Map<String, Double> before, Map<String, Double> after, String kind, String outcome) {
-        return calls(after, kind, outcome) - calls(before, kind, outcome);
+            Map<String, Double> samplesBefore, Map<String, Double> samplesAfter, String kind, String outcome) {
+        return calls(samplesAfter, kind, outcome) - calls(samplesBefore, kind, outcome);
     }
 
     private static double calls(Map<String, Double> samples, String kind, String outcome) {

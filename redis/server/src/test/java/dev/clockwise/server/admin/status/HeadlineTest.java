@@ -47,8 +47,8 @@ class HeadlineTest {
 
     @Test
     void outOfMemoryNodeIsReportedAsUnhealthy() throws Exception {
-        try (RedisServer full = RedisServer.start("--maxmemory", "1");
-                TestServer fleet = TestServer.of(folder, List.of(full.port()));
+        try (RedisServer fullServer = RedisServer.start("--maxmemory", "1");
+                TestServer fleet = TestServer.of(folder, List.of(fullServer.port()));
                 TestClient client = fleet.openClient()) {
             eventually(() -> {
                 for (int i = 0; i < 100; i++) {
@@ -86,23 +86,23 @@ class HeadlineTest {
 
     @Test
     void tooFewCopiesForAWriteAreAFailure() throws Exception {
-        try (RedisServer a = RedisServer.start();
-                RedisServer b = RedisServer.start();
-                RedisServer c = RedisServer.start();
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                RedisServer serverC = RedisServer.start();
                 TestServer fleet = TestServer.ofNodes(
                         folder,
                         List.of(
-                                TestServer.node('a', a.port()),
-                                TestServer.node('b', b.port()),
-                                TestServer.node('c', c.port())),
+                                TestServer.node('a', serverA.port()),
+                                TestServer.node('b', serverB.port()),
+                                TestServer.node('c', serverC.port())),
                         options -> options.withChecks(FAST_CHECKS));
                 TestClient client = fleet.openClient()) {
             fleet.serve(ReplicationBootstrap.initialize(
                     fleet.revision().then(fleet.topology().withReplicas(3))));
             eventually(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));
-            a.signal("KILL");
+            serverA.signal("KILL");
             eventually(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas are serving."));
-            b.signal("KILL");
+            serverB.signal("KILL");
             eventually(() -> assertThat(client.call("SET k v")).startsWith("-NOREPLICAS"));
             eventually(() -> assertThat(headline(fleet))
                     .contains("failing", "Too few copies are in sync. Writes fail for 100.0 % of keys."));
@@ -133,6 +133,7 @@ class HeadlineTest {
     @Test
     void theShareOfASlotMoveCountsFlowsThatItsReportLeavesOut() {
         MoveReport report = new MoveReport("copy", 0, 4096, List.of(new MoveReport.SlotFlow("a:1", "b:1", 100)));
+        // 4,096 of the 16,384 slots move, although the only listed flow has 100.
         assertThat(KeyFlows.of(report).moved()).isEqualTo(0.25);
     }
 }

@@ -14,18 +14,19 @@ class StoredSharesTest {
     void computesOnePlacementAtATimeWithoutBlockingTheCaller() {
         Queue<Runnable> tasks = new ArrayDeque<>();
         StoredShares shares = new StoredShares(tasks::add);
-        Placement before = Placement.ring("a", "b");
-        Placement after = Placement.ring("a", "c");
+        Placement oldPlacement = Placement.ring("a", "b");
+        Placement newPlacement = Placement.ring("a", "c");
 
-        assertThat(shares.of(before, 2)).isNotDone();
-        assertThat(shares.of(after, 2)).isCompletedWithValue(Map.of());
+        assertThat(shares.of(oldPlacement, 2)).isNotDone();
+        assertThat(shares.of(newPlacement, 2)).isCompletedWithValue(Map.of());
         tasks.remove().run();
-        assertThat(shares.of(before, 2)).isCompletedWithValue(Map.of("a", 1.0, "b", 1.0));
+        // With two copies on two nodes, each node stores every key.
+        assertThat(shares.of(oldPlacement, 2)).isCompletedWithValue(Map.of("a", 1.0, "b", 1.0));
         assertThat(tasks).isEmpty();
 
-        assertThat(shares.of(after, 2)).isNotDone();
+        assertThat(shares.of(newPlacement, 2)).isNotDone();
         tasks.remove().run();
-        assertThat(shares.of(after, 2)).isCompletedWithValue(Map.of("a", 1.0, "c", 1.0));
-        assertThat(shares.of(after, 3)).isNotDone();
+        assertThat(shares.of(newPlacement, 2)).isCompletedWithValue(Map.of("a", 1.0, "c", 1.0));
+        assertThat(shares.of(newPlacement, 3)).isNotDone();
     }
 }

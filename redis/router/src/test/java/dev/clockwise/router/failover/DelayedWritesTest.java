@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that a timed-out write that the network delivers late never overwrites a newer write. */
 @Tag("every-redis")
 @Tag("long")
-class LateBytesTest {
+class DelayedWritesTest {
     private static final String OK = "+OK\r\n";
 
     @TempDir
@@ -38,7 +38,7 @@ class LateBytesTest {
     private final FaultProxy network = FaultProxy.start(node.port());
     private final List<TestClient> clients = new ArrayList<>();
 
-    LateBytesTest() throws IOException, InterruptedException {}
+    DelayedWritesTest() throws IOException, InterruptedException {}
 
     @AfterEach
     void stop() throws IOException {
@@ -51,6 +51,7 @@ class LateBytesTest {
     }
 
     private TestFleet startFleet() throws IOException {
+        // A null period disables health checks.
         return TestFleet.of(folder, List.of(network.port()), options -> options.withChecks(new Checks(null, 2, 2)));
     }
 
@@ -73,19 +74,19 @@ class LateBytesTest {
     }
 
     private List<TestClient> openStalledTransactions(TestFleet fleet, int count) throws IOException {
-        List<TestClient> stalled = new ArrayList<>();
-        while (stalled.size() < count) {
-            stalled.add(openTransaction(fleet, "old"));
+        List<TestClient> stalledClients = new ArrayList<>();
+        while (stalledClients.size() < count) {
+            stalledClients.add(openTransaction(fleet, "old"));
         }
         network.setFaultOnExisting(NetworkFault.STALLED);
-        return stalled;
+        return stalledClients;
     }
 
-    private static void execAndAssertOutcomeUnknown(List<TestClient> stalled) throws IOException {
-        for (TestClient client : stalled) {
+    private static void execAndAssertOutcomeUnknown(List<TestClient> stalledClients) throws IOException {
+        for (TestClient client : stalledClients) {
             client.send("EXEC");
         }
-        for (TestClient client : stalled) {
+        for (TestClient client : stalledClients) {
             assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN");
         }
     }
@@ -100,11 +101,11 @@ class LateBytesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void delayedTransactionsDoNotOverwriteANewerWrite(int version) throws Exception {
+    void delayedTransactionsDoNotOverwriteANewerWrite(int protocolVersion) throws Exception {
         try (TestFleet fleet = startFleet()) {
             execAndAssertOutcomeUnknown(openStalledTransactions(fleet, 40));
             TestClient client = client(fleet);
-            client.call("HELLO " + version);
+            client.call("HELLO " + protocolVersion);
             await().until(() -> client.call("SET k new").equals(OK));
             assertDelayedWritesHaveNoEffect();
         }
@@ -113,9 +114,9 @@ class LateBytesTest {
     @Test
     void delayedWriteIsFencedAfterAnAddressChange() throws Exception {
         try (TestFleet fleet = startFleet()) {
-            List<TestClient> stalled = openStalledTransactions(fleet, 1);
+            List<TestClient> stalledClients = openStalledTransactions(fleet, 1);
             network.setFault(NetworkFault.STALLED);
-            execAndAssertOutcomeUnknown(stalled);
+            execAndAssertOutcomeUnknown(stalledClients);
             fleet.change(fleet.topology().with(TestFleet.node('a', node.port())));
             TestClient client = client(fleet);
             await().until(() -> client.call("SET k new").equals(OK));
@@ -126,9 +127,9 @@ class LateBytesTest {
     @Test
     void transactionOnAnotherEventLoopWaitsUntilTheStalledConnectionIsKilled() throws Exception {
         try (TestFleet fleet = startFleet()) {
-            List<TestClient> stalled = openStalledTransactions(fleet, 1);
+            List<TestClient> stalledClients = openStalledTransactions(fleet, 1);
             TestClient client = openTransaction(fleet, "new");
-            execAndAssertOutcomeUnknown(stalled);
+            execAndAssertOutcomeUnknown(stalledClients);
             assertThat(client.call("EXEC")).isEqualTo("*1\r\n" + OK);
             assertDelayedWritesHaveNoEffect();
         }
@@ -137,15 +138,16 @@ class LateBytesTest {
     @Test
     void aWriteTimesOutOnAConnectionThatStillBringsReplies() throws Exception {
         try (TestFleet fleet = startFleet()) {
-            TestClient slow = client(fleet);
-            assertThat(slow.call("SETRANGE big 3000000 x")).startsWith(":");
-            String id = direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
-            assertThat(id).startsWith("\nid=");
+            TestClient slowClient = client(fleet);
+            assertThat(slowClient.call("SETRANGE big 3000000 x")).startsWith(":");
+            String connectionId = direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
+            assertThat(connectionId).startsWith("\nid=");
+            // Delay each chunk by 100 ms, with practically no bandwidth limit.
             network.setFaultOnExisting(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
-            slow.send("GETSET", "big", "old");
-            assertThat(read(slow)).startsWith("-OUTCOMEUNKNOWN");
+            slowClient.send("GETSET", "big", "old");
+            assertThat(read(slowClient)).startsWith("-OUTCOMEUNKNOWN");
             assertThat(openTransaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
-            assertThat(direct.call("CLIENT LIST")).doesNotContain(id);
+            assertThat(direct.call("CLIENT LIST")).doesNotContain(connectionId);
         }
     }
 
@@ -174,9 +176,10 @@ class LateBytesTest {
         forbidKill();
         try (TestFleet fleet = startFleet()) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
+            // With a linger time of 0, closing the socket sends a TCP reset.
             socket.setSoLinger(true, 0);
-            try (TestClient blocked = new TestClient(socket)) {
-                blocked.send("BLPOP", "q", "0");
+            try (TestClient blockedClient = new TestClient(socket)) {
+                blockedClient.send("BLPOP", "q", "0");
                 await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
                 network.setFaultOnExisting(NetworkFault.STALLED);
             }
@@ -188,12 +191,12 @@ class LateBytesTest {
     @Test
     void aNodeThatTakesNoMoreConnectionsStillServes() throws Exception {
         try (TestFleet fleet = startFleet()) {
-            List<TestClient> stalled = openStalledTransactions(fleet, 1);
+            List<TestClient> stalledClients = openStalledTransactions(fleet, 1);
             TestClient client = client(fleet);
             client.call("HELLO 3");
             assertThat(client.call("SET k first")).isEqualTo(OK);
             assertThat(direct.call("CONFIG SET maxclients 1")).isEqualTo(OK);
-            execAndAssertOutcomeUnknown(stalled);
+            execAndAssertOutcomeUnknown(stalledClients);
             assertThat(client.call("SET k new")).isEqualTo(OK);
             assertDelayedWritesHaveNoEffect();
         }
@@ -204,8 +207,8 @@ class LateBytesTest {
         try (TestFleet fleet = startFleet()) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
             socket.setSoLinger(true, 0);
-            try (TestClient blocked = new TestClient(socket)) {
-                blocked.send("BLPOP", "q", "0");
+            try (TestClient blockedClient = new TestClient(socket)) {
+                blockedClient.send("BLPOP", "q", "0");
                 await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
                 network.setFaultOnExisting(NetworkFault.STALLED);
             }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
-class ProgramsTest {
+class ExternalClientsTest {
 
     private static final int TIMEOUT_SECONDS = 120;
 
@@ -67,11 +67,11 @@ class ProgramsTest {
         }
         Process process = builder.start();
         try {
-            boolean ended = process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            String text = Files.readString(out, StandardCharsets.ISO_8859_1);
-            assertThat(ended).as(text).isTrue();
-            assertThat(process.exitValue()).as(text).isZero();
-            return text;
+            boolean exitedInTime = process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            String output = Files.readString(out, StandardCharsets.ISO_8859_1);
+            assertThat(exitedInTime).as(output).isTrue();
+            assertThat(process.exitValue()).as(output).isZero();
+            return output;
         } finally {
             process.destroyForcibly();
         }
@@ -112,8 +112,8 @@ class ProgramsTest {
                 "config get save",
                 "config rewrite");
         String[] replies = cli(lines).split("\n", -1);
-        String text = String.join("|", replies).replace("|||", "||");
-        assertThat(text)
+        String output = String.join("|", replies).replace("|||", "||");
+        assertThat(output)
                 .startsWith("OK|Edsger|Ada||2|2|2|x|y|2|a|b|1|OK|QUEUED|QUEUED|OK|2|l|x|7|CROSSNODE keys of 'rename'"
                         + " are on different nodes (" + crossNodeKeys.get(0) + " at ")
                 .contains("|save|", "|ERR ");
@@ -122,20 +122,21 @@ class ProgramsTest {
 
     @Test
     void redisCliHandlesBinaryAndBulkInput() throws Exception {
-        byte[] all = new byte[256];
-        for (int i = 0; i < all.length; i++) {
-            all[i] = (byte) i;
+        byte[] allByteValues = new byte[256];
+        for (int i = 0; i < allByteValues.length; i++) {
+            allByteValues[i] = (byte) i;
         }
-        assertThat(cli(all, "-x", "set", "bytes")).isEqualTo("OK\n");
-        assertThat(cli("", "--raw", "get", "bytes")).isEqualTo(new String(all, StandardCharsets.ISO_8859_1) + "\n");
-        StringBuilder many = new StringBuilder();
+        assertThat(cli(allByteValues, "-x", "set", "bytes")).isEqualTo("OK\n");
+        assertThat(cli("", "--raw", "get", "bytes")).isEqualTo(new String(allByteValues, StandardCharsets.ISO_8859_1) + "\n");
+        StringBuilder setCommands = new StringBuilder();
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 10_000; i++) {
-            many.append("SET m").append(i).append(" v").append(i).append("\r\n");
+            setCommands.append("SET m").append(i).append(" v").append(i).append("\r\n");
             expected.add("m" + i);
         }
-        assertThat(cli(many.toString(), "--pipe")).contains("errors: 0, replies: 10000");
+        assertThat(cli(setCommands.toString(), "--pipe")).contains("errors: 0, replies: 10000");
         assertThat(cli("", "get", "m9999")).isEqualTo("v9999\n");
+        // The extra element is the empty string after the final newline.
         assertThat(new TreeSet<>(List.of(cli("", "--scan", "--pattern", "m*").split("\n", -1))))
                 .containsAll(expected)
                 .hasSize(expected.size() + 1);
@@ -144,8 +145,8 @@ class ProgramsTest {
     @Test
     void redisBenchmarkRunsThroughTheRouter() throws Exception {
         String benchmark = Peer.named("redis-benchmark").require().toString();
-        for (String pipelined : List.of("1", "16")) {
-            String text = run(
+        for (String pipelineDepth : List.of("1", "16")) {
+            String output = run(
                     new byte[0],
                     List.of(
                             benchmark,
@@ -158,9 +159,9 @@ class ProgramsTest {
                             "-r",
                             "1000",
                             "-P",
-                            pipelined,
+                            pipelineDepth,
                             "-q"));
-            assertThat(text)
+            assertThat(output)
                     .contains("PING_INLINE: ", "SET: ", "GET: ", "INCR: ", "LPUSH: ", "SPOP: ", "HSET: ", "ZADD: ")
                     .contains("LRANGE_600 (first 600 elements): ", "MSET (10 keys): ")
                     .doesNotContain("Error from server");
@@ -176,11 +177,11 @@ class ProgramsTest {
             Files.write(program, source.readAllBytes());
         }
         List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
-        String text = run(
+        String output = run(
                 new byte[0],
                 List.of(node, program.toString(), "" + fleet.port(), crossNodeKeys.get(0), crossNodeKeys.get(1)),
                 "NODE_PATH",
                 modules.toString());
-        assertThat(text).isEqualTo("fine\n");
+        assertThat(output).isEqualTo("fine\n");
     }
 }

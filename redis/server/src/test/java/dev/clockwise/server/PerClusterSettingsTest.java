@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the per-cluster settings in the server document take effect. */
-class ClusterFieldsTest {
+class PerClusterSettingsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Path FILES = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final String FAST_CHECKS = ", checks: { period: 100ms, good: 2, bad: 2 }";
 
     @TempDir
@@ -46,35 +46,35 @@ class ClusterFieldsTest {
         return text.toString();
     }
 
-    private static int port(TestServer site, int cluster) {
-        return site.server().clusters().get(cluster).listener().address().getPort();
+    private static int port(TestServer router, int cluster) {
+        return router.server().clusters().get(cluster).listener().address().getPort();
     }
 
-    private static FleetOptions options(TestServer site, int cluster) {
-        return site.server().clusters().get(cluster).listener().fleet().options();
+    private static FleetOptions options(TestServer router, int cluster) {
+        return router.server().clusters().get(cluster).listener().fleet().options();
     }
 
-    private static String keyOf(TestServer site, String node) {
+    private static String keyOf(TestServer router, String node) {
         for (int i = 0; ; i++) {
-            Node owner = site.listener().fleet().table().placement().owner("k" + i);
+            Node owner = router.listener().fleet().table().placement().owner("k" + i);
             if (owner.id().equals(node)) {
                 return "k" + i;
             }
         }
     }
 
-    private static void awaitDown(TestServer site) {
+    private static void awaitDown(TestServer router) {
         await().atMost(TIMEOUT)
-                .until(() -> site.server().clusters().stream()
+                .until(() -> router.server().clusters().stream()
                         .allMatch(each ->
                                 each.listener().fleet().statuses().get(0).state() == NodeState.DOWN));
     }
 
     @Test
-    void replicationReachesTheRouter() throws Exception {
-        try (TestServer site =
+    void replicationSettingsReachTheRouter() throws Exception {
+        try (TestServer router =
                 TestServer.ofFields(folder, ", replication: { minInSync: 2, largestKey: 4KB, lostKeys: miss }")) {
-            assertThat(options(site, 0).replication())
+            assertThat(options(router, 0).replication())
                     .returns(2, ReplicationOptions::minInSync)
                     .returns(ReplicationOptions.LostKeys.MISS, ReplicationOptions::lostKeys)
                     .returns(4096, ReplicationOptions::largestKey);
@@ -83,28 +83,28 @@ class ClusterFieldsTest {
 
     @Test
     void policyAndTtlControlKeysOfADownNode() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                RedisServer two = RedisServer.start();
-                TestServer site = TestServer.ofDocument(
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                TestServer router = TestServer.ofDocument(
                         folder,
                         document(
                                 "topology.yaml, policy: reroute, reroute: { ttl: 2s }" + FAST_CHECKS,
                                 "topology.yaml, policy: fail-fast" + FAST_CHECKS,
                                 "topology.yaml, policy: reroute" + FAST_CHECKS),
-                        List.of(one.port(), two.port()));
-                TestClient rerouted = new TestClient(port(site, 0));
-                TestClient failed = new TestClient(port(site, 1));
-                TestClient longer = new TestClient(port(site, 2))) {
-            String key = keyOf(site, "a");
-            assertThat(failed.call("SET " + key + " before")).isEqualTo("+OK\r\n");
-            assertThat(one.process().destroyForcibly()).isTrue();
-            awaitDown(site);
-            assertThat(failed.call("GET " + key)).startsWith("-NODEDOWN ").contains("\"a\"");
-            assertThat(longer.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
-            assertThat(ttlMillis(longer, key)).as("the default").isBetween(2_001L, 30_000L);
-            assertThat(rerouted.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
-            assertThat(ttlMillis(rerouted, key)).isBetween(0L, 2_000L);
-            assertThat(options(site, 1).policy()).isEqualTo(FailurePolicy.FAIL_FAST);
+                        List.of(serverA.port(), serverB.port()));
+                TestClient shortTtlClient = new TestClient(port(router, 0));
+                TestClient failFastClient = new TestClient(port(router, 1));
+                TestClient defaultTtlClient = new TestClient(port(router, 2))) {
+            String key = keyOf(router, "a");
+            assertThat(failFastClient.call("SET " + key + " before")).isEqualTo("+OK\r\n");
+            assertThat(serverA.process().destroyForcibly()).isTrue();
+            awaitDown(router);
+            assertThat(failFastClient.call("GET " + key)).startsWith("-NODEDOWN ").contains("\"a\"");
+            assertThat(defaultTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
+            assertThat(ttlMillis(defaultTtlClient, key)).as("the default").isBetween(2_001L, 30_000L);
+            assertThat(shortTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
+            assertThat(ttlMillis(shortTtlClient, key)).isBetween(0L, 2_000L);
+            assertThat(options(router, 1).policy()).isEqualTo(FailurePolicy.FAIL_FAST);
         }
     }
 
@@ -116,22 +116,22 @@ class ClusterFieldsTest {
     @Test
     @Tag("long")
     void healthChecksUseConfiguredPeriodOrAreDisabled() throws Exception {
-        try (RedisServer checked = RedisServer.start();
-                RedisServer unchecked = RedisServer.start()) {
-            topology("second.yaml", "redis://127.0.0.1:" + unchecked.port());
-            try (TestServer site = TestServer.ofDocument(
+        try (RedisServer checkedServer = RedisServer.start();
+                RedisServer uncheckedServer = RedisServer.start()) {
+            writeTopology("second.yaml", "redis://127.0.0.1:" + uncheckedServer.port());
+            try (TestServer router = TestServer.ofDocument(
                             folder,
                             document(
                                     "topology.yaml, checks: { period: 100ms, good: 4, bad: 5 }",
                                     "second.yaml, checks: { period: off }"),
-                            List.of(checked.port()));
-                    TestClient first = new TestClient(port(site, 0));
-                    TestClient second = new TestClient(port(site, 1))) {
-                assertThat(first.call("SET k v") + second.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
-                await().atMost(TIMEOUT).until(() -> healthCheckCount(checked) >= 25);
-                assertThat(healthCheckCount(unchecked)).isZero();
-                assertThat(options(site, 0).checks()).isEqualTo(new Checks(Duration.ofMillis(100), 5, 4));
-                assertThat(options(site, 1).checks().period()).isNull();
+                            List.of(checkedServer.port()));
+                    TestClient checkedClient = new TestClient(port(router, 0));
+                    TestClient uncheckedClient = new TestClient(port(router, 1))) {
+                assertThat(checkedClient.call("SET k v") + uncheckedClient.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
+                await().atMost(TIMEOUT).until(() -> healthCheckCount(checkedServer) >= 25);
+                assertThat(healthCheckCount(uncheckedServer)).isZero();
+                assertThat(options(router, 0).checks()).isEqualTo(new Checks(Duration.ofMillis(100), 5, 4));
+                assertThat(options(router, 1).checks().period()).isNull();
             }
         }
     }
@@ -147,21 +147,21 @@ class ClusterFieldsTest {
     @Test
     void nodeTimeoutsAreConfigurable() throws Exception {
         try (RedisServer redis = RedisServer.start();
-                TestServer site = TestServer.ofDocument(
+                TestServer router = TestServer.ofDocument(
                         folder,
                         document(
                                 "topology.yaml, checks: { period: off }, timeouts: { connect: 400ms, reply: 300ms }",
                                 "topology.yaml, checks: { period: off }, timeouts: { reply: 10m }"),
                         List.of(redis.port()));
-                TestClient shortTimeoutClient = new TestClient(port(site, 0));
-                TestClient longTimeoutClient = new TestClient(port(site, 1))) {
+                TestClient shortTimeoutClient = new TestClient(port(router, 0));
+                TestClient longTimeoutClient = new TestClient(port(router, 1))) {
             assertThat(shortTimeoutClient.call("SET k v") + longTimeoutClient.call("SET k v"))
                     .isEqualTo("+OK\r\n+OK\r\n");
             redis.signal("STOP");
             try {
                 longTimeoutClient.send(TestClient.request(TestClient.splitArguments("GET k")));
                 assertThat(shortTimeoutClient.call("GET k")).startsWith("-");
-                assertThat(site.server().clusters().get(1).listener().clients().all())
+                assertThat(router.server().clusters().get(1).listener().clients().all())
                         .singleElement()
                         .satisfies(client ->
                                 assertThat(client.session().inFlight()).isEqualTo(1));
@@ -169,15 +169,15 @@ class ClusterFieldsTest {
                 redis.signal("CONT");
             }
             assertThat(longTimeoutClient.read()).asString().isEqualTo("$1\r\nv\r\n");
-            assertThat(options(site, 0).nodes().connectTimeout()).isEqualTo(Duration.ofMillis(400));
-            assertThat(options(site, 1).nodes().connectTimeout()).isEqualTo(Duration.ofSeconds(1));
+            assertThat(options(router, 0).nodes().connectTimeout()).isEqualTo(Duration.ofMillis(400));
+            assertThat(options(router, 1).nodes().connectTimeout()).isEqualTo(Duration.ofSeconds(1));
         }
     }
 
     @Test
     void tlsNodesAreVerifiedWithConfiguredCa() throws Exception {
         int port = FreePorts.take();
-        String certificate = FILES.resolve("server.crt").toString();
+        String certificate = TLS_DIRECTORY.resolve("server.crt").toString();
         try (RedisServer redis = RedisServer.start(
                 "--bind",
                 "127.0.0.1",
@@ -187,44 +187,45 @@ class ClusterFieldsTest {
                 "--tls-cert-file",
                 certificate,
                 "--tls-key-file",
-                FILES.resolve("server.key").toString(),
+                TLS_DIRECTORY.resolve("server.key").toString(),
                 "--tls-ca-cert-file",
                 certificate,
                 "--tls-auth-clients",
                 "no")) {
-            topology("tls.yaml", "rediss://127.0.0.1:" + port);
-            topology("named.yaml", "rediss://localhost:" + port);
-            topology("misnamed.yaml", "rediss://127.0.0.2:" + port);
-            String trust = ", nodes: { tls: { ca: " + certificate + " } }";
-            String other = ", nodes: { tls: { ca: " + FILES.resolve("other.crt") + " } }";
-            try (TestServer site = TestServer.ofDocument(
+            // The certificate names 127.0.0.1 and localhost, but not 127.0.0.2.
+            writeTopology("tls.yaml", "rediss://127.0.0.1:" + port);
+            writeTopology("named.yaml", "rediss://localhost:" + port);
+            writeTopology("misnamed.yaml", "rediss://127.0.0.2:" + port);
+            String correctCa = ", nodes: { tls: { ca: " + certificate + " } }";
+            String wrongCa = ", nodes: { tls: { ca: " + TLS_DIRECTORY.resolve("other.crt") + " } }";
+            try (TestServer router = TestServer.ofDocument(
                     folder,
                     document(
-                            "tls.yaml" + trust,
-                            "named.yaml" + trust,
-                            "misnamed.yaml" + trust,
-                            "tls.yaml" + other,
+                            "tls.yaml" + correctCa,
+                            "named.yaml" + correctCa,
+                            "misnamed.yaml" + correctCa,
+                            "tls.yaml" + wrongCa,
                             "tls.yaml"),
                     List.of(redis.port()))) {
                 for (int i = 0; i < 2; i++) {
-                    try (TestClient connection = new TestClient(port(site, i))) {
+                    try (TestClient connection = new TestClient(port(router, i))) {
                         assertThat(connection.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
                     }
                 }
-                assertRefused(site, 2, "127.0.0.2");
-                assertRefused(site, 3, "unable to find valid certification path");
-                assertRefused(site, 4, "unable to find valid certification path");
-                assertRefused(site, 4, "set nodes.tls.ca");
+                assertRefused(router, 2, "127.0.0.2");
+                assertRefused(router, 3, "unable to find valid certification path");
+                assertRefused(router, 4, "unable to find valid certification path");
+                assertRefused(router, 4, "set nodes.tls.ca");
             }
         }
     }
 
-    private static void assertRefused(TestServer site, int cluster, String why) throws IOException {
-        try (TestClient connection = new TestClient(port(site, cluster))) {
+    private static void assertRefused(TestServer router, int cluster, String reason) throws IOException {
+        try (TestClient connection = new TestClient(port(router, cluster))) {
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(connection.call("GET k"))
                             .startsWith("-NODEDOWN node \"a\" ")
-                            .contains("TLS connection failed", why));
+                            .contains("TLS connection failed", reason));
         }
     }
 
@@ -236,7 +237,7 @@ class ClusterFieldsTest {
                 .hasMessageContaining("none.crt contains no certificate, or an invalid one: specify a PEM file");
     }
 
-    private void topology(String file, String address) throws IOException {
+    private void writeTopology(String file, String address) throws IOException {
         Files.writeString(folder.resolve(file), "clockwise: 1\nnodes:\n  - { id: a, address: \"" + address + "\" }\n");
     }
 }

@@ -11,14 +11,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the router, like Redis, executes all commands of a client that disconnects without reading replies. */
-class DepartedClientsTest extends OnTwoServers {
+class DisconnectedClientsTest extends OnTwoServers {
 
     @ParameterizedTest
     @CsvSource({"100, false", "100, true", "1000, false"})
-    void allCommandsOfADisconnectedClientAreExecuted(int commands, boolean resets) throws Exception {
+    void allCommandsOfADisconnectedClientAreExecuted(int commands, boolean closesWithReset) throws Exception {
         route(firstPort);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port())) {
-            socket.setSoLinger(resets, 0);
+            // With a linger time of 0, closing the socket sends a TCP reset.
+            socket.setSoLinger(closesWithReset, 0);
             String request =
                     new String(TestClient.request(TestClient.splitArguments("INCR n")), StandardCharsets.UTF_8);
             socket.getOutputStream().write(request.repeat(commands).getBytes(StandardCharsets.UTF_8));

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the listener and its admin server during a move that adds node b to node a, and during shutdown. */
-class ListenerLifeTest extends OnTwoServers {
+class ListenerLifecycleTest extends OnTwoServers {
 
     private TestServer server;
     private TestClient client;
@@ -49,12 +49,12 @@ class ListenerLifeTest extends OnTwoServers {
         movingKey = keyOf("b");
     }
 
-    private Revision copying() {
+    private Revision copyingRevision() {
         return fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort)));
     }
 
     private Revision expiredHold() {
-        return copying().thenHolding(Instant.EPOCH);
+        return copyingRevision().thenHolding(Instant.EPOCH);
     }
 
     private void cutOver() throws Exception {
@@ -63,7 +63,7 @@ class ListenerLifeTest extends OnTwoServers {
 
     @Test
     void aHeldCommandIsCounted() throws Exception {
-        fleet.serve(copying().thenHolding(Instant.MAX));
+        fleet.serve(copyingRevision().thenHolding(Instant.MAX));
         send(client, "INCR " + movingKey);
         eventually(() -> assertThat(fleet.requests()).isOne());
         cutOver();
@@ -75,50 +75,50 @@ class ListenerLifeTest extends OnTwoServers {
     void routerStartedDuringHoldItCannotEndRepliesTryAgain(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("t.yaml"), TopologyDocument.write(expiredHold(), DocumentFormat.YAML));
-        StoreSource readOnly = closedLater(StoreSource.builder(new FileStore(file))
+        StoreSource readOnlySource = closedLater(StoreSource.builder(new FileStore(file))
                 .check(revision -> {
                     if (revision.next().isEmpty()) {
                         throw new IllegalArgumentException("no right to write");
                     }
                 })
                 .open());
-        RedisListener late = closedLater(RedisListener.start(
-                readOnly,
+        RedisListener lateListener = closedLater(RedisListener.start(
+                readOnlySource,
                 new RedisListenerOptions(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         1,
                         FleetOptions.of(NodeOptions.of("late").withReplyTimeout(Duration.ofMillis(200))))));
-        TestClient connection = closedLater(new TestClient(late.address().getPort()));
+        TestClient connection = closedLater(new TestClient(lateListener.address().getPort()));
 
         assertThat(connection.call("INCR " + movingKey)).startsWith("-TRYAGAIN");
         assertThat(connection.call("FLUSHALL")).startsWith("-TRYAGAIN");
         AdminServer admin =
-                closedLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(late), "1"), false));
-        HttpResponse<String> ready = HttpClient.newHttpClient()
+                closedLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(lateListener), "1"), false));
+        HttpResponse<String> readyResponse = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(admin.url() + "/ready"))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
-        assertThat(ready.statusCode()).as("the other keys are served").isEqualTo(200);
-        assertThat(ready.body()).contains("degraded", "move-stuck", "past its deadline", "move --cancel");
+        assertThat(readyResponse.statusCode()).as("the other keys are served").isEqualTo(200);
+        assertThat(readyResponse.body()).contains("degraded", "move-stuck", "past its deadline", "move --cancel");
         assertThat(first.call("GET " + movingKey)).isEqualTo(NULL);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keysCopiedByAMoveAreNotReportedAsStale(boolean skipped) throws Exception {
+    void keysCopiedByAMoveAreNotReportedAsStale(boolean skipsCopyPhase) throws Exception {
         second.call("SET " + movingKey + " copy");
-        if (skipped) {
+        if (skipsCopyPhase) {
             fleet.serve(expiredHold().then(expiredHold().next().orElseThrow()));
         } else {
-            fleet.serve(copying());
+            fleet.serve(copyingRevision());
             cutOver();
         }
         assertThat(count(second, "cmdstat_scan")).isZero();
         assertThat(server.json("/topology").get("oldValues").toString()).doesNotContain("\"b\"");
     }
 
-    /** Regression test: the CLI closes the listener after draining it, which used to fail. */
+    /** The CLI closes the listener after draining it. */
     @Test
     void closeAndDrainAreIdempotent() throws IOException {
         client.call("SET k v");

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how replies from several nodes are merged when one node fails or sends a malformed reply. */
-class JoinedRepliesTest {
+class MergedRepliesTest {
 
     private static final String UNEXPECTED_REPLY_ERROR =
             "-ERR unexpected reply from a node: the command may have been executed\r\n";
@@ -91,10 +91,11 @@ class JoinedRepliesTest {
             strings = {"+OK", ":5", "$3|foo", "$-1", "*0", "*-1", "*1|$3|foo", "*2|*1|:1|$1|x", "*1001|", "%1|$1|x|$1|y"
             })
     void malformedReplyOfOneNodeKeepsOtherValuesInOrder(String reply) throws Exception {
+        // A | stands for CRLF. The header *1001 is followed by its elements, which outnumber the requested keys.
         String bytes = reply.replace("|", "\r\n") + (reply.endsWith("|") ? ":1\r\n".repeat(1001) : "\r\n");
-        try (ScriptedNode faulty = faultyNode(bytes);
-                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
+        try (ScriptedNode nodeWithFault = faultyNode(bytes);
+                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeWithFault.port(), healthyNode.port()));
                 TestClient client = fleet.openClient()) {
             List<String> keys = keys(1000);
             assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, UNEXPECTED_REPLY_ERROR));
@@ -105,9 +106,9 @@ class JoinedRepliesTest {
     @ParameterizedTest
     @ValueSource(strings = {"+OK", "$1|1", "*1|:1", "$-1", "#t"})
     void nonIntegerReplyIsNotSummed(String reply) throws Exception {
-        try (ScriptedNode faulty = faultyNode(reply.replace("|", "\r\n") + "\r\n");
-                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
+        try (ScriptedNode nodeWithFault = faultyNode(reply.replace("|", "\r\n") + "\r\n");
+                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeWithFault.port(), healthyNode.port()));
                 TestClient client = fleet.openClient()) {
             for (String command : List.of("DEL", "UNLINK", "EXISTS", "TOUCH")) {
                 assertThat(call(client, command, keys(100))).as(command).isEqualTo(UNEXPECTED_REPLY_ERROR);
@@ -122,9 +123,9 @@ class JoinedRepliesTest {
 
     @Test
     void nodeErrorFailsItsKeysOrTheWholeCommand() throws Exception {
-        try (ScriptedNode faulty = faultyNode("-LOADING soon\r\n");
-                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), healthy.port()));
+        try (ScriptedNode nodeWithFault = faultyNode("-LOADING soon\r\n");
+                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(nodeWithFault.port(), healthyNode.port()));
                 TestClient client = fleet.openClient()) {
             List<String> keys = keys(10_000);
             assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, "-LOADING soon\r\n"));
@@ -142,9 +143,9 @@ class JoinedRepliesTest {
 
     @Test
     void onlyKeysOfAnUnresponsiveNodeGetErrors() throws Exception {
-        try (ScriptedNode silent = faultyNode(null);
-                ScriptedNode healthy = new ScriptedNode(JoinedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(silent.port(), healthy.port()), Duration.ofMillis(300));
+        try (ScriptedNode silentNode = faultyNode(null);
+                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
+                TestFleet fleet = TestFleet.of(folder, List.of(silentNode.port(), healthyNode.port()), Duration.ofMillis(300));
                 TestClient client = fleet.openClient()) {
             List<String> keys = keys(10_000);
             String reply = call(client, "MGET", keys);
@@ -159,23 +160,23 @@ class JoinedRepliesTest {
      */
     @Test
     void partialFailureReportsHowManyNodesSucceeded() throws Exception {
-        RedisServer stopped = RedisServer.start();
-        stopped.close();
-        try (RedisServer running = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(stopped.port(), running.port()));
+        RedisServer stoppedServer = RedisServer.start();
+        stoppedServer.close();
+        try (RedisServer runningServer = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(stoppedServer.port(), runningServer.port()));
                 TestClient client = fleet.openClient()) {
             List<String> keys = keys(10);
-            String down = "-NODEDOWN node \"a\" at 127.0.0.1:" + stopped.port() + " is down (";
+            String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + stoppedServer.port() + " is down (";
             String partialSuccess = "; 1 of 2 nodes succeeded\r\n";
-            assertThat(call(client, "MSET", keys(20))).startsWith(down).endsWith(partialSuccess);
+            assertThat(call(client, "MSET", keys(20))).startsWith(nodeDownPrefix).endsWith(partialSuccess);
             for (String command : List.of("DEL", "UNLINK")) {
-                assertThat(call(client, command, keys)).startsWith(down).endsWith(partialSuccess);
+                assertThat(call(client, command, keys)).startsWith(nodeDownPrefix).endsWith(partialSuccess);
             }
-            assertThat(client.call("FLUSHALL")).startsWith(down).endsWith(partialSuccess);
+            assertThat(client.call("FLUSHALL")).startsWith(nodeDownPrefix).endsWith(partialSuccess);
             for (String command : List.of("DBSIZE", "KEYS *")) {
-                assertThat(client.call(command)).startsWith(down).endsWith(": nothing was sent\r\n");
+                assertThat(client.call(command)).startsWith(nodeDownPrefix).endsWith(": nothing was sent\r\n");
             }
-            assertThat(call(client, "EXISTS", keys)).startsWith(down).endsWith(": nothing was sent\r\n");
+            assertThat(call(client, "EXISTS", keys)).startsWith(nodeDownPrefix).endsWith(": nothing was sent\r\n");
             assertThat(client.call("INFO"))
                     .contains("clockwise_nodes:2\r\nclockwise_nodes_down:1\r\n")
                     .contains("# Server");

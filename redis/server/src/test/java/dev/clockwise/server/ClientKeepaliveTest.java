@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that TCP keepalive probes idle clients within minutes rather than hours, so that dead hosts are detected. */
-class SilentClientsTest {
+class ClientKeepaliveTest {
 
     private static final long MAX_KEEPALIVE_SECONDS = 300;
 
@@ -30,17 +30,18 @@ class SilentClientsTest {
     @EnabledOnOs(OS.LINUX)
     void idleClientsGetTcpKeepaliveWithinFiveMinutes() throws Exception {
         Assumptions.assumeTrue(Epoll.isAvailable());
-        try (TestServer site = TestServer.ofFields(folder, "");
-                Socket client = new Socket(InetAddress.getLoopbackAddress(), site.port())) {
+        try (TestServer router = TestServer.ofFields(folder, "");
+                Socket client = new Socket(InetAddress.getLoopbackAddress(), router.port())) {
             client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(client.getInputStream().read()).isEqualTo('+');
-            String ends = String.format(Locale.ROOT, "0100007F:%04X 0100007F:%04X", site.port(), client.getLocalPort());
+            // /proc/net/tcp shows 127.0.0.1 as 0100007F, and ports in hexadecimal.
+            String endpoints = String.format(Locale.ROOT, "0100007F:%04X 0100007F:%04X", router.port(), client.getLocalPort());
             // The kernel's socket table is not read atomically, so a line may be missing or repeated. It also shows a
             // different timer until the PONG is acknowledged.
             await().untilAsserted(() -> assertThat(sockets())
-                    .filteredOn(line -> line.contains(ends))
+                    .filteredOn(line -> line.contains(endpoints))
                     .isNotEmpty()
-                    .allSatisfy(SilentClientsTest::assertKeepaliveTimer));
+                    .allSatisfy(ClientKeepaliveTest::assertKeepaliveTimer));
         }
     }
 

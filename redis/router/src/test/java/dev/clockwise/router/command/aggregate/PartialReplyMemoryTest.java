@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that partial replies to a multi-node command count toward the client's memory usage. */
-class GatheringTest {
+class PartialReplyMemoryTest {
 
     private static final int VALUE_BYTES = 1 << 20;
 
@@ -97,7 +97,7 @@ class GatheringTest {
         return callOnLoop(loop, session.memory()::heldBytes);
     }
 
-    private static String key(Fleet fleet, String node) {
+    private static String keyOwnedBy(Fleet fleet, String node) {
         for (int i = 0; ; i++) {
             if (fleet.table().placement().owner("k" + i).id().equals(node)) {
                 return "k" + i;
@@ -107,24 +107,25 @@ class GatheringTest {
 
     @Test
     @Tag("long")
-    void partialRepliesCountTowardClientMemoryUntilTheLastNodeReplies() throws Exception {
+    void partialRepliesCountTowardClientMemoryUntilTheCommandCompletes() throws Exception {
         try (RedisServer node = RedisServer.start();
-                ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                ServerSocket silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 EventLoops loops = EventLoops.start("test", 1)) {
             Path file = folder.resolve("topology.yaml");
             Topology topology = Topology.of(
                     RingRule.NATIVE.withTag(HashTag.BRACES),
                     List.of(
                             Node.of("a").withAddress("redis://127.0.0.1:" + node.port()),
-                            Node.of("b").withAddress("redis://127.0.0.1:" + silent.getLocalPort())));
+                            Node.of("b").withAddress("redis://127.0.0.1:" + silentNode.getLocalPort())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
+            // Node b never replies, so the router holds node a's reply until the connection to b times out.
             NodeOptions options = NodeOptions.of("test").withConnectTimeout(Duration.ofSeconds(3));
             try (StoreSource source = TopologySource.open(file);
                     RedisRouter router =
                             new RedisRouter(source, loops, FleetOptions.of(options), FailurePolicy.STAND_IN_LIFE);
                     Socket direct = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
                 Fleet fleet = router.fleet();
-                String healthyNodeKey = key(fleet, "a");
+                String healthyNodeKey = keyOwnedBy(fleet, "a");
                 ByteBuf set = request("SET " + healthyNodeKey + " " + "v".repeat(VALUE_BYTES));
                 set.readBytes(direct.getOutputStream(), set.readableBytes()).release();
                 assertThat(direct.getInputStream().readNBytes(5))
@@ -135,16 +136,16 @@ class GatheringTest {
                 ClientSession session = callOnLoop(
                         loop,
                         () -> router.newCommandHandler(loop, ClientPolicy.OPEN).open(Limits.DEFAULT, sink));
-                ByteBuf request = request("MGET " + healthyNodeKey + " " + key(fleet, "b"));
+                ByteBuf request = request("MGET " + healthyNodeKey + " " + keyOwnedBy(fleet, "b"));
                 callOnLoop(loop, () -> {
                     session.onData(request);
                     return session;
                 });
-                long held = 0;
-                while (held < VALUE_BYTES && sink.replied.getCount() > 0) {
-                    held = heldBytes(loop, session);
+                long clientBytes = 0;
+                while (clientBytes < VALUE_BYTES && sink.replied.getCount() > 0) {
+                    clientBytes = heldBytes(loop, session);
                 }
-                assertThat(held).isGreaterThanOrEqualTo(VALUE_BYTES);
+                assertThat(clientBytes).isGreaterThanOrEqualTo(VALUE_BYTES);
                 assertThat(sink.replied.await(30, TimeUnit.SECONDS)).isTrue();
                 assertThat(heldBytes(loop, session)).isZero();
                 callOnLoop(loop, () -> {

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 @Tag("long")
-class FieldFailuresTest {
+class KnownProxyFailuresTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final List<NetworkFault> OUTAGE_FAULTS =
@@ -104,13 +104,13 @@ class FieldFailuresTest {
             assertThat(client.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
             proxies.get(0).setFault(fault);
             assertThat(client.call("GET " + key)).startsWith("-").contains(nodeDescription);
-            String second = client.call("SET " + key + " 2");
-            assertThat(second).startsWith("-").contains(nodeDescription);
+            String writeReply = client.call("SET " + key + " 2");
+            assertThat(writeReply).startsWith("-").contains(nodeDescription);
             assertAbsentFromOtherNodes(key);
             proxies.get(0).setFault(NetworkFault.NONE);
             // A stalled write may still arrive. That is allowed only if its outcome was reported as unknown.
             assertThat(awaitSuccess("GET " + key))
-                    .isIn("$1\r\n1\r\n", second.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
+                    .isIn("$1\r\n1\r\n", writeReply.startsWith("-OUTCOME") ? "$1\r\n2\r\n" : "");
             assertThat(client.call("SET " + key + " 3")).isEqualTo("+OK\r\n");
             proxies.get(0).setFault(fault);
             assertThat(client.call("GET " + key)).startsWith("-").contains(nodeDescription);
@@ -123,20 +123,20 @@ class FieldFailuresTest {
     /** Guards against an MGET that gets no reply when one node is down, and against crashes on unbalanced hash tags. */
     @Test
     void mgetReturnsErrorsOnlyForKeysOfTheDeadNode() throws Exception {
-        String a = keyOf("a");
-        String b = keyOf("b");
-        String c = keyOf("c");
-        client.call("MSET " + a + " A " + b + " B " + c + " C {" + a + "}x AX {" + b + "}x BX");
+        String keyOnA = keyOf("a");
+        String keyOnB = keyOf("b");
+        String keyOnC = keyOf("c");
+        client.call("MSET " + keyOnA + " A " + keyOnB + " B " + keyOnC + " C {" + keyOnA + "}x AX {" + keyOnB + "}x BX");
         for (NetworkFault fault : OUTAGE_FAULTS) {
             proxies.get(0).setFault(fault);
             String[] replies = client.call(
-                            "MGET " + String.join(" ", b, a, c, "{" + a + "}x", "{" + b + "}x", "{" + a, "}{", b, a))
+                            "MGET " + String.join(" ", keyOnB, keyOnA, keyOnC, "{" + keyOnA + "}x", "{" + keyOnB + "}x", "{" + keyOnA, "}{", keyOnB, keyOnA))
                     .split("\r\n", -1);
             assertThat(replies[0]).isEqualTo("*9");
             List<String> values = new ArrayList<>();
             for (int i = 1; i < replies.length - 1; i++) {
-                boolean error = replies[i].startsWith("-");
-                assertThat(!error || replies[i].contains("node \"a\"") || replies[i].equals("$-1"))
+                boolean isError = replies[i].startsWith("-");
+                assertThat(!isError || replies[i].contains("node \"a\"") || replies[i].equals("$-1"))
                         .as(replies[i])
                         .isTrue();
                 values.add(replies[i].startsWith("$") && !replies[i].equals("$-1") ? replies[++i] : replies[i]);
@@ -149,13 +149,13 @@ class FieldFailuresTest {
             assertThat(values.get(4)).isEqualTo("BX");
             assertThat(values.get(7)).isEqualTo("B");
             assertThat(values.get(8)).startsWith("-");
-            assertThat(client.call("EXISTS " + a + " " + b)).startsWith("-").contains("node \"a\"");
-            assertThat(client.call("EXISTS " + b + " " + c)).isEqualTo(":2\r\n");
-            assertThat(client.call("MSET " + b + " B " + a + " A"))
+            assertThat(client.call("EXISTS " + keyOnA + " " + keyOnB)).startsWith("-").contains("node \"a\"");
+            assertThat(client.call("EXISTS " + keyOnB + " " + keyOnC)).isEqualTo(":2\r\n");
+            assertThat(client.call("MSET " + keyOnB + " B " + keyOnA + " A"))
                     .startsWith("-")
                     .contains("node \"a\"");
             proxies.get(0).setFault(NetworkFault.NONE);
-            assertThat(awaitSuccess("GET " + a)).isEqualTo("$1\r\nA\r\n");
+            assertThat(awaitSuccess("GET " + keyOnA)).isEqualTo("$1\r\nA\r\n");
         }
     }
 
@@ -165,15 +165,15 @@ class FieldFailuresTest {
         LoadRules rules = new LoadRules(fleet.router().fleet(), Set.of("a", "b", "c"), false);
         try (Load load = Load.start(fleet, rules, 4)) {
             load.served();
-            for (FaultProxy old : List.copyOf(proxies)) {
-                old.close();
+            for (FaultProxy oldProxy : List.copyOf(proxies)) {
+                oldProxy.close();
             }
             load.answered(2);
-            Topology next = fleet.topology();
+            Topology nextTopology = fleet.topology();
             for (int i = 0; i < 3; i++) {
-                next = next.with(TestFleet.node((char) ('a' + i), startProxy(i).port()));
+                nextTopology = nextTopology.with(TestFleet.node((char) ('a' + i), startProxy(i).port()));
             }
-            fleet.change(next);
+            fleet.change(nextTopology);
             Duration recoveryTime = load.served();
             load.answered(2);
             System.out.println("all moved: serving again after " + recoveryTime.toMillis() + " ms; " + load.audit());
@@ -199,7 +199,7 @@ class FieldFailuresTest {
     /** The old connection is stalled. A client's second command must not overtake its first on the new connection. */
     @ParameterizedTest
     @ValueSource(strings = {"APPEND %s 2", "MSET %s 2", "EVAL redis.call('append',KEYS[1],2) 1 %s"})
-    void commandOnTheNewConnectionWaitsForThoseOnTheOldOne(String second) throws Exception {
+    void commandOnTheNewConnectionWaitsForThoseOnTheOldOne(String secondCommand) throws Exception {
         client.close();
         fleet.close();
         fleet = TestFleet.of(folder, proxies.stream().map(FaultProxy::port).toList(), Duration.ofSeconds(30));
@@ -207,19 +207,19 @@ class FieldFailuresTest {
         String key = keyOf("a");
         String markerKey = keyOf("b");
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
-        try (TestClient a = nodes.get(0).connect();
-                TestClient b = nodes.get(1).connect()) {
+        try (TestClient directToA = nodes.get(0).connect();
+                TestClient directToB = nodes.get(1).connect()) {
             proxies.get(0).setFault(NetworkFault.STALLED);
             client.send("APPEND", key, "1");
             client.send("SET", markerKey, "the first command has left");
-            await().until(() -> b.call("EXISTS " + markerKey).equals(":1\r\n"));
+            await().until(() -> directToB.call("EXISTS " + markerKey).equals(":1\r\n"));
             fleet.change(fleet.topology().with(TestFleet.node('a', startProxy(0).port())));
 
-            long before = fleet.requests();
-            client.send(TestClient.request(TestClient.splitArguments(second.replace("%s", key))));
-            await().until(() -> fleet.requests() > before);
+            long requestsBefore = fleet.requests();
+            client.send(TestClient.request(TestClient.splitArguments(secondCommand.replace("%s", key))));
+            await().until(() -> fleet.requests() > requestsBefore);
             fleet.awaitRepliesFrom("a");
-            assertThat(a.call("EXISTS " + key))
+            assertThat(directToA.call("EXISTS " + key))
                     .as("the second command stays behind")
                     .isEqualTo(":0\r\n");
 
@@ -227,7 +227,7 @@ class FieldFailuresTest {
             assertThat(client.readNumber()).isEqualTo(1);
             assertThat(client.read()).asString().isEqualTo("+OK\r\n");
             assertThat(client.read()).asString().doesNotStartWith("-");
-            assertThat(a.call("GET " + key)).endsWith("2\r\n");
+            assertThat(directToA.call("GET " + key)).endsWith("2\r\n");
         }
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the exact one-line error message and location for each kind of malformed server document. */
-class MalformedServersTest {
+class MalformedServerDocumentTest {
 
     private record Malformed(String title, String document, String message) {
         @Override
@@ -26,27 +26,28 @@ class MalformedServersTest {
 
     static Stream<Malformed> malformedDocuments() throws IOException {
         try (InputStream in =
-                Objects.requireNonNull(MalformedServersTest.class.getResourceAsStream("/malformed-servers.txt"))) {
+                Objects.requireNonNull(MalformedServerDocumentTest.class.getResourceAsStream("/malformed-servers.txt"))) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return Arrays.stream(text.split("(?m)^## ", -1)).skip(1).map(MalformedServersTest::malformed);
+            return Arrays.stream(text.split("(?m)^## ", -1)).skip(1).map(MalformedServerDocumentTest::malformed);
         }
     }
 
-    private static Malformed malformed(String section) {
-        int title = section.indexOf('\n');
-        int message = section.lastIndexOf("=> ");
+    /** Parses a title line, the document, and the expected message after {@code =>}. */
+    private static Malformed parseSection(String section) {
+        int titleEnd = section.indexOf('\n');
+        int messageStart = section.lastIndexOf("=> ");
         return new Malformed(
-                section.substring(0, title),
-                section.substring(title + 1, message),
-                "server.yaml:" + section.substring(message + 3).strip());
+                section.substring(0, titleEnd),
+                section.substring(titleEnd + 1, messageStart),
+                "server.yaml:" + section.substring(messageStart + 3).strip());
     }
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void malformedDocumentIsRejectedWithItsLocation(Malformed malformed) {
-        DocumentException refusal = catchThrowableOfType(
-                DocumentException.class, () -> ServerDocument.parse(malformed.document, Path.of("server.yaml")));
-        assertThat(refusal).as("the document is taken").isNotNull();
-        assertThat(refusal).hasMessage(malformed.message);
+    void malformedDocumentIsRejectedWithItsLocation(Malformed testCase) {
+        DocumentException exception = catchThrowableOfType(
+                DocumentException.class, () -> ServerDocument.parse(testCase.document, Path.of("server.yaml")));
+        assertThat(exception).as("the document is taken").isNotNull();
+        assertThat(exception).hasMessage(testCase.message);
     }
 }

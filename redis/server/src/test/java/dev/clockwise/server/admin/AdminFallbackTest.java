@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests the admin API while a fallback node serves the keys of a node that is down. */
 @Tag("long")
-class AdminStandInTest {
+class AdminFallbackTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -66,12 +66,12 @@ class AdminStandInTest {
         return Objects.requireNonNull(servers.get(id));
     }
 
-    private JsonNode router() throws Exception {
+    private JsonNode explainRouting() throws Exception {
         return fleet.json("/explain?key=user:42&copies=3").get("router");
     }
 
     private String servedBy() throws Exception {
-        return router().get("servedBy").asString();
+        return explainRouting().get("servedBy").asString();
     }
 
     /** Returns the node's state from {@code /topology}. */
@@ -84,7 +84,7 @@ class AdminStandInTest {
         throw new AssertionError(id + " is not told");
     }
 
-    private static boolean holds(RedisServer server) throws IOException {
+    private static boolean hasKey(RedisServer server) throws IOException {
         try (TestClient direct = new TestClient(server.port())) {
             return direct.call("EXISTS user:42").equals(":1\r\n");
         }
@@ -92,22 +92,22 @@ class AdminStandInTest {
 
     @Test
     void fallbackNodeIsReportedWhileOwnerIsDown() throws Exception {
-        JsonNode list = router().get("owners");
-        String owner = list.get(0).get("node").asString();
-        String next = list.get(1).get("node").asString();
-        assertThat(router().get("policy").asString()).isEqualTo("reroute");
+        JsonNode preferenceList = explainRouting().get("owners");
+        String owner = preferenceList.get(0).get("node").asString();
+        String fallback = preferenceList.get(1).get("node").asString();
+        assertThat(explainRouting().get("policy").asString()).isEqualTo("reroute");
         assertThat(servedBy()).isEqualTo(owner);
 
         server(owner).signal("STOP");
-        await().atMost(TIMEOUT).until(() -> servedBy().equals(next));
-        assertThat(router().get("owners").get(0).get("state").asString()).isEqualTo("down");
+        await().atMost(TIMEOUT).until(() -> servedBy().equals(fallback));
+        assertThat(explainRouting().get("owners").get(0).get("state").asString()).isEqualTo("down");
         assertThat(reportedNodeState(owner).get("state").asString()).isEqualTo("down");
         assertThat(reportedNodeState(owner).get("cause").asString()).isNotEmpty();
-        assertThat(reportedNodeState(next).get("state").asString()).isEqualTo("up");
+        assertThat(reportedNodeState(fallback).get("state").asString()).isEqualTo("up");
         try (TestClient client = fleet.openClient()) {
             assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
-        assertThat(holds(server(next))).as("what serves the key has it").isTrue();
+        assertThat(hasKey(server(fallback))).as("what serves the key has it").isTrue();
 
         server(owner).signal("CONT");
         await().atMost(TIMEOUT).until(() -> owner.equals(servedBy()));
@@ -116,10 +116,10 @@ class AdminStandInTest {
 
     @Test
     void fallbackSkipsAllDownNodes() throws Exception {
-        JsonNode list = router().get("owners");
-        server(list.get(0).get("node").asString()).signal("STOP");
-        server(list.get(1).get("node").asString()).signal("STOP");
+        JsonNode preferenceList = explainRouting().get("owners");
+        server(preferenceList.get(0).get("node").asString()).signal("STOP");
+        server(preferenceList.get(1).get("node").asString()).signal("STOP");
         await().atMost(TIMEOUT)
-                .until(() -> servedBy().equals(list.get(2).get("node").asString()));
+                .until(() -> servedBy().equals(preferenceList.get(2).get("node").asString()));
     }
 }

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how the router connects to nodes, disconnects from them, and tracks their health. */
-class NodesTest {
+/**
+ * Tests how the router connects to nodes, disconnects from them, and tracks their health. Each of its two event loops
+ * has one connection per node, which CLIENT LIST shows with the prefix {@code name=test/}.
+ */
+class NodeLifecycleTest {
 
     private static final String NULL = "$-1\r\n";
     private static final Checks FAST_CHECKS = new Checks(Duration.ofMillis(100), 2, 2);
@@ -47,26 +50,27 @@ class NodesTest {
     /** Otherwise, a delayed command from the broken connection could run after commands from the new one. */
     @Test
     void brokenConnectionIsKilledBeforeTheNextOneServes() throws Exception {
-        try (ScriptedNode node = new ScriptedNode(NodesTest::answer);
+        try (ScriptedNode node = new ScriptedNode(NodeLifecycleTest::answer);
                 TestFleet fleet = TestFleet.of(folder, List.of(node.port()), Duration.ofMillis(300));
                 TestClient client = fleet.openClient()) {
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
-            String serving = node.asked().stream()
+            String brokenConnection = node.asked().stream()
                     .filter(line -> line.endsWith(" SET k 1"))
                     .map(line -> line.split(" ", 2)[0])
                     .findFirst()
                     .orElseThrow();
             assertThat(client.call("SET lost 1")).startsWith("-OUTCOMEUNKNOWN node \"a\" at");
             await().untilAsserted(() -> assertThat(client.call("SET k 2")).isEqualTo("+OK\r\n"));
-            List<String> received = node.asked();
-            int last = received.size() - 1;
-            while (!received.get(last).endsWith(" SET k 2")) {
-                last--;
+            List<String> receivedCommands = node.asked();
+            int lastSetIndex = receivedCommands.size() - 1;
+            while (!receivedCommands.get(lastSetIndex).endsWith(" SET k 2")) {
+                lastSetIndex--;
             }
-            String next = received.get(last).split(" ", 2)[0];
-            assertThat(next).isNotEqualTo(serving);
-            String killCommand = " CLIENT KILL ID " + (70 + Integer.parseInt(serving)) + " ADDR 10.1.2.3:" + serving;
-            assertThat(received.subList(0, last)).anyMatch(line -> line.endsWith(killCommand));
+            String nextConnection = receivedCommands.get(lastSetIndex).split(" ", 2)[0];
+            assertThat(nextConnection).isNotEqualTo(brokenConnection);
+            // The scripted node reports 70 plus the connection number as the client ID.
+            String killCommand = " CLIENT KILL ID " + (70 + Integer.parseInt(brokenConnection)) + " ADDR 10.1.2.3:" + brokenConnection;
+            assertThat(receivedCommands.subList(0, lastSetIndex)).anyMatch(line -> line.endsWith(killCommand));
         }
     }
 
@@ -89,9 +93,9 @@ class NodesTest {
 
     @Test
     void clientsCannotAccessTheFenceKey() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                RedisServer two = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(one.port(), two.port()));
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port(), serverB.port()));
                 TestClient client = fleet.openClient()) {
             for (String command : List.of(
                     "SET KEY 9",
@@ -114,14 +118,14 @@ class NodesTest {
 
     @Test
     void aNodeOfANewTopologyIsConnectedToBeforeItServes() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                RedisServer two = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
-                TestClient direct = two.connect()) {
-            fleet.change(fleet.topology().plus(TestFleet.node('b', two.port())));
-            String list = direct.call("CLIENT LIST");
-            assertThat(list.lines().filter(line -> line.contains(" name=test/")))
-                    .as(list)
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
+                TestClient direct = serverB.connect()) {
+            fleet.change(fleet.topology().plus(TestFleet.node('b', serverB.port())));
+            String clientList = direct.call("CLIENT LIST");
+            assertThat(clientList.lines().filter(line -> line.contains(" name=test/")))
+                    .as(clientList)
                     .hasSizeGreaterThanOrEqualTo(2); // command discovery briefly adds a connection
         }
     }
@@ -129,16 +133,16 @@ class NodesTest {
     /** The third topology arrives while the second is still waiting for an unresponsive node, and supersedes it. */
     @Test
     void nodeOfASupersededTopologyIsConnectedOnlyOnce() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                RedisServer two = RedisServer.start();
-                ScriptedNode silent = new ScriptedNode((connection, command) -> null);
-                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
-                TestClient direct = two.connect()) {
-            Topology withNodeB = fleet.topology().plus(TestFleet.node('b', two.port()));
-            Topology superseded = withNodeB.plus(TestFleet.node('c', silent.port()));
-            fleet.startChange(superseded);
-            await().until(() -> silent.asked().size() > 1);
-            fleet.change(superseded.minus("c"));
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                ScriptedNode silentNode = new ScriptedNode((connection, command) -> null);
+                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
+                TestClient direct = serverB.connect()) {
+            Topology withNodeB = fleet.topology().plus(TestFleet.node('b', serverB.port()));
+            Topology supersededTopology = withNodeB.plus(TestFleet.node('c', silentNode.port()));
+            fleet.startChange(supersededTopology);
+            await().until(() -> silentNode.asked().size() > 1);
+            fleet.change(supersededTopology.minus("c"));
             await().untilAsserted(() -> assertThat(direct.call("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(" name=test/"))
                     .hasSize(2));
@@ -148,16 +152,16 @@ class NodesTest {
     /** The router parses replies to merge them, so it must tolerate a server that does not reply like Redis. */
     @Test
     void malformedNodeReplyBecomesAClientError() throws Exception {
-        try (ScriptedNode faulty = new ScriptedNode((connection, command) -> switch (command.get(0)) {
+        try (ScriptedNode faultyNode = new ScriptedNode((connection, command) -> switch (command.get(0)) {
                     case "SCAN" -> "*2\r\n$3\r\nfoo\r\n*0\r\n";
                     case "INFO" -> "$12\r\ndb0:keys=1,b\r\n";
-                    default -> NodesTest.answer(connection, command);
+                    default -> NodeLifecycleTest.answer(connection, command);
                 });
-                ScriptedNode other =
+                ScriptedNode otherNode =
                         new ScriptedNode((connection, command) -> command.get(0).equals("INFO")
                                 ? "$12\r\ndb0:keys=1,b\r\n"
-                                : NodesTest.answer(connection, command));
-                TestFleet fleet = TestFleet.of(folder, List.of(faulty.port(), other.port()));
+                                : NodeLifecycleTest.answer(connection, command));
+                TestFleet fleet = TestFleet.of(folder, List.of(faultyNode.port(), otherNode.port()));
                 TestClient client = fleet.openClient()) {
             assertThat(client.call("SCAN 0")).startsWith("-ERR unexpected reply from a node");
             assertThat(client.call("INFO")).startsWith("$").contains("db0:keys=2\r\n");
@@ -167,11 +171,11 @@ class NodesTest {
 
     @Test
     void unresponsiveNewNodeDelaysTheTopologyOnlyBriefly() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                ScriptedNode silent = new ScriptedNode((connection, command) -> null);
-                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
+        try (RedisServer serverA = RedisServer.start();
+                ScriptedNode silentNode = new ScriptedNode((connection, command) -> null);
+                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
                 TestClient client = fleet.openClient()) {
-            fleet.change(fleet.topology().plus(TestFleet.node('b', silent.port())));
+            fleet.change(fleet.topology().plus(TestFleet.node('b', silentNode.port())));
             assertThat(fleet.router().fleet().table().topology().nodes()).hasSize(2);
             assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
         }
@@ -180,43 +184,43 @@ class NodesTest {
     @Test
     void hostNamesAreResolved() throws Exception {
         try (MockDns dns = new MockDns(folder, Duration.ofSeconds(3));
-                RedisServer one = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(one.port()));
+                RedisServer serverA = RedisServer.start();
+                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
                 TestClient client = fleet.openClient()) {
             dns.writeHostsFile("127.0.0.1 localhost");
-            Node named = Node.of("a").withAddress("redis://localhost:" + one.port());
-            fleet.change(fleet.topology().with(named));
+            Node nodeWithHostName = Node.of("a").withAddress("redis://localhost:" + serverA.port());
+            fleet.change(fleet.topology().with(nodeWithHostName));
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
-            Node unresolvable = Node.of("a").withAddress("redis://no-such-name.invalid:" + one.port());
-            fleet.change(fleet.topology().with(unresolvable));
+            Node unresolvableNode = Node.of("a").withAddress("redis://no-such-name.invalid:" + serverA.port());
+            fleet.change(fleet.topology().with(unresolvableNode));
             assertThat(client.call("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
         }
     }
 
     @Test
     void healthChecksMarkANodeDownAndUpAgain() throws Exception {
-        RedisServer first = RedisServer.start();
-        int port = first.port();
+        RedisServer originalServer = RedisServer.start();
+        int port = originalServer.port();
         try (TestFleet fleet = TestFleet.of(folder, List.of(port), options -> options.withChecks(FAST_CHECKS))) {
-            first.close();
+            originalServer.close();
             fleet.await("a", NodeState.DOWN);
             await().untilAsserted(() ->
                     assertThat(fleet.router().fleet().statuses().get(0).why()).contains("Connection refused"));
-            try (RedisServer restarted = RedisServer.start(port)) {
+            try (RedisServer restartedServer = RedisServer.start(port)) {
                 fleet.await("a", NodeState.UP);
-                assertThat(restarted.port()).isEqualTo(port);
+                assertThat(restartedServer.port()).isEqualTo(port);
             }
         }
     }
 
     @Test
     void aNodeThatAnswersChecksWithErrorsIsDown() throws Exception {
-        try (ScriptedNode loading =
+        try (ScriptedNode loadingNode =
                         new ScriptedNode((connection, command) -> command.get(0).equals("PING")
                                 ? "-LOADING Redis is loading the dataset in memory\r\n"
                                 : answer(connection, command));
                 TestFleet fleet =
-                        TestFleet.of(folder, List.of(loading.port()), options -> options.withChecks(FAST_CHECKS))) {
+                        TestFleet.of(folder, List.of(loadingNode.port()), options -> options.withChecks(FAST_CHECKS))) {
             fleet.await("a", NodeState.DOWN);
             assertThat(fleet.router().fleet().statuses().get(0).why()).contains("LOADING");
         }

@@ -19,8 +19,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a router applies new topology versions even if the epoch does not change. */
-class VersionsTest {
+/**
+ * Tests that a router applies new topology versions even if the epoch does not change. The router's connections appear
+ * in CLIENT LIST with the prefix {@code name=test/}.
+ */
+class TopologyVersionsTest {
 
     @TempDir
     private Path folder = Path.of("");
@@ -32,19 +35,19 @@ class VersionsTest {
 
     @Test
     void addressesFencesAndNamesFollowTheVersion() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                RedisServer two = RedisServer.start();
-                TestServer fleet = TestServer.of(folder, List.of(one.port()));
+        try (RedisServer oldServer = RedisServer.start();
+                RedisServer newServer = RedisServer.start();
+                TestServer fleet = TestServer.of(folder, List.of(oldServer.port()));
                 TestClient client = fleet.openClient();
-                TestClient direct = two.connect()) {
+                TestClient direct = newServer.connect()) {
             fleet.listener().startAnnouncingPresence();
             OnTwoServers.setFence(direct, 2);
-            Revision moved =
-                    Revision.of(fleet.topology()).then(fleet.topology().with(TestServer.node('a', two.port())));
-            serve(fleet, moved);
+            Revision revisionWithNewAddress =
+                    Revision.of(fleet.topology()).then(fleet.topology().with(TestServer.node('a', newServer.port())));
+            serve(fleet, revisionWithNewAddress);
             assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
             assertThat(direct.call("INCR k")).isEqualTo(":2\r\n");
-            serve(fleet, moved.withVersion(30));
+            serve(fleet, revisionWithNewAddress.withVersion(30));
             await().untilAsserted(() -> {
                 client.call("BLPOP none 0.01");
                 assertThat(direct.call("CLIENT LIST").lines())
@@ -59,15 +62,15 @@ class VersionsTest {
     void moveToInvalidAddressStaysRejectedAfterStoreOutage() throws Exception {
         try (TestServer fleet = TestServer.ofServers(folder, 1);
                 TestClient client = fleet.openClient()) {
-            Revision copying = Revision.of(fleet.topology())
+            Revision copyingRevision = Revision.of(fleet.topology())
                     .thenCopying(Topology.of(Node.of("z").withAddress("redis://:s3cret@h:1")));
-            serve(fleet, copying);
+            serve(fleet, copyingRevision);
             assertThat(fleet.get("/topology").body())
                     .contains("copying", "redis://h:1")
                     .doesNotContain("s3cret");
-            String refused = TopologyDocument.write(
-                    copying.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))), DocumentFormat.YAML);
-            fleet.replace(refused);
+            String invalidDocument = TopologyDocument.write(
+                    copyingRevision.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))), DocumentFormat.YAML);
+            fleet.replace(invalidDocument);
             await().until(() -> fleet.listener().fleet().refusal() != null);
 
             Files.delete(folder.resolve("topology.yaml"));
@@ -75,7 +78,7 @@ class VersionsTest {
             assertThat(fleet.get("/metrics").body())
                     .contains("topology_store_away{cluster=\"redis\"} 1.0", "topology_version{cluster=\"redis\"} 2.0");
             assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
-            fleet.replace(refused);
+            fleet.replace(invalidDocument);
             await().until(() -> fleet.json("/topology").get("storeAway").isNull());
             assertThat(fleet.json("/topology").get("refused").asString()).contains("must be redis://");
         }
@@ -84,10 +87,10 @@ class VersionsTest {
     @Test
     void routerWithoutPresenceRecordIsListedWithItsVersion() throws Exception {
         try (TestServer fleet = TestServer.ofServers(folder, 1)) {
-            Revision served = Revision.of(30, fleet.topology());
-            serve(fleet, served);
+            Revision servedRevision = Revision.of(30, fleet.topology());
+            serve(fleet, servedRevision);
             await().untilAsserted(() -> assertThat(
-                            ConnectedRouters.query(served, options -> options).entries())
+                            ConnectedRouters.query(servedRevision, options -> options).entries())
                     .extracting(ConnectedRouters.RouterEntry::state)
                     .containsExactly(ConnectedRouters.State.CURRENT));
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the optimization that replicates the value of a SET without reading it back from the primary. It may be used
  * only if the primary still has that value.
  */
-class KnownValueTest {
+class SetReadBackTest {
     @TempDir
     private Path folder = Path.of("");
 
@@ -28,14 +28,15 @@ class KnownValueTest {
             String replica = fleet.holders("k").get(1);
             client.call("SET k first");
             fleet.callAllNodes("CONFIG RESETSTAT");
-            for (String set : List.of("SET k v ex 900", "SET k v PX 900000", "SETEX k 900 v", "PSETEX k 900000 v")) {
-                assertThat(client.call(set)).isEqualTo("+OK\r\n");
+            for (String setCommand : List.of("SET k v ex 900", "SET k v PX 900000", "SETEX k 900 v", "PSETEX k 900000 v")) {
+                assertThat(client.call(setCommand)).isEqualTo("+OK\r\n");
                 assertThat(fleet.callNode(replica, "GET k") + fleet.callNode(replica, "TTL k"))
                         .matches("(?s).*v\r\n:(8..|900)\r\n");
                 client.call("SET k plain");
                 assertThat(fleet.callNode(replica, "GET k") + fleet.callNode(replica, "TTL k"))
                         .isEqualTo(bulk("plain") + ":-1\r\n");
             }
+            // Reading a value back would run MGET on the primary.
             assertThat(ReadProbe.calls(fleet.server(fleet.holders("k").get(0)).port(), "mget"))
                     .isZero();
         }
@@ -45,13 +46,13 @@ class KnownValueTest {
     void aRejectedOrSupersededValueIsNotCopied() throws Exception {
         try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 2, 2);
                 TestClient client = fleet.router.openClient()) {
-            for (String second :
+            for (String secondCommand :
                     List.of("SET k b EX 0", "SET k b PX x", "SET k b NX", "SET k b NX GET", "APPEND k b", "DEL k")) {
-                ReadProbe.pipeline(client, "SET k a", second);
+                ReadProbe.pipeline(client, "SET k a", secondCommand);
                 client.read();
                 client.read();
                 assertThat(fleet.callNode("a", "GET k"))
-                        .as(second)
+                        .as(secondCommand)
                         .isEqualTo(fleet.callNode("b", "GET k"))
                         .isNotEqualTo(bulk("b"));
             }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that scripts, functions and pub/sub message order are preserved when a node joins. */
 @Tag("every-redis")
-class JoiningTest {
+class JoiningNodeTest {
     private static final String OK = "+OK\r\n";
 
     @TempDir
@@ -34,23 +34,23 @@ class JoiningTest {
     @ValueSource(booleans = {false, true})
     void aJoiningNodeGetsScriptsAndFunctions(boolean downAtFirst) throws Exception {
         try (TestFleet fleet = TestFleet.ofServers(folder, 1);
-                RedisServer joining = RedisServer.start();
-                FaultProxy network = FaultProxy.start(joining.port());
-                TestClient direct = joining.connect();
+                RedisServer joiningServer = RedisServer.start();
+                FaultProxy network = FaultProxy.start(joiningServer.port());
+                TestClient direct = joiningServer.connect();
                 TestClient client = fleet.openClient()) {
-            String flushed =
+            String flushedSha =
                     client.call("SCRIPT LOAD return(1)").lines().toList().get(1);
             assertThat(client.call("SCRIPT FLUSH")).isEqualTo(OK);
-            String kept = client.call("SCRIPT LOAD return(2)").lines().toList().get(1);
+            String keptSha = client.call("SCRIPT LOAD return(2)").lines().toList().get(1);
             client.send(
                     "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
             boolean hasFunctions = !read(client).contains("unknown command");
             network.setFault(downAtFirst ? NetworkFault.REFUSING : NetworkFault.NONE);
             fleet.change(fleet.topology().plus(TestFleet.node('b', network.port())));
             network.setFault(NetworkFault.NONE);
-            await().until(() -> direct.call("EVALSHA " + kept + " 0").equals(":2\r\n"));
+            await().until(() -> direct.call("EVALSHA " + keptSha + " 0").equals(":2\r\n"));
             await().until(() -> !hasFunctions || direct.call("FCALL three 0").equals(":3\r\n"));
-            assertThat(direct.call("EVALSHA " + flushed + " 0")).startsWith("-NOSCRIPT");
+            assertThat(direct.call("EVALSHA " + flushedSha + " 0")).startsWith("-NOSCRIPT");
         }
     }
 
@@ -58,19 +58,20 @@ class JoiningTest {
     @ParameterizedTest
     @ValueSource(strings = {"SUBSCRIBE news,published", "PSUBSCRIBE n*,published", "SUBSCRIBE news,pipelined"})
     @Tag("long")
-    void aMessageFromTheNewNodeDoesNotOvertake(String how) throws Exception {
-        try (RedisServer old = RedisServer.start();
-                RedisServer next = RedisServer.start();
-                FaultProxy network = FaultProxy.start(old.port());
+    void aMessageFromTheNewNodeDoesNotOvertake(String scenario) throws Exception {
+        try (RedisServer oldServer = RedisServer.start();
+                RedisServer newServer = RedisServer.start();
+                FaultProxy network = FaultProxy.start(oldServer.port());
                 TestFleet fleet = TestFleet.of(folder, List.of(network.port()));
-                TestClient direct = old.connect();
+                TestClient direct = oldServer.connect();
                 TestClient subscriber = fleet.openClient();
                 TestClient publisher = fleet.openClient()) {
-            subscriber.call(how.substring(0, how.indexOf(',')));
+            subscriber.call(scenario.substring(0, scenario.indexOf(',')));
             network.setFault(NetworkFault.STALLED);
-            (how.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");
-            fleet.change(fleet.topology().plus(TestFleet.node('b', next.port())).minus("a"));
+            (scenario.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");
+            fleet.change(fleet.topology().plus(TestFleet.node('b', newServer.port())).minus("a"));
             publisher.send("PUBLISH", "news", "second");
+            // Release the first message with a delay, which gives the second a chance to overtake it.
             network.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
             assertThat(read(subscriber)).contains("first");
             assertThat(read(subscriber)).contains("second");
