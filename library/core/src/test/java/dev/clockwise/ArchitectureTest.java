@@ -198,16 +198,16 @@ class ArchitectureTest {
     }
 
     private static final class Holding<T extends HasName> extends ArchCondition<T> {
-        private final Predicate<T> holds;
+        private final Predicate<T> predicate;
 
-        Holding(String description, Predicate<T> holds) {
+        Holding(String description, Predicate<T> predicate) {
             super(description);
-            this.holds = holds;
+            this.predicate = predicate;
         }
 
         @Override
         public void check(T item, ConditionEvents events) {
-            events.add(new SimpleConditionEvent(item, holds.test(item), item.getName()));
+            events.add(new SimpleConditionEvent(item, predicate.test(item), item.getName()));
         }
     }
 
@@ -231,8 +231,8 @@ class ArchitectureTest {
         Set<String> packages =
                 CORE.stream().map(JavaClass::getPackageName).collect(Collectors.toCollection(TreeSet::new));
         for (String name : packages) {
-            JavaPackage found = CORE.getPackage(name);
-            assertThat(found.isAnnotatedWith(NullMarked.class)).as(name).isTrue();
+            JavaPackage javaPackage = CORE.getPackage(name);
+            assertThat(javaPackage.isAnnotatedWith(NullMarked.class)).as(name).isTrue();
         }
     }
 

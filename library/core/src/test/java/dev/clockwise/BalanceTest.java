@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class BalanceTest {
 
-    /** Arcs of 25, 50 and 25 in a space of 100, for weights of 1, 1 and 2. */
-    private final Placement quarters = Placement.of(Topology.of(
+    /** Nodes a, b and c own 1, 2 and 1 of the four positions, and have weights 1, 1 and 2. Node d is drained. */
+    private final Placement fourPositionRing = Placement.of(Topology.of(
             RingRule.TOKENS.withSpace(Space.bits(2)),
             List.of(
                     Node.of("a").withPoints(List.of(Position.of(0))),
@@ -19,7 +19,7 @@ class BalanceTest {
 
     @Test
     void comparesActualWithIdealShares() {
-        Balance balance = Balance.of(quarters);
+        Balance balance = Balance.of(fourPositionRing);
         assertThat(balance.method()).isEqualTo(Method.EXACT);
         assertThat(balance.nodes())
                 .extracting(Balance.NodeShare::share)
@@ -37,43 +37,43 @@ class BalanceTest {
 
     @Test
     void countedSharesAreFractionsOfKeyCount() {
-        KeyBalance counting = Balance.counting(quarters);
-        long ofB = 0;
+        KeyBalance keyCounter = Balance.counting(fourPositionRing);
+        long keysOwnedByB = 0;
         for (byte[] key : Keys.users(1_000)) {
-            counting.add(key, 0, key.length);
-            ofB += quarters.owner(key).id().equals("b") ? 1 : 0;
+            keyCounter.add(key, 0, key.length);
+            keysOwnedByB += fourPositionRing.owner(key).id().equals("b") ? 1 : 0;
         }
-        Balance balance = counting.balance();
-        assertThat(counting.keys()).isEqualTo(1_000);
-        assertThat(counting.keysOf("b")).isEqualTo(ofB).isBetween(400L, 600L);
-        assertThat(counting.keysOf("d")).isZero();
-        assertThat(counting.keysOf("nobody")).isZero();
+        Balance balance = keyCounter.balance();
+        assertThat(keyCounter.keys()).isEqualTo(1_000);
+        assertThat(keyCounter.keysOf("b")).isEqualTo(keysOwnedByB).isBetween(400L, 600L);
+        assertThat(keyCounter.keysOf("d")).isZero();
+        assertThat(keyCounter.keysOf("nobody")).isZero();
         assertThat(balance.method()).isEqualTo(Method.COUNTED);
-        assertThat(balance.nodes().get(1).share()).isEqualTo(Share.of(ofB, 1_000));
+        assertThat(balance.nodes().get(1).share()).isEqualTo(Share.of(keysOwnedByB, 1_000));
         assertThat(balance.nodes().get(3).share()).isEqualTo(Share.ZERO);
     }
 
     @Test
     void mergedCountersEqualSingleCounter() {
-        KeyBalance whole = Balance.counting(quarters);
-        KeyBalance first = Balance.counting(quarters);
-        KeyBalance second = Balance.counting(quarters);
-        int number = 0;
+        KeyBalance singleCounter = Balance.counting(fourPositionRing);
+        KeyBalance mergedCounter = Balance.counting(fourPositionRing);
+        KeyBalance otherCounter = Balance.counting(fourPositionRing);
+        int keyIndex = 0;
         for (byte[] key : Keys.users(1_000)) {
-            whole.add(key);
-            (number++ % 3 == 0 ? first : second).add(key);
+            singleCounter.add(key);
+            (keyIndex++ % 3 == 0 ? mergedCounter : otherCounter).add(key);
         }
-        first.addAll(second);
-        first.addAll(Balance.counting(quarters));
-        assertThat(first.keys()).isEqualTo(1_000);
-        assertThat(first.balance().nodes()).isEqualTo(whole.balance().nodes());
-        assertThat(first.keysOf("b")).isEqualTo(whole.keysOf("b")).isPositive();
-        assertThat(first.keysOf("d")).isZero();
+        mergedCounter.addAll(otherCounter);
+        mergedCounter.addAll(Balance.counting(fourPositionRing));
+        assertThat(mergedCounter.keys()).isEqualTo(1_000);
+        assertThat(mergedCounter.balance().nodes()).isEqualTo(singleCounter.balance().nodes());
+        assertThat(mergedCounter.keysOf("b")).isEqualTo(singleCounter.keysOf("b")).isPositive();
+        assertThat(mergedCounter.keysOf("d")).isZero();
     }
 
     @Test
     void noKeysGiveZeroShares() {
-        Balance balance = Balance.counting(quarters).balance();
+        Balance balance = Balance.counting(fourPositionRing).balance();
         assertThat(balance.nodes()).allMatch(each -> each.share().isZero());
         assertThat(balance.maxOverMean()).isEqualTo(Share.ZERO);
     }

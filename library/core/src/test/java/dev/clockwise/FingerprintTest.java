@@ -59,7 +59,7 @@ class FingerprintTest {
         }
     }
 
-    private static List<Topology> placedDifferently() {
+    private static List<Topology> topologiesWithDistinctPlacements() {
         Node a = Node.of("a").withZone("x").withAddress("redis://10.0.0.1:6379");
         return List.of(
                 TOPOLOGY,
@@ -89,16 +89,16 @@ class FingerprintTest {
 
     @Test
     void bothFingerprintsCoverPlacementInputs() {
-        assertThat(placedDifferently().stream().map(Topology::placementFingerprint))
+        assertThat(topologiesWithDistinctPlacements().stream().map(Topology::placementFingerprint))
                 .doesNotHaveDuplicates();
-        assertThat(placedDifferently().stream().map(Topology::documentFingerprint))
+        assertThat(topologiesWithDistinctPlacements().stream().map(Topology::documentFingerprint))
                 .doesNotHaveDuplicates();
     }
 
     @Test
     void documentFingerprintAlsoCoversNonPlacementFields() {
         Node a = Node.of("a").withZone("x");
-        List<Topology> alike = List.of(
+        List<Topology> samePlacementTopologies = List.of(
                 TOPOLOGY,
                 TOPOLOGY.with(a),
                 TOPOLOGY.with(a.withAddress("-")),
@@ -107,9 +107,9 @@ class FingerprintTest {
                 TOPOLOGY.with(Node.of("old").withWeight(0)),
                 TOPOLOGY.with(Node.of("old").withWeight(0).withZone("x")),
                 TOPOLOGY.withRule(RingRule.NATIVE.withMaxPoints(1_000)));
-        assertThat(alike.stream().map(Topology::placementFingerprint).distinct())
+        assertThat(samePlacementTopologies.stream().map(Topology::placementFingerprint).distinct())
                 .hasSize(1);
-        assertThat(alike.stream().map(Topology::documentFingerprint)).doesNotHaveDuplicates();
+        assertThat(samePlacementTopologies.stream().map(Topology::documentFingerprint)).doesNotHaveDuplicates();
     }
 
     @Test

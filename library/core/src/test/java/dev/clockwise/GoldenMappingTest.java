@@ -121,7 +121,7 @@ class GoldenMappingTest {
             @Override
             List<Position> points(Space space, int node, int nodes) {
                 return IntStream.range(0, 5)
-                        .mapToObj(i -> part(space, 1 + nodes * i + (5 * node + i) % nodes, 5 * nodes + 2))
+                        .mapToObj(i -> positionAtFraction(space, 1 + nodes * i + (5 * node + i) % nodes, 5 * nodes + 2))
                         .toList();
             }
         },
@@ -136,7 +136,7 @@ class GoldenMappingTest {
 
             @Override
             List<Position> points(Space space, int node, int nodes) {
-                return List.of(part(space, 3 * node + 1, 23), part(space, 3 * node + 2, 29));
+                return List.of(positionAtFraction(space, 3 * node + 1, 23), positionAtFraction(space, 3 * node + 2, 29));
             }
         },
         /** Explicitly assigned slots, some of them unclaimed. */
@@ -163,7 +163,7 @@ class GoldenMappingTest {
 
         abstract PlacementRule with(HashFunction hash);
 
-        private static Position part(Space space, int numerator, int denominator) {
+        private static Position positionAtFraction(Space space, int numerator, int denominator) {
             return Position.of(
                     space.size().multiply(BigInteger.valueOf(numerator)).divide(BigInteger.valueOf(denominator)));
         }
@@ -178,7 +178,7 @@ class GoldenMappingTest {
                     .map(space -> IntStream.range(0, nodes.size())
                             .mapToObj(i -> nodes.get(i).withPoints(points(space, i, nodes.size())))
                             .toList())
-                    .map(placed -> Topology.of(rule, placed))
+                    .map(nodesWithPoints -> Topology.of(rule, nodesWithPoints))
                     .orElseGet(() -> Topology.of(rule, nodes));
         }
     }
@@ -403,9 +403,9 @@ class GoldenMappingTest {
         for (List<Node> nodes : TOPOLOGIES) {
             Placement placement = Placement.of(shape.topology(rule, nodes));
             for (byte[] key : KEYS) {
-                hash = add(hash, placement.owner(key));
+                hash = addToChecksum(hash, placement.owner(key));
                 for (Node node : placement.owners(key, 3)) {
-                    hash = add(hash, node);
+                    hash = addToChecksum(hash, node);
                 }
             }
         }
@@ -413,7 +413,7 @@ class GoldenMappingTest {
     }
 
     /** FNV-1a over the id and a byte after it. */
-    private static long add(long hash, Node node) {
+    private static long addToChecksum(long hash, Node node) {
         long sum = hash;
         for (byte each : (node.id() + "\n").getBytes(StandardCharsets.UTF_8)) {
             sum = (sum ^ (each & 0xff)) * 0x100000001b3L;
@@ -421,25 +421,25 @@ class GoldenMappingTest {
         return sum;
     }
 
-    private static Map<String, String> golden() {
-        Map<String, String> golden = new TreeMap<>();
+    private static Map<String, String> goldenChecksums() {
+        Map<String, String> expectedChecksums = new TreeMap<>();
         GOLDEN.lines()
                 .map(line -> line.split(" +"))
                 .forEach(row ->
-                        assertThat(golden.put(row[0] + " " + row[1], row[2])).isNull());
-        return golden;
+                        assertThat(expectedChecksums.put(row[0] + " " + row[1], row[2])).isNull());
+        return expectedChecksums;
     }
 
     @ParameterizedTest
     @EnumSource
     void mappingIsStableForEveryHash(Shape shape) {
-        Map<String, String> golden = golden();
+        Map<String, String> expectedChecksums = goldenChecksums();
         for (HashFunction hash : HashFunction.standard()) {
             String name = shape + " " + hash;
-            assertThat(checksum(shape, shape.with(hash))).as(PROMISE, name).isEqualTo(golden.get(name));
+            assertThat(checksum(shape, shape.with(hash))).as(PROMISE, name).isEqualTo(expectedChecksums.get(name));
         }
-        assertThat(golden)
+        assertThat(expectedChecksums)
                 .hasSize(Shape.values().length * HashFunction.standard().size());
-        assertThat(golden.values()).doesNotHaveDuplicates();
+        assertThat(expectedChecksums.values()).doesNotHaveDuplicates();
     }
 }

@@ -38,12 +38,12 @@ class HashRingTest {
                     assertThat(ring.remove(id)).isEqualTo(expected.remove(id));
                 }
             }
-            Placement fresh = Placement.of(
+            Placement rebuiltPlacement = Placement.of(
                     Topology.of(rule, expected.keySet().stream().map(Node::of).toList()));
             assertThat(ring.members()).isEqualTo(expected).isUnmodifiable();
             for (int key = 0; key < 100; key++) {
                 assertThat(ring.locate(key))
-                        .isEqualTo(expected.get(fresh.owner(key).id()));
+                        .isEqualTo(expected.get(rebuiltPlacement.owner(key).id()));
             }
         });
     }
@@ -74,7 +74,7 @@ class HashRingTest {
     }
 
     @Test
-    void ringWithoutActiveMembersExplainsItself() {
+    void lookupWithoutActiveMembersFailsWithTheReason() {
         for (PlacementRule rule : RULES) {
             HashRing<String> ring = HashRing.of(rule, Map.of());
             assertThatIllegalStateException()
@@ -126,13 +126,13 @@ class HashRingTest {
     void plannedRuleRejectsANodeThatWouldOwnNothing() {
         for (PlacementRule rule : List.of(RingRule.TOKENS, SlotTableRule.REDIS_CLUSTER)) {
             Planner planner = Planner.of(rule).orElseThrow();
-            Topology one = planner.plan(Topology.of(rule), Topology.of(rule, Node.of("a")));
-            HashRing<String> ring = HashRing.of(one, Node::id);
+            Topology singleNodeTopology = planner.plan(Topology.of(rule), Topology.of(rule, Node.of("a")));
+            HashRing<String> ring = HashRing.of(singleNodeTopology, Node::id);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> ring.put("b", "b"))
                     .withMessageContaining("Planner.plan");
 
-            ring.replaceAll(planner.plan(one, one.plus("b")), Node::id);
+            ring.replaceAll(planner.plan(singleNodeTopology, singleNodeTopology.plus("b")), Node::id);
             ring.put("b", "reconnected");
             assertThat(LongStream.range(0, 100).mapToObj(ring::locate)).containsOnly("a", "reconnected");
         }

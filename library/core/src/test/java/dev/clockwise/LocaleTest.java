@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class LocaleTest {
 
-    private static List<Object> shown() {
+    private static List<Object> sampleOutputs() {
         Placement ring = Placement.ring(Node.of("I\0i").withWeight("2.5"), Node.of("b"));
         return List.of(
                 ring.topology().placementFingerprint().hex(),
@@ -38,14 +38,14 @@ class LocaleTest {
     @ParameterizedTest
     @ValueSource(strings = {"tr-TR", "de-DE", "ar-EG-u-nu-arab", "hi-IN-u-nu-deva", "th-TH-u-nu-thai"})
     void nothingDependsOnTheLocale(String tag) {
-        Locale standard = Locale.getDefault();
+        Locale originalLocale = Locale.getDefault();
         try {
             Locale.setDefault(Locale.ROOT);
-            List<Object> expected = shown();
+            List<Object> expected = sampleOutputs();
             Locale.setDefault(Locale.forLanguageTag(tag));
-            assertThat(shown()).isEqualTo(expected);
+            assertThat(sampleOutputs()).isEqualTo(expected);
         } finally {
-            Locale.setDefault(standard);
+            Locale.setDefault(originalLocale);
         }
     }
 }

@@ -32,8 +32,11 @@ class LookupAllocationTest {
     private static final List<Node> NODES =
             IntStream.range(0, 50).mapToObj(i -> Node.of("node-" + i)).toList();
 
-    /** Returns the bytes that this thread allocates for repeated lookups, after warm-up. */
-    private static long allocated(Runnable lookup) {
+    /**
+     * Runs {@code LOOKUPS} lookups twice, and returns the bytes that this thread allocates in the second round. A
+     * result below {@code LOOKUPS} is less than one byte per lookup.
+     */
+    private static long allocatedBytes(Runnable lookup) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = 0;
         for (int round = 0; round < 2; round++) {
@@ -48,41 +51,43 @@ class LookupAllocationTest {
     private static void assertNothingAllocated(Placement placement) {
         byte[] key = "user:1234567".getBytes(StandardCharsets.UTF_8);
         String text = "user:ключ:1234567";
-        int[] owned = {0};
-        assertThat(allocated(() -> owned[0] += placement.owner(key, 2, 7).isNone() ? 0 : 1))
+        int[] ownersFound = {0};
+        assertThat(allocatedBytes(() -> ownersFound[0] += placement.owner(key, 2, 7).isNone() ? 0 : 1))
                 .as("owner of bytes")
                 .isLessThan(LOOKUPS);
-        assertThat(allocated(() -> owned[0] += placement.owner(text).isNone() ? 0 : 1))
+        assertThat(allocatedBytes(() -> ownersFound[0] += placement.owner(text).isNone() ? 0 : 1))
                 .as("owner of a text")
                 .isLessThan(LOOKUPS);
-        assertThat(allocated(
-                        () -> owned[0] += placement.ownerAt(0x123456789abcdefL).isNone() ? 0 : 1))
+        assertThat(allocatedBytes(
+                        () -> ownersFound[0] += placement.ownerAt(0x123456789abcdefL).isNone() ? 0 : 1))
                 .as("owner of a position")
                 .isLessThan(LOOKUPS);
-        assertThat(owned[0]).isEqualTo(6 * LOOKUPS);
-        ByteBuffer direct = ByteBuffer.allocateDirect(key.length).put(key).flip();
-        assertThat(allocated(() -> owned[0] += placement.owner(direct).isNone() ? 0 : 1))
+        // 3 measurements of 2 rounds each.
+        assertThat(ownersFound[0]).isEqualTo(6 * LOOKUPS);
+        ByteBuffer directBuffer = ByteBuffer.allocateDirect(key.length).put(key).flip();
+        assertThat(allocatedBytes(() -> ownersFound[0] += placement.owner(directBuffer).isNone() ? 0 : 1))
                 .as("owner of a buffer")
                 .isLessThan(LOOKUPS);
-        assertThat(owned[0]).isEqualTo(8 * LOOKUPS);
+        assertThat(ownersFound[0]).isEqualTo(8 * LOOKUPS);
     }
 
     private static void assertNothingAllocatedForLists(Placement placement) {
         byte[] key = "user:1234567".getBytes(StandardCharsets.UTF_8);
-        Node[] into = new Node[3];
-        int[] listed = {0};
-        assertThat(allocated(() -> listed[0] += placement.owners(key, into)))
+        Node[] owners = new Node[3];
+        int[] nodesReturned = {0};
+        assertThat(allocatedBytes(() -> nodesReturned[0] += placement.owners(key, owners)))
                 .as("list of bytes")
                 .isLessThan(LOOKUPS);
-        assertThat(allocated(() -> listed[0] += placement.ownersAt(0x123456789abcdefL, into)))
+        assertThat(allocatedBytes(() -> nodesReturned[0] += placement.ownersAt(0x123456789abcdefL, owners)))
                 .as("list of a position")
                 .isLessThan(LOOKUPS);
-        assertThat(listed[0]).isEqualTo(12 * LOOKUPS);
-        Placement kept = placement.withLists(3);
-        assertThat(allocated(() -> listed[0] += kept.owners(key, into)))
+        // 2 measurements of 2 rounds each, with 3 nodes per lookup.
+        assertThat(nodesReturned[0]).isEqualTo(12 * LOOKUPS);
+        Placement placementWithLists = placement.withLists(3);
+        assertThat(allocatedBytes(() -> nodesReturned[0] += placementWithLists.owners(key, owners)))
                 .as("list that is kept")
                 .isLessThan(LOOKUPS);
-        assertThat(allocated(() -> listed[0] += kept.ownersAt(0x123456789abcdefL, into)))
+        assertThat(allocatedBytes(() -> nodesReturned[0] += placementWithLists.ownersAt(0x123456789abcdefL, owners)))
                 .as("list that is kept, into an array")
                 .isLessThan(LOOKUPS);
     }
@@ -104,11 +109,11 @@ class LookupAllocationTest {
         Placement slots = Placement.of(Topology.of(SlotsRule.NATIVE, NODES));
         assertNothingAllocated(slots);
         byte[] key = "user:1234567".getBytes(StandardCharsets.UTF_8);
-        Placement kept = slots.withLists(3);
-        Node[] into = new Node[3];
-        int[] listed = {0};
-        assertThat(allocated(() -> listed[0] += kept.owners(key, into))).isLessThan(LOOKUPS);
-        assertThat(listed[0]).isEqualTo(6 * LOOKUPS);
+        Placement placementWithLists = slots.withLists(3);
+        Node[] owners = new Node[3];
+        int[] nodesReturned = {0};
+        assertThat(allocatedBytes(() -> nodesReturned[0] += placementWithLists.owners(key, owners))).isLessThan(LOOKUPS);
+        assertThat(nodesReturned[0]).isEqualTo(6 * LOOKUPS);
     }
 
     /** Mimics a router: every key is new, and the first use of each slot is measured, also after a topology change. */
@@ -121,26 +126,26 @@ class LookupAllocationTest {
                 .map(node -> zones == 0 ? node : node.withZone("z" + node.id().hashCode() % zones))
                 .toList();
         for (PlacementRule rule : List.of(SlotsRule.NATIVE, SlotTableRule.REDIS_CLUSTER, RingRule.NATIVE)) {
-            Placement first = Placement.of(Topology.of(rule, nodes).withReplicas(replicas));
-            allocatedForLists(first); // warms up classes and thread-local buffers
-            assertThat(allocatedForLists(Placement.of(first.topology())))
+            Placement placement = Placement.of(Topology.of(rule, nodes).withReplicas(replicas));
+            allocatedBytesForLists(placement); // warms up classes and thread-local buffers
+            assertThat(allocatedBytesForLists(Placement.of(placement.topology())))
                     .as(rule.type())
                     .isLessThan(LOOKUPS / 10);
-            assertThat(allocatedForLists(first.minus("n3"))).as(rule.type()).isLessThan(LOOKUPS / 10);
+            assertThat(allocatedBytesForLists(placement.minus("n3"))).as(rule.type()).isLessThan(LOOKUPS / 10);
         }
     }
 
-    private static long allocatedForLists(Placement placement) {
+    private static long allocatedBytesForLists(Placement placement) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         ByteBuffer frame = ByteBuffer.allocate(16);
-        Node[] into = new Node[placement.topology().replicas()];
-        int listed = 0;
+        Node[] owners = new Node[placement.topology().replicas()];
+        int nodesReturned = 0;
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < LOOKUPS; i++) {
-            listed += placement.owners(frame.putInt(4, i).array(), 2, 10, into);
+            nodesReturned += placement.owners(frame.putInt(4, i).array(), 2, 10, owners);
         }
         long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        assertThat(listed).isEqualTo(into.length * LOOKUPS);
+        assertThat(nodesReturned).isEqualTo(owners.length * LOOKUPS);
         return allocated;
     }
 
@@ -151,7 +156,7 @@ class LookupAllocationTest {
                 IntStream.range(0, 200).mapToObj(i -> Node.of("n" + i)).toList();
         for (PlacementRule rule : List.of(SlotsRule.ofBits(8), RendezvousRule.NATIVE, JumpRule.NATIVE)) {
             Placement placement = Placement.of(Topology.of(rule, nodes));
-            assertThat(allocated(() -> placement.owners("user:42", 3)))
+            assertThat(allocatedBytes(() -> placement.owners("user:42", 3)))
                     .as(rule.type())
                     .isLessThan(200L * LOOKUPS);
         }
@@ -166,11 +171,11 @@ class LookupAllocationTest {
     void asciiLongAndUuidKeysDoNotAllocate() {
         Placement ring = Placement.ring(NODES);
         for (String key : List.of("", "user:42", "user:1234567", "k".repeat(44), "k".repeat(300))) {
-            assertThat(allocated(() -> ring.owner(key))).as(key).isLessThan(LOOKUPS);
+            assertThat(allocatedBytes(() -> ring.owner(key))).as(key).isLessThan(LOOKUPS);
         }
         UUID uuid = new UUID(-1, 42);
-        assertThat(allocated(() -> ring.owner(uuid))).isLessThan(LOOKUPS);
-        assertThat(allocated(() -> ring.owner(Long.MIN_VALUE))).isLessThan(LOOKUPS);
+        assertThat(allocatedBytes(() -> ring.owner(uuid))).isLessThan(LOOKUPS);
+        assertThat(allocatedBytes(() -> ring.owner(Long.MIN_VALUE))).isLessThan(LOOKUPS);
     }
 
     @Test
@@ -193,10 +198,10 @@ class LookupAllocationTest {
         Placement placement = Placement.of(Topology.of(new ModuloRule(PositionHash.REDIS_CLUSTER), NODES));
         assertNothingAllocated(placement);
         byte[] key = "cart:{user:1234567}:7".getBytes(StandardCharsets.UTF_8);
-        int[] owned = {0};
-        assertThat(allocated(() -> owned[0] += placement.owner(key).isNone() ? 0 : 1))
+        int[] ownersFound = {0};
+        assertThat(allocatedBytes(() -> ownersFound[0] += placement.owner(key).isNone() ? 0 : 1))
                 .isLessThan(LOOKUPS);
-        assertThat(owned[0]).isEqualTo(2 * LOOKUPS);
+        assertThat(ownersFound[0]).isEqualTo(2 * LOOKUPS);
     }
 
     @Test
@@ -212,15 +217,16 @@ class LookupAllocationTest {
         byte[] key = "user:ключ:😀:1234567".getBytes(StandardCharsets.UTF_8);
         key[7] = 0;
         long[] sum = {0};
-        assertThat(allocated(() -> sum[0] += 1 + hash.positionAsLong(key, 0, key.length)))
+        assertThat(allocatedBytes(() -> sum[0] += 1 + hash.positionAsLong(key, 0, key.length)))
                 .isLessThan(LOOKUPS);
         assertThat(sum[0]).isPositive();
     }
 
     @Test
     void measurementDetectsAllocation() {
-        Object[] kept = {null};
-        assertThat(allocated(() -> kept[0] = new byte[16])).isGreaterThanOrEqualTo(32L * LOOKUPS);
-        assertThat(kept[0]).isNotNull();
+        Object[] lastArray = {null};
+        // Each array has 16 bytes of data and a 16-byte header.
+        assertThat(allocatedBytes(() -> lastArray[0] = new byte[16])).isGreaterThanOrEqualTo(32L * LOOKUPS);
+        assertThat(lastArray[0]).isNotNull();
     }
 }

@@ -31,14 +31,14 @@ class LookupDuringUpdatesTest {
     /** The result of one lookup, with the epoch of the snapshot that it used. */
     private record Answer(long epoch, String key, List<Node> owners) {}
 
-    private volatile Placement published = Placement.ring(Node.of("warm"));
+    private volatile Placement publishedPlacement = Placement.ring(Node.of("warm"));
     private volatile boolean done;
 
     /** Starts with one node, applies a burst of changes, and then many random ones. */
     @Test
     void everyLookupMatchesAPublishedTopology() throws Exception {
         Map<Long, Topology> history = new HashMap<>();
-        history.put(published.topology().epoch(), published.topology());
+        history.put(publishedPlacement.topology().epoch(), publishedPlacement.topology());
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
             List<Future<List<Answer>>> readers = IntStream.range(0, THREADS)
@@ -46,23 +46,23 @@ class LookupDuringUpdatesTest {
                     .toList();
             SplittableRandom random = new SplittableRandom(10);
             for (int update = 0; update < UPDATES; update++) {
-                Topology next = changed(published.topology(), update, random);
+                Topology next = applyRandomChange(publishedPlacement.topology(), update, random);
                 history.put(next.epoch(), next);
-                published = published.changedTo(next);
+                publishedPlacement = publishedPlacement.changedTo(next);
             }
             done = true;
-            Map<Long, Placement> built = new HashMap<>();
+            Map<Long, Placement> placementsByEpoch = new HashMap<>();
             int answers = 0;
             for (Future<List<Answer>> reader : readers) {
                 for (Answer answer : reader.get()) {
-                    Placement placement = built.computeIfAbsent(
+                    Placement placement = placementsByEpoch.computeIfAbsent(
                             answer.epoch, epoch -> Placement.of(history.getOrDefault(epoch, Topology.of())));
                     assertThat(placement.owners(answer.key, 2)).isEqualTo(answer.owners);
                     answers++;
                 }
             }
             assertThat(answers).isGreaterThan(THREADS);
-            assertThat(published.topology()).isEqualTo(history.get(UPDATES + 1L));
+            assertThat(publishedPlacement.topology()).isEqualTo(history.get(UPDATES + 1L));
         } finally {
             done = true;
             threads.shutdownNow();
@@ -76,7 +76,7 @@ class LookupDuringUpdatesTest {
             long epoch = 0;
             Node[] into = new Node[2];
             do {
-                Placement snapshot = published;
+                Placement snapshot = publishedPlacement;
                 assertThat(snapshot.topology().epoch()).isGreaterThanOrEqualTo(epoch);
                 epoch = snapshot.topology().epoch();
                 String key = "user:" + random.nextInt(1_000_000);
@@ -90,16 +90,16 @@ class LookupDuringUpdatesTest {
         };
     }
 
-    private static Topology changed(Topology topology, int update, SplittableRandom random) {
+    private static Topology applyRandomChange(Topology topology, int update, SplittableRandom random) {
         if (topology.nodes().size() < 3) {
             return topology.plus(Node.of("n" + update));
         }
-        Node some = topology.nodes().get(random.nextInt(topology.nodes().size()));
+        Node randomNode = topology.nodes().get(random.nextInt(topology.nodes().size()));
         return switch (topology.nodes().size() > MAX_NODES ? 2 : random.nextInt(6)) {
             case 0, 1 -> topology.plus(Node.of("n" + update).withZone("z" + update % 3));
-            case 2 -> topology.minus(some.id());
-            case 3 -> topology.with(some.withWeight(random.nextInt(3)));
-            default -> topology.with(some.withZone("z" + random.nextInt(3)));
+            case 2 -> topology.minus(randomNode.id());
+            case 3 -> topology.with(randomNode.withWeight(random.nextInt(3)));
+            default -> topology.with(randomNode.withZone("z" + random.nextInt(3)));
         };
     }
 }

@@ -29,7 +29,7 @@ class LookupOverloadsTest {
     void stringKeyMapsLikeItsUtf8Bytes() {
         Property.check("a text is its UTF-8 bytes", 40, random -> {
             for (int i = 0; i < KEYS; i++) {
-                String text = text(random);
+                String text = randomText(random);
                 byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
                 assertThat(Utf8.of(text).toArray()).isEqualTo(bytes);
                 assertOverloadsAgree(RING, text, bytes, random);
@@ -41,17 +41,17 @@ class LookupOverloadsTest {
     private static void assertOverloadsAgree(Placement placement, String text, byte[] bytes, SplittableRandom random) {
         Node owner = placement.owner(bytes);
         PreferenceList list = placement.owners(bytes, 3);
-        int before = random.nextInt(5);
-        byte[] padded = new byte[before + bytes.length + random.nextInt(5)];
-        random.nextBytes(padded);
-        System.arraycopy(bytes, 0, padded, before, bytes.length);
-        ByteBuffer heap = ByteBuffer.wrap(padded, before, bytes.length);
-        ByteBuffer direct = ByteBuffer.allocateDirect(padded.length).put(padded);
-        direct.limit(before + bytes.length).position(before);
+        int keyOffset = random.nextInt(5);
+        byte[] paddedKey = new byte[keyOffset + bytes.length + random.nextInt(5)];
+        random.nextBytes(paddedKey);
+        System.arraycopy(bytes, 0, paddedKey, keyOffset, bytes.length);
+        ByteBuffer heapBuffer = ByteBuffer.wrap(paddedKey, keyOffset, bytes.length);
+        ByteBuffer directBuffer = ByteBuffer.allocateDirect(paddedKey.length).put(paddedKey);
+        directBuffer.limit(keyOffset + bytes.length).position(keyOffset);
         assertThat(placement.owner(text)).isEqualTo(owner);
-        assertThat(placement.owner(padded, before, bytes.length)).isEqualTo(owner);
+        assertThat(placement.owner(paddedKey, keyOffset, bytes.length)).isEqualTo(owner);
         for (ByteBuffer buffer :
-                new ByteBuffer[] {heap, heap.slice(), heap.asReadOnlyBuffer(), direct, direct.slice()}) {
+                new ByteBuffer[] {heapBuffer, heapBuffer.slice(), heapBuffer.asReadOnlyBuffer(), directBuffer, directBuffer.slice()}) {
             ByteBuffer original = buffer.duplicate();
             assertThat(placement.owner(buffer)).isEqualTo(owner);
             assertThat(buffer).isEqualTo(original);
@@ -63,7 +63,7 @@ class LookupOverloadsTest {
     }
 
     /** Returns random text of one kind, such as ASCII, Latin-1, chars whose low byte is a letter, or surrogates. */
-    private static String text(SplittableRandom random) {
+    private static String randomText(SplittableRandom random) {
         int kind = random.nextInt(6);
         StringBuilder text = new StringBuilder();
         for (int i = random.nextInt(random.nextInt(10) == 0 ? 400 : 20); i > 0; i--) {
@@ -83,7 +83,7 @@ class LookupOverloadsTest {
     void longDirectBufferMapsLikeByteArray() {
         byte[] bytes = new byte[200_000];
         new SplittableRandom(7).nextBytes(bytes);
-        ByteBuffer direct = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
-        assertThat(RING.owner(direct)).isEqualTo(RING.owner(bytes));
+        ByteBuffer directBuffer = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
+        assertThat(RING.owner(directBuffer)).isEqualTo(RING.owner(bytes));
     }
 }

@@ -20,7 +20,7 @@ class MovementTest {
     private final Placement ring = Placement.ring("a", "b", "c");
 
     @Test
-    void joinMovesAtLeastIdealShareOfNewNode() {
+    void joinMovesExactlyTheShareOfTheNewNode() {
         Movement movement = Movement.between(ring, ring.plus(Node.of("d")));
         assertThat(movement.before()).isSameAs(ring);
         assertThat(movement.after().topology().nodes()).hasSize(4);
@@ -35,28 +35,29 @@ class MovementTest {
 
     @Test
     void idealSharesFollowWeights() {
+        // The ideal share of a grows from 4/12 to 6/12.
         assertThat(Movement.between(ring, ring.with(Node.of("a").withWeight(2))).ideal())
                 .isEqualTo(Share.of(2, 12));
         assertThat(Movement.between(ring, ring.minus("a")).ideal()).isEqualTo(Share.of(1, 3));
         assertThat(Movement.between(ring, ring).ideal()).isEqualTo(Share.ZERO);
-        Placement none = Placement.ring(new Node[0]);
-        assertThat(Movement.between(none, ring).ideal()).isEqualTo(Share.of(1, 1));
-        assertThat(Movement.between(ring, none).ideal()).isEqualTo(Share.ZERO);
+        Placement emptyPlacement = Placement.ring(new Node[0]);
+        assertThat(Movement.between(emptyPlacement, ring).ideal()).isEqualTo(Share.of(1, 1));
+        assertThat(Movement.between(ring, emptyPlacement).ideal()).isEqualTo(Share.ZERO);
     }
 
     @Test
     void movementBetweenUnchangedNodesIsNeedless() {
-        Placement three = Placement.modulo("a", "b", "c");
-        Movement movement = Movement.between(three, three.plus(Node.of("d")));
+        Placement threeNodeModulo = Placement.modulo("a", "b", "c");
+        Movement movement = Movement.between(threeNodeModulo, threeNodeModulo.plus(Node.of("d")));
         assertThat(movement.moved().toPercent(4)).isEqualTo("75.0000 %");
         assertThat(movement.needless().toPercent(4)).isEqualTo("50.0000 %");
         assertThat(movement.needlessFlows())
                 .hasSize(6)
                 .noneMatch(flow -> flow.to().id().equals("d"));
-        Movement other = Movement.between(ring, Placement.of(ring.topology().withRule(RingRule.ofPoints(10))));
-        assertThat(other.needless()).isEqualTo(other.moved());
-        Movement changed = Movement.between(three, three.with(Node.of("a").withZone("z")));
-        assertThat(changed.moved()).isEqualTo(Share.ZERO);
+        Movement ruleChange = Movement.between(ring, Placement.of(ring.topology().withRule(RingRule.ofPoints(10))));
+        assertThat(ruleChange.needless()).isEqualTo(ruleChange.moved());
+        Movement zoneChange = Movement.between(threeNodeModulo, threeNodeModulo.with(Node.of("a").withZone("z")));
+        assertThat(zoneChange.moved()).isEqualTo(Share.ZERO);
     }
 
     @Test
@@ -68,46 +69,46 @@ class MovementTest {
 
     @Nested
     class DifferentHashes {
-        private final Placement other = Placement.of(Topology.of(
+        private final Placement xxh64Ring = Placement.of(Topology.of(
                 RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)), List.of(Node.of("a"), Node.of("x"))));
 
         @Test
         void exactMovementRejectsDifferentHashes() {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Movement.between(ring, other))
+                    .isThrownBy(() -> Movement.between(ring, xxh64Ring))
                     .withMessage("exact movement needs the same key hash in both placements (was xxh3_64[0:8:big] mod"
                             + " 2^64 and xxh64[0:8:big] mod 2^64): use Movement.expected or Movement.counting");
         }
 
         @Test
         void expectedFlowIsProductOfShares() {
-            Movement movement = Movement.expected(ring, other);
-            Share stays = Balance.of(ring)
+            Movement movement = Movement.expected(ring, xxh64Ring);
+            Share unmovedShare = Balance.of(ring)
                     .nodes()
                     .get(0)
                     .share()
-                    .times(Balance.of(other).nodes().get(0).share());
+                    .times(Balance.of(xxh64Ring).nodes().get(0).share());
             assertThat(movement.method()).isEqualTo(Method.EXPECTED);
-            assertThat(movement.moved().plus(stays)).isEqualTo(Share.of(1, 1));
+            assertThat(movement.moved().plus(unmovedShare)).isEqualTo(Share.of(1, 1));
             assertThat(movement.flows()).hasSize(5);
             assertThat(movement.arcs()).isEmpty();
         }
 
         @Test
         void allKeysMoveToOrFromEmptyTopology() {
-            Placement none = Placement.of(Topology.of(other.topology().rule(), List.of()));
-            assertThat(Movement.expected(ring, none).moved()).isEqualTo(Share.of(1, 1));
-            assertThat(Movement.expected(none, ring).flows())
+            Placement emptyPlacement = Placement.of(Topology.of(xxh64Ring.topology().rule(), List.of()));
+            assertThat(Movement.expected(ring, emptyPlacement).moved()).isEqualTo(Share.of(1, 1));
+            assertThat(Movement.expected(emptyPlacement, ring).flows())
                     .hasSize(3)
                     .allMatch(flow -> flow.from().isNone());
-            Placement noneHere = Placement.of(Topology.of(ring.topology().rule(), List.of()));
-            assertThat(Movement.expected(none, noneHere).flows()).isEmpty();
+            Placement emptyNativeRing = Placement.of(Topology.of(ring.topology().rule(), List.of()));
+            assertThat(Movement.expected(emptyPlacement, emptyNativeRing).flows()).isEmpty();
         }
 
         @Test
         void expectedIsRejectedIfExactIsAvailable() {
             assertThat(Movement.isExact(ring, ring)).isTrue();
-            assertThat(Movement.isExact(ring, other)).isFalse();
+            assertThat(Movement.isExact(ring, xxh64Ring)).isFalse();
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> Movement.expected(ring, ring.minus("a")))
                     .withMessage("the movement between ring and ring requires the \"exact\" method, not \"expected\":"
@@ -116,10 +117,10 @@ class MovementTest {
 
         @Test
         void expectedMovementIsCloseToCounted() {
-            KeyMovement counting = Movement.counting(ring, other);
-            Keys.users(50_000).forEach(key -> counting.add(key, 0, key.length));
-            double expected = Movement.expected(ring, other).moved().toDouble();
-            double counted = counting.movement().moved().toDouble();
+            KeyMovement keyCounter = Movement.counting(ring, xxh64Ring);
+            Keys.users(50_000).forEach(key -> keyCounter.add(key, 0, key.length));
+            double expected = Movement.expected(ring, xxh64Ring).moved().toDouble();
+            double counted = keyCounter.movement().moved().toDouble();
             double deviation = Math.sqrt(expected * (1 - expected) / 50_000);
             assertThat(counted).isBetween(expected - 4 * deviation, expected + 4 * deviation);
         }
@@ -131,47 +132,47 @@ class MovementTest {
         @Test
         void mergedCountersEqualSingleCounter() {
             Placement after = Placement.modulo("a", "b", "d");
-            KeyMovement whole = Movement.counting(ring, after);
-            KeyMovement first = Movement.counting(ring, after);
-            KeyMovement second = Movement.counting(ring, after);
+            KeyMovement singleCounter = Movement.counting(ring, after);
+            KeyMovement mergedCounter = Movement.counting(ring, after);
+            KeyMovement otherCounter = Movement.counting(ring, after);
             int number = 0;
             for (byte[] key : Keys.users(3_000)) {
-                whole.add(key);
-                (number++ < 2_000 ? first : second).add(ring.owner(key), after.owner(key));
+                singleCounter.add(key);
+                (number++ < 2_000 ? mergedCounter : otherCounter).add(ring.owner(key), after.owner(key));
             }
-            first.addAll(second);
-            first.addAll(Movement.counting(ring, after));
-            assertThat(first.keys()).isEqualTo(3_000);
-            assertThat(first.moved()).isEqualTo(whole.moved()).isGreaterThan(second.moved());
-            assertThat(first.movement().flows()).isEqualTo(whole.movement().flows());
-            assertThat(first.balanceBefore().nodes())
-                    .isEqualTo(whole.balanceBefore().nodes());
+            mergedCounter.addAll(otherCounter);
+            mergedCounter.addAll(Movement.counting(ring, after));
+            assertThat(mergedCounter.keys()).isEqualTo(3_000);
+            assertThat(mergedCounter.moved()).isEqualTo(singleCounter.moved()).isGreaterThan(otherCounter.moved());
+            assertThat(mergedCounter.movement().flows()).isEqualTo(singleCounter.movement().flows());
+            assertThat(mergedCounter.balanceBefore().nodes())
+                    .isEqualTo(singleCounter.balanceBefore().nodes());
         }
 
         @Test
         void addReportsWhetherKeyMoves() {
             Placement after = ring.plus(Node.of("d"));
-            KeyMovement counting = Movement.counting(ring, after);
+            KeyMovement keyCounter = Movement.counting(ring, after);
             int moved = 0;
             for (byte[] key : Keys.users(3_000)) {
                 boolean moves = !ring.owner(key).id().equals(after.owner(key).id());
-                assertThat(counting.add(key, 0, key.length)).isEqualTo(moves);
+                assertThat(keyCounter.add(key, 0, key.length)).isEqualTo(moves);
                 moved += moves ? 1 : 0;
             }
-            Movement movement = counting.movement();
-            assertThat(counting.keys()).isEqualTo(3_000);
+            Movement movement = keyCounter.movement();
+            assertThat(keyCounter.keys()).isEqualTo(3_000);
             assertThat(movement.method()).isEqualTo(Method.COUNTED);
             assertThat(movement.moved()).isEqualTo(Share.of(moved, 3_000));
             assertThat(movement.flows()).allMatch(flow -> flow.to().id().equals("d"));
             assertThat(movement.arcs()).isEmpty();
-            assertCounted(counting.balanceBefore(), ring);
+            assertCounted(keyCounter.balanceBefore(), ring);
         }
 
         private static void assertCounted(Balance balance, Placement placement) {
-            KeyBalance alone = Balance.counting(placement);
-            Keys.users(3_000).forEach(key -> alone.add(key, 0, key.length));
+            KeyBalance referenceCounter = Balance.counting(placement);
+            Keys.users(3_000).forEach(key -> referenceCounter.add(key, 0, key.length));
             assertThat(balance.method()).isEqualTo(Method.COUNTED);
-            assertThat(balance.nodes()).isEqualTo(alone.balance().nodes());
+            assertThat(balance.nodes()).isEqualTo(referenceCounter.balance().nodes());
         }
 
         @Test
@@ -187,10 +188,10 @@ class MovementTest {
         @Test
         void addressChangeMovesNoKeys() {
             Placement after = ring.with(Node.of("a").withAddress("h:1"));
-            KeyMovement counting = Movement.counting(ring, after);
+            KeyMovement keyCounter = Movement.counting(ring, after);
             Keys.users(100)
-                    .forEach(key -> assertThat(counting.add(key, 0, key.length)).isFalse());
-            assertThat(counting.movement().flows()).isEmpty();
+                    .forEach(key -> assertThat(keyCounter.add(key, 0, key.length)).isFalse());
+            assertThat(keyCounter.movement().flows()).isEmpty();
         }
     }
 
@@ -204,16 +205,16 @@ class MovementTest {
             Placement after =
                     modulo(Node.of("a").withWeight(4_099), Node.of("b").withWeight(2));
             Movement movement = Movement.of(before, after);
-            Share independent = Share.of(4_099, 4_100)
+            Share expectedShare = Share.of(4_099, 4_100)
                     .times(Share.of(2, 4_101))
                     .plus(Share.of(1, 4_100).times(Share.of(4_099, 4_101)));
             assertThat(movement.method()).isEqualTo(Method.EXPECTED);
-            assertThat(movement.moved().minusOrZero(independent).plus(independent.minusOrZero(movement.moved())))
+            assertThat(movement.moved().minusOrZero(expectedShare).plus(expectedShare.minusOrZero(movement.moved())))
                     .isLessThan(Share.of(BigInteger.valueOf(4_100 * 4_101), BigInteger.ONE.shiftLeft(64)));
             assertThat(movement.modulo()).isEmpty();
         }
 
-        /** 4,096 and 2^24. */
+        /** The moduli are 4,096 and 2^24, so the common period equals the limit of 2^24. */
         @Test
         void periodUpToLimitIsExact() {
             Placement before = modulo(Node.of("a").withWeight(4_095), Node.of("b"));
@@ -266,14 +267,15 @@ class MovementTest {
 
     @Nested
     class TooLongToList {
+        // 4198401 is 2,049 squared, and the limit is 2,048 squared.
         private static final String MESSAGE =
                 "too many node pairs to compute the movement (4198401, limit 4194304): count keys instead";
-        private final Placement modulo = many(ModuloRule.NATIVE, 2_048);
-        private final Placement sparse = many(RingRule.ofPoints(1), 2_048);
-        private final Placement otherHash = many(
+        private final Placement modulo = placementOfSize(ModuloRule.NATIVE, 2_048);
+        private final Placement onePointRing = placementOfSize(RingRule.ofPoints(1), 2_048);
+        private final Placement xxh64Ring = placementOfSize(
                 RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)).withPoints(1), 2_048);
 
-        private static Placement many(PlacementRule rule, int nodes) {
+        private static Placement placementOfSize(PlacementRule rule, int nodes) {
             return Placement.of(Topology.of(
                     rule,
                     IntStream.range(0, nodes).mapToObj(i -> Node.of("n" + i)).toList()));
@@ -285,42 +287,42 @@ class MovementTest {
                     .isThrownBy(() -> Movement.between(modulo, modulo))
                     .withMessage(MESSAGE);
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Movement.between(modulo, sparse))
+                    .isThrownBy(() -> Movement.between(modulo, onePointRing))
                     .withMessage(MESSAGE);
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Movement.expected(sparse, otherHash))
+                    .isThrownBy(() -> Movement.expected(onePointRing, xxh64Ring))
                     .withMessage(MESSAGE);
-            assertThat(Movement.bestMethod(modulo, sparse)).isEqualTo(Method.COUNTED);
-            assertThat(Movement.bestMethod(sparse, modulo)).isEqualTo(Method.COUNTED);
+            assertThat(Movement.bestMethod(modulo, onePointRing)).isEqualTo(Method.COUNTED);
+            assertThat(Movement.bestMethod(onePointRing, modulo)).isEqualTo(Method.COUNTED);
         }
 
         @Test
         void pairLimitDoesNotApplyToRingsWithSameHash() {
-            assertThat(Movement.between(sparse, sparse).moved()).isEqualTo(Share.ZERO);
-            assertThat(Movement.bestMethod(sparse, sparse)).isEqualTo(Method.EXACT);
-            assertThat(Movement.bestMethod(sparse, otherHash)).isEqualTo(Method.COUNTED);
+            assertThat(Movement.between(onePointRing, onePointRing).moved()).isEqualTo(Share.ZERO);
+            assertThat(Movement.bestMethod(onePointRing, onePointRing)).isEqualTo(Method.EXACT);
+            assertThat(Movement.bestMethod(onePointRing, xxh64Ring)).isEqualTo(Method.COUNTED);
         }
 
         @Test
         void acceptsNodePairsUpToLimit() {
-            Placement most = many(ModuloRule.NATIVE, 2_047);
-            assertThat(Movement.bestMethod(most, most)).isEqualTo(Method.EXACT);
-            assertThatIllegalArgumentException().isThrownBy(() -> Movement.of(most, modulo));
+            Placement placementAtLimit = placementOfSize(ModuloRule.NATIVE, 2_047);
+            assertThat(Movement.bestMethod(placementAtLimit, placementAtLimit)).isEqualTo(Method.EXACT);
+            assertThatIllegalArgumentException().isThrownBy(() -> Movement.of(placementAtLimit, modulo));
         }
     }
 
     /** Attributes are specific to a rule, so dropping them along with the rule does not mark a node as changed. */
     @Test
     void attributesAreComparedUnderOneRuleOnly() {
-        Node first = Node.of("a").withAttribute("order", "0");
-        Node second = Node.of("b").withAttribute("order", "1");
-        Topology listed = Topology.of(ModuloRule.NATIVE, first, second);
-        Topology plain = Topology.of(RendezvousRule.NATIVE, first.withoutAttributes(), second.withoutAttributes());
-        Movement movement = Movement.of(Placement.of(listed), Placement.of(plain));
+        Node nodeA = Node.of("a").withAttribute("order", "0");
+        Node nodeB = Node.of("b").withAttribute("order", "1");
+        Topology orderedTopology = Topology.of(ModuloRule.NATIVE, nodeA, nodeB);
+        Topology rendezvousTopology = Topology.of(RendezvousRule.NATIVE, nodeA.withoutAttributes(), nodeB.withoutAttributes());
+        Movement movement = Movement.of(Placement.of(orderedTopology), Placement.of(rendezvousTopology));
         assertThat(movement.isUnchanged("a")).isTrue();
         assertThat(movement.needless()).isEqualTo(movement.moved());
-        Topology swapped = listed.with(first.withAttribute("order", "2"));
-        assertThat(Movement.of(Placement.of(listed), Placement.of(swapped)).isUnchanged("a"))
+        Topology reorderedTopology = orderedTopology.with(nodeA.withAttribute("order", "2"));
+        assertThat(Movement.of(Placement.of(orderedTopology), Placement.of(reorderedTopology)).isUnchanged("a"))
                 .isFalse();
     }
 }

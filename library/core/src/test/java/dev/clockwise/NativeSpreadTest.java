@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NativeSpreadTest {
 
     private static final double ALPHA = 0.001;
+    /** Four tests for each of the five key patterns, and four for each of the three ID patterns. */
     private static final int TESTS = 5 * 4 + 3 * 4;
     private static final int KEYS = 50_000;
 
@@ -85,7 +86,7 @@ class NativeSpreadTest {
         return new GTest().gTest(expected, observed);
     }
 
-    private static double[] even(int bins) {
+    private static double[] uniformShares(int bins) {
         double[] expected = new double[bins];
         Arrays.fill(expected, 1.0 / bins);
         return expected;
@@ -109,16 +110,16 @@ class NativeSpreadTest {
     @ParameterizedTest
     @EnumSource
     void highByteIsUniform(Kind kind) {
-        assertNotSignificant(gTest(even(256), bytes(kind.positions(), 56)));
+        assertNotSignificant(gTest(uniformShares(256), byteHistogram(kind.positions(), 56)));
     }
 
     @ParameterizedTest
     @EnumSource
     void lowByteIsUniform(Kind kind) {
-        assertNotSignificant(gTest(even(256), bytes(kind.positions(), 0)));
+        assertNotSignificant(gTest(uniformShares(256), byteHistogram(kind.positions(), 0)));
     }
 
-    private static long[] bytes(long[] positions, int shift) {
+    private static long[] byteHistogram(long[] positions, int shift) {
         long[] counts = new long[256];
         for (long position : positions) {
             counts[(int) (position >>> shift) & 0xff]++;
@@ -132,13 +133,13 @@ class NativeSpreadTest {
         Placement ring = Placement.ring(IntStream.range(0, 12)
                 .mapToObj(i -> Node.of("cache-" + i).withWeight(1 + i % 3))
                 .toArray(Node[]::new));
-        KeyBalance counted = Balance.counting(ring);
-        IntStream.range(0, KEYS).mapToObj(kind::key).forEach(key -> counted.add(key, 0, key.length));
+        KeyBalance keyCounter = Balance.counting(ring);
+        IntStream.range(0, KEYS).mapToObj(kind::key).forEach(key -> keyCounter.add(key, 0, key.length));
         List<Balance.NodeShare> shares = Balance.of(ring).nodes();
         assertNotSignificant(gTest(
                 shares.stream().mapToDouble(each -> each.share().toDouble()).toArray(),
                 shares.stream()
-                        .mapToLong(each -> counted.keysOf(each.node().id()))
+                        .mapToLong(each -> keyCounter.keysOf(each.node().id()))
                         .toArray()));
     }
 
@@ -174,6 +175,7 @@ class NativeSpreadTest {
     @ParameterizedTest
     @EnumSource
     void arcLengthsMatchRandomDistribution(Names names) {
+        // 200 nodes with the default of 160 points each.
         int points = 200 * 160;
         double[] lengths = names.lengths();
         assertThat(lengths).hasSize(points - 1);
@@ -199,7 +201,7 @@ class NativeSpreadTest {
         long[] points = IntStream.range(1, arcs.cells())
                 .mapToLong(cell -> arcs.start(cell).low())
                 .toArray();
-        assertNotSignificant(gTest(even(256), bytes(points, 56)));
+        assertNotSignificant(gTest(uniformShares(256), byteHistogram(points, 56)));
     }
 
     /** Each of the other 199 nodes must be equally likely to precede a node. */
@@ -211,7 +213,7 @@ class NativeSpreadTest {
         for (int cell = 1; cell + 1 < arcs.cells(); cell++) {
             steps[Math.floorMod(arcs.ownerNumber(cell + 1) - arcs.ownerNumber(cell), 200) / 10]++;
         }
-        assertNotSignificant(gTest(even(20), steps));
+        assertNotSignificant(gTest(uniformShares(20), steps));
     }
 
     /** Positive control: a slightly biased hash must be rejected. */
@@ -225,6 +227,6 @@ class NativeSpreadTest {
                 Arrays.stream(positions).mapToDouble(NativeSpreadTest::fraction).toArray();
         assertThat(new KolmogorovSmirnovTest().kolmogorovSmirnovTest(new UniformRealDistribution(0, 1), fractions))
                 .isLessThan(ALPHA / TESTS);
-        assertThat(gTest(even(256), bytes(positions, 56))).isLessThan(ALPHA / TESTS);
+        assertThat(gTest(uniformShares(256), byteHistogram(positions, 56))).isLessThan(ALPHA / TESTS);
     }
 }

@@ -31,17 +31,17 @@ class NodeTest {
     @Test
     void nodesDifferIfAnyPropertyDiffers() {
         Node node = Node.of("a");
-        List<Node> changed = List.of(
+        List<Node> variants = List.of(
                 node.withAddress("h:1"),
                 node.withWeight(2),
                 node.withZone("z"),
                 node.withPoints(List.of(Position.of(1))),
                 Node.of("b"));
-        assertThat(changed).doesNotHaveDuplicates().doesNotContain(node);
+        assertThat(variants).doesNotHaveDuplicates().doesNotContain(node);
         assertThat(node.withAddress("h:1").withAddress(null)).isEqualTo(node).hasSameHashCodeAs(node);
         assertThat(node.withZone("z").withZone(null)).isEqualTo(node);
         assertThat(node.placedAs(node.withAddress("h:1"))).isTrue();
-        assertThat(changed.subList(1, 5)).noneMatch(node::placedAs);
+        assertThat(variants.subList(1, 5)).noneMatch(node::placedAs);
         assertThat(node).isNotEqualTo("a");
     }
 
@@ -70,11 +70,11 @@ class NodeTest {
         "1E+9, 1000000000",
         "0.1000000000000000000000, 0.1"
     })
-    void weightsAreKeptWithoutTrailingZeros(String given, String kept) {
-        BigDecimal weight = Node.of("a").withWeight(given).weight();
-        assertThat(weight.toPlainString()).isEqualTo(kept);
-        assertThat(Node.of("a").withWeight(given)).isEqualTo(Node.of("a").withWeight(kept));
-        assertThat(Node.of("a").withWeight(given).isActive()).isEqualTo(!kept.equals("0"));
+    void weightsAreKeptWithoutTrailingZeros(String inputWeight, String normalizedWeight) {
+        BigDecimal weight = Node.of("a").withWeight(inputWeight).weight();
+        assertThat(weight.toPlainString()).isEqualTo(normalizedWeight);
+        assertThat(Node.of("a").withWeight(inputWeight)).isEqualTo(Node.of("a").withWeight(normalizedWeight));
+        assertThat(Node.of("a").withWeight(inputWeight).isActive()).isEqualTo(!normalizedWeight.equals("0"));
     }
 
     @ParameterizedTest

@@ -32,25 +32,25 @@ class PartitionsTest {
     @Test
     void everyWorkerGetsItsRoundedShare() {
         Property.check("every worker gets its rounded share", 300, random -> {
-            Map<String, Integer> weights = weights(random, 30);
-            assertEven(Partitions.assign(count(random), weights), weights);
+            Map<String, Integer> weights = randomWeights(random, 30);
+            assertEven(Partitions.assign(randomCount(random), weights), weights);
         });
     }
 
     @Test
     void inputOrderDoesNotMatter() {
         Property.check("input order does not matter", 100, random -> {
-            Map<String, Integer> weights = weights(random, 30);
+            Map<String, Integer> weights = randomWeights(random, 30);
             List<String> ids = new ArrayList<>(weights.keySet());
             Collections.shuffle(ids, new Random(random.nextLong()));
-            Map<String, Integer> shuffled = new LinkedHashMap<>();
-            ids.forEach(id -> shuffled.put(id, weights.get(id)));
-            int count = count(random);
+            Map<String, Integer> shuffledWeights = new LinkedHashMap<>();
+            ids.forEach(id -> shuffledWeights.put(id, weights.get(id)));
+            int count = randomCount(random);
             Partitions previous = Partitions.assign(count, ids);
 
             assertThat(previous).isEqualTo(Partitions.assign(count, weights.keySet()));
-            assertThat(Partitions.assign(count, shuffled)).isEqualTo(Partitions.assign(count, weights));
-            assertThat(previous.rebalance(shuffled)).isEqualTo(previous.rebalance(weights));
+            assertThat(Partitions.assign(count, shuffledWeights)).isEqualTo(Partitions.assign(count, weights));
+            assertThat(previous.rebalance(shuffledWeights)).isEqualTo(previous.rebalance(weights));
         });
     }
 
@@ -58,16 +58,16 @@ class PartitionsTest {
     void rebalanceKeepsAsManyPartitionsAsAnyEvenAssignment() {
         Property.check("rebalance moves the minimum", 500, random -> {
             Partitions previous = random.nextBoolean()
-                    ? Partitions.assign(count(random), weights(random, 10))
-                    : Partitions.restore(random.ints(count(random), 0, 10)
+                    ? Partitions.assign(randomCount(random), randomWeights(random, 10))
+                    : Partitions.restore(random.ints(randomCount(random), 0, 10)
                             .mapToObj(i -> "w" + i)
                             .toList());
-            Map<String, Integer> weights = weights(random, 10);
-            int count = random.nextInt(4) == 0 ? count(random) : previous.count();
+            Map<String, Integer> weights = randomWeights(random, 10);
+            int count = random.nextInt(4) == 0 ? randomCount(random) : previous.count();
             Partitions next = previous.rebalance(count, weights);
 
             assertEven(next, weights);
-            assertThat(kept(previous, next)).isEqualTo(maxKept(previous, count, weights));
+            assertThat(countUnmoved(previous, next)).isEqualTo(maxKept(previous, count, weights));
             assertThat(next.rebalance(weights)).isEqualTo(next);
         });
     }
@@ -75,14 +75,14 @@ class PartitionsTest {
     @Test
     void joinOrLeaveMovesNothingBetweenOtherEqualWorkers() {
         Property.check("only the changed worker gains or loses", 200, random -> {
-            List<String> all = Ids.distinct(random, 2 + random.nextInt(20));
-            List<String> others = all.subList(1, all.size());
-            Partitions small = Partitions.assign(count(random), others);
-            Partitions joined = small.rebalance(all);
-            Partitions left = joined.rebalance(others);
-            for (String id : others) {
-                assertThat(joined.gainedBy(id, small)).isEmpty();
-                assertThat(left.lostBy(id, joined)).isEmpty();
+            List<String> allWorkers = Ids.distinct(random, 2 + random.nextInt(20));
+            List<String> otherWorkers = allWorkers.subList(1, allWorkers.size());
+            Partitions partitionsBeforeJoin = Partitions.assign(randomCount(random), otherWorkers);
+            Partitions partitionsAfterJoin = partitionsBeforeJoin.rebalance(allWorkers);
+            Partitions partitionsAfterLeave = partitionsAfterJoin.rebalance(otherWorkers);
+            for (String id : otherWorkers) {
+                assertThat(partitionsAfterJoin.gainedBy(id, partitionsBeforeJoin)).isEmpty();
+                assertThat(partitionsAfterLeave.lostBy(id, partitionsAfterJoin)).isEmpty();
             }
         });
     }
@@ -91,7 +91,8 @@ class PartitionsTest {
     void assignKeepsMostPartitionsWhenAWorkerJoins() {
         Property.check("assign keeps most partitions", 20, random -> {
             List<String> ids = Ids.distinct(random, 21);
-            long moved = 1024 - kept(Partitions.assign(1024, ids.subList(1, 21)), Partitions.assign(1024, ids));
+            long moved = 1024 - countUnmoved(Partitions.assign(1024, ids.subList(1, 21)), Partitions.assign(1024, ids));
+            // The new worker needs at least 1024 / 21 = 48 partitions. Allow three times that minimum.
             assertThat(moved).isBetween(48L, 3 * 48L);
         });
     }
@@ -110,9 +111,10 @@ class PartitionsTest {
     @Test
     void restoredAssignmentRebalancesLikeTheOriginal() {
         Partitions original = Partitions.assign(64, ids(10)).rebalance(ids(7));
-        List<String> saved = new ArrayList<>(original.owners());
-        Partitions restored = Partitions.restore(saved);
-        saved.clear();
+        List<String> savedOwners = new ArrayList<>(original.owners());
+        Partitions restored = Partitions.restore(savedOwners);
+        // The restored assignment must have its own copy of the list.
+        savedOwners.clear();
         assertThat(restored).isEqualTo(original).hasSameHashCodeAs(original);
         assertThat(restored.rebalance(ids(11))).isEqualTo(original.rebalance(ids(11)));
         assertThat(original.owners()).isUnmodifiable();
@@ -168,7 +170,7 @@ class PartitionsTest {
 
     /** Tries every way to round the shares, and returns the most partitions that can stay with their workers. */
     private static long maxKept(Partitions previous, int count, Map<String, Integer> weights) {
-        List<String> remaining = previous.owners().stream().limit(count).toList();
+        List<String> previousOwners = previous.owners().stream().limit(count).toList();
         long total = totalWeight(weights);
         long max = 0;
         for (int roundUps = 0; roundUps < 1 << weights.size(); roundUps++) {
@@ -178,14 +180,14 @@ class PartitionsTest {
             for (Map.Entry<String, Integer> worker : weights.entrySet()) {
                 long quota = ((long) count * worker.getValue() + ((roundUps >> bit++) & 1) * (total - 1)) / total;
                 assigned += quota;
-                kept += Math.min(quota, Collections.frequency(remaining, worker.getKey()));
+                kept += Math.min(quota, Collections.frequency(previousOwners, worker.getKey()));
             }
             max = assigned == count ? Math.max(max, kept) : max;
         }
         return max;
     }
 
-    private static long kept(Partitions previous, Partitions next) {
+    private static long countUnmoved(Partitions previous, Partitions next) {
         return IntStream.range(0, Math.min(previous.count(), next.count()))
                 .filter(partition -> previous.owner(partition).equals(next.owner(partition)))
                 .count();
@@ -195,11 +197,11 @@ class PartitionsTest {
         return weights.values().stream().mapToLong(Integer::longValue).sum();
     }
 
-    private static int count(SplittableRandom random) {
+    private static int randomCount(SplittableRandom random) {
         return 1 + random.nextInt(random.nextBoolean() ? 15 : 200);
     }
 
-    private static Map<String, Integer> weights(SplittableRandom random, int maxWorkers) {
+    private static Map<String, Integer> randomWeights(SplittableRandom random, int maxWorkers) {
         int maxWeight = List.of(1, 5, 1_000_000_000).get(random.nextInt(3));
         Map<String, Integer> weights = new LinkedHashMap<>();
         random.ints(random.nextInt(2 * maxWorkers), 0, maxWorkers)

@@ -42,13 +42,13 @@ class PublishedFiguresTest {
                 .toArray();
     }
 
-    private static Movement counted(Placement before, Placement after, List<byte[]> keys) {
+    private static Movement countMovement(Placement before, Placement after, List<byte[]> keys) {
         KeyMovement movement = Movement.counting(before, after);
         keys.forEach(key -> movement.add(key, 0, key.length));
         return movement.movement();
     }
 
-    private static Share keys(long count) {
+    private static Share shareOfKeys(long count) {
         return Share.of(count, USERS.size());
     }
 
@@ -63,8 +63,8 @@ class PublishedFiguresTest {
 
         @Test
         void removedNodesKeysAllMoveToOneNeighbor() {
-            Movement movement = counted(ring, ring.minus("n2"), USERS);
-            assertThat(movement.flows()).containsExactly(new Flow(Node.of("n2"), Node.of("n3"), keys(9_866)));
+            Movement movement = countMovement(ring, ring.minus("n2"), USERS);
+            assertThat(movement.flows()).containsExactly(new Flow(Node.of("n2"), Node.of("n3"), shareOfKeys(9_866)));
         }
     }
 
@@ -79,27 +79,27 @@ class PublishedFiguresTest {
 
         @Test
         void removedNodesKeysSpreadOverAllOthers() {
-            Movement movement = counted(ring, ring.minus("n2"), USERS);
+            Movement movement = countMovement(ring, ring.minus("n2"), USERS);
             assertThat(movement.heirs("n2"))
                     .containsExactly(
-                            new Flow(Node.of("n2"), Node.of("n0"), keys(9_307)),
-                            new Flow(Node.of("n2"), Node.of("n3"), keys(7_820)),
-                            new Flow(Node.of("n2"), Node.of("n1"), keys(6_933)));
-            assertThat(movement.moved()).isEqualTo(keys(9_307 + 7_820 + 6_933));
+                            new Flow(Node.of("n2"), Node.of("n0"), shareOfKeys(9_307)),
+                            new Flow(Node.of("n2"), Node.of("n3"), shareOfKeys(7_820)),
+                            new Flow(Node.of("n2"), Node.of("n1"), shareOfKeys(6_933)));
+            assertThat(movement.moved()).isEqualTo(shareOfKeys(9_307 + 7_820 + 6_933));
         }
 
         @Test
         void aJoinMovesKeysOnlyToTheJoiner() {
-            Movement movement = counted(ring, ring.plus(Node.of("n4")), USERS);
-            assertThat(movement.moved()).isEqualTo(keys(21_486));
+            Movement movement = countMovement(ring, ring.plus(Node.of("n4")), USERS);
+            assertThat(movement.moved()).isEqualTo(shareOfKeys(21_486));
             assertThat(movement.flows()).allMatch(flow -> flow.to().id().equals("n4"));
         }
 
         @Test
         void moduloRemapsNearlyAll() {
             ModuloRule modulo = new ModuloRule(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)));
-            assertThat(counted(nodes(modulo, 4), nodes(modulo, 5), USERS).moved())
-                    .isEqualTo(keys(79_729));
+            assertThat(countMovement(nodes(modulo, 4), nodes(modulo, 5), USERS).moved())
+                    .isEqualTo(shareOfKeys(79_729));
         }
     }
 
@@ -109,9 +109,9 @@ class PublishedFiguresTest {
         private static final long[] KEYS = {7, 30, 50, 83, 99};
 
         private final Placement clockFace = Placement.of(Topology.of(
-                RingRule.TOKENS.withSpace(Space.modulus(100)), List.of(at("A", 12), at("B", 45), at("C", 78))));
+                RingRule.TOKENS.withSpace(Space.modulus(100)), List.of(nodeAt("A", 12), nodeAt("B", 45), nodeAt("C", 78))));
 
-        private static Node at(String id, long point) {
+        private static Node nodeAt(String id, long point) {
             return Node.of(id).withPoints(List.of(Position.of(point)));
         }
 
@@ -128,25 +128,25 @@ class PublishedFiguresTest {
 
         @Test
         void aJoinMovesOneKey() {
-            Placement joined = clockFace.plus(at("D", 60));
-            assertThat(owners(joined)).containsExactly("A", "B", "D", "A", "A");
-            assertThat(Movement.between(clockFace, joined).flows())
+            Placement ringWithD = clockFace.plus(nodeAt("D", 60));
+            assertThat(owners(ringWithD)).containsExactly("A", "B", "D", "A", "A");
+            assertThat(Movement.between(clockFace, ringWithD).flows())
                     .singleElement()
                     .satisfies(flow -> {
                         assertThat(flow.from().id() + flow.to().id()).isEqualTo("CD");
                         assertThat(flow.share().toPercent(9)).isEqualTo("15.000000000 %");
                     });
-            assertThat(Movement.between(clockFace, joined).movedArcs())
-                    .containsExactly(new Arc(Position.of(46), Position.of(60), at("C", 78), at("D", 60)));
+            assertThat(Movement.between(clockFace, ringWithD).movedArcs())
+                    .containsExactly(new Arc(Position.of(46), Position.of(60), nodeAt("C", 78), nodeAt("D", 60)));
         }
 
         @Test
         void moduloMovesAllButOne() {
             ModuloRule modulo = new ModuloRule(clockFace.keyHash());
-            Placement three =
+            Placement threeNodeModulo =
                     Placement.of(Topology.of(modulo, clockFace.topology().nodes()));
-            Placement four = three.plus(at("D", 60));
-            assertThat(LongStream.of(KEYS).filter(key -> three.ownerAt(key).equals(four.ownerAt(key))))
+            Placement fourNodeModulo = threeNodeModulo.plus(nodeAt("D", 60));
+            assertThat(LongStream.of(KEYS).filter(key -> threeNodeModulo.ownerAt(key).equals(fourNodeModulo.ownerAt(key))))
                     .containsExactly(50L);
         }
 

@@ -24,18 +24,18 @@ class TopologyTest {
 
     @Test
     void eachChangeIncrementsEpochAndKeepsOriginalUnchanged() {
-        List<Topology> next = List.of(
+        List<Topology> changedTopologies = List.of(
                 AB.plus(Node.of("c")),
                 AB.minus("a"),
                 AB.with(Node.of("a").withWeight(2)),
                 AB.withRule(ModuloRule.NATIVE),
                 AB.withReplicas(3));
-        assertThat(next).allMatch(topology -> topology.epoch() == 2).doesNotHaveDuplicates();
-        assertThat(next.get(0).nodes()).extracting(Node::id).containsExactly("a", "b", "c");
-        assertThat(next.get(1).nodes()).extracting(Node::id).containsExactly("b");
-        assertThat(next.get(2).node("a")).contains(Node.of("a").withWeight(2));
-        assertThat(next.get(3).rule()).isEqualTo(ModuloRule.NATIVE);
-        assertThat(next.get(4).replicas()).isEqualTo(3);
+        assertThat(changedTopologies).allMatch(topology -> topology.epoch() == 2).doesNotHaveDuplicates();
+        assertThat(changedTopologies.get(0).nodes()).extracting(Node::id).containsExactly("a", "b", "c");
+        assertThat(changedTopologies.get(1).nodes()).extracting(Node::id).containsExactly("b");
+        assertThat(changedTopologies.get(2).node("a")).contains(Node.of("a").withWeight(2));
+        assertThat(changedTopologies.get(3).rule()).isEqualTo(ModuloRule.NATIVE);
+        assertThat(changedTopologies.get(4).replicas()).isEqualTo(3);
         assertThat(AB).isEqualTo(Topology.of(Node.of("a"), Node.of("b")));
     }
 
@@ -127,13 +127,13 @@ class TopologyTest {
 
     @Test
     void changeAtMaximumEpochIsRejected() {
-        Topology last = Topology.of(Node.of("a")).withEpoch(Long.MAX_VALUE);
+        Topology topologyAtMaxEpoch = Topology.of(Node.of("a")).withEpoch(Long.MAX_VALUE);
         String message = "a topology at the maximum epoch, 9223372036854775807, cannot change: set a lower epoch;"
                 + " the topology is unchanged";
         assertThatIllegalStateException()
-                .isThrownBy(() -> last.plus(Node.of("b")))
+                .isThrownBy(() -> topologyAtMaxEpoch.plus(Node.of("b")))
                 .withMessage(message);
-        assertThatIllegalStateException().isThrownBy(() -> last.withReplicas(2)).withMessage(message);
-        assertThat(last.withEpoch(4).plus(Node.of("b")).epoch()).isEqualTo(5);
+        assertThatIllegalStateException().isThrownBy(() -> topologyAtMaxEpoch.withReplicas(2)).withMessage(message);
+        assertThat(topologyAtMaxEpoch.withEpoch(4).plus(Node.of("b")).epoch()).isEqualTo(5);
     }
 }

@@ -24,6 +24,7 @@ class DialectFingerprintTest {
                 "replicas=1")) {
             fields.add(field);
         }
+        // The node's fields: its ID, weight, zone and number of points, and then its attribute.
         fields.add("a")
                 .add("1")
                 .add(null)

@@ -24,8 +24,8 @@ class HashTagTest {
     private static final List<HashTag> TAGS =
             List.of(HashTag.BRACES, HashTag.parse("[]"), HashTag.parse("$$"), HashTag.parse("}{"), HashTag.parse("/ "));
 
-    /** Returns the hashed part of the key, or null if the whole key is hashed. Scans from the end. */
-    private static byte[] partOf(byte[] key, HashTag tag) {
+    /** Returns the hashed part of the key, which is the whole key if it has no tag. Scans from the end. */
+    private static byte[] referenceHashedPart(byte[] key, HashTag tag) {
         int from = -1;
         int to = -1;
         int nearestClose = -1;
@@ -42,7 +42,7 @@ class HashTagTest {
     }
 
     /** Returns a key from a small alphabet, so that the tag delimiters occur in every order. */
-    private static byte[] key(SplittableRandom random, HashTag tag) {
+    private static byte[] randomKey(SplittableRandom random, HashTag tag) {
         byte[] alphabet = {(byte) tag.open(), (byte) tag.close(), 'a', (byte) random.nextInt(256)};
         byte[] key = new byte[random.nextInt(14)];
         for (int i = 0; i < key.length; i++) {
@@ -53,27 +53,27 @@ class HashTagTest {
 
     @Test
     void hashedPartMatchesOracle() {
-        int[] parts = {0};
+        int[] taggedKeyCount = {0};
         Property.check("the hashed part is that of the oracle", 5_000, random -> {
             HashTag tag = TAGS.get(random.nextInt(TAGS.size()));
-            byte[] key = key(random, tag);
-            byte[] before = key(random, tag);
-            byte[] after = key(random, tag);
+            byte[] key = randomKey(random, tag);
+            byte[] before = randomKey(random, tag);
+            byte[] after = randomKey(random, tag);
             byte[] frame = Arrays.copyOf(before, before.length + key.length + after.length);
             System.arraycopy(key, 0, frame, before.length, key.length);
             System.arraycopy(after, 0, frame, before.length + key.length, after.length);
 
             PositionHash hash = PositionHash.NATIVE.withTag(tag);
             HashedPart part = hash.hashedPart(frame, before.length, key.length);
-            byte[] expected = partOf(key, tag);
-            parts[0] += expected.length < key.length ? 1 : 0;
+            byte[] expected = referenceHashedPart(key, tag);
+            taggedKeyCount[0] += expected.length < key.length ? 1 : 0;
             assertThat(Arrays.copyOfRange(frame, part.offset(), part.offset() + part.length()))
                     .isEqualTo(expected);
             assertThat(part.length() == key.length)
                     .as("the whole key")
                     .isEqualTo(part.equals(new HashedPart(before.length, key.length)));
         });
-        assertThat(parts[0]).as("keys with a part").isGreaterThan(1_000);
+        assertThat(taggedKeyCount[0]).as("keys with a part").isGreaterThan(1_000);
     }
 
     /** Covers numeric and byte digests in narrow and wide spaces, since each has its own code path. */
@@ -86,16 +86,16 @@ class HashTagTest {
         "sha1, 340282366920938463463374607431768211455"
     })
     void positionDependsOnlyOnHashedPart(String name, String size) {
-        PositionHash whole = PositionHash.of(HashFunctionTest.named(name), Space.parse(size));
+        PositionHash wholeKeyHash = PositionHash.of(HashFunctionTest.named(name), Space.parse(size));
         Property.check("a position is that of the hashed part: " + name + " " + size, 1_000, random -> {
             HashTag tag = TAGS.get(random.nextInt(TAGS.size()));
-            byte[] key = key(random, tag);
-            byte[] part = partOf(key, tag);
-            PositionHash tagged = whole.withTag(tag);
-            assertThat(tagged.position(key, 0, key.length)).isEqualTo(whole.position(part, 0, part.length));
-            assertThat(tagged.positionAsLong(key, 0, key.length)).isEqualTo(whole.positionAsLong(part, 0, part.length));
-            assertThat(tagged.digest(key, 0, key.length)).isEqualTo(whole.digest(part, 0, part.length));
-            assertThat(whole.hashedPart(key, 0, key.length)).isEqualTo(new HashedPart(0, key.length));
+            byte[] key = randomKey(random, tag);
+            byte[] part = referenceHashedPart(key, tag);
+            PositionHash taggedHash = wholeKeyHash.withTag(tag);
+            assertThat(taggedHash.position(key, 0, key.length)).isEqualTo(wholeKeyHash.position(part, 0, part.length));
+            assertThat(taggedHash.positionAsLong(key, 0, key.length)).isEqualTo(wholeKeyHash.positionAsLong(part, 0, part.length));
+            assertThat(taggedHash.digest(key, 0, key.length)).isEqualTo(wholeKeyHash.digest(part, 0, part.length));
+            assertThat(wholeKeyHash.hashedPart(key, 0, key.length)).isEqualTo(new HashedPart(0, key.length));
         });
     }
 
@@ -112,8 +112,8 @@ class HashTagTest {
                 text.append(alphabet.get(random.nextInt(random.nextBoolean() ? 5 : alphabet.size())));
             }
             byte[] key = text.toString().getBytes(StandardCharsets.UTF_8);
-            Matcher found = expression.matcher(text);
-            assertThat(hashed(hash, key)).isEqualTo(found.find() ? found.group(1) : text.toString());
+            Matcher matcher = expression.matcher(text);
+            assertThat(hashedText(hash, key)).isEqualTo(matcher.find() ? matcher.group(1) : text.toString());
         });
     }
 
@@ -122,7 +122,7 @@ class HashTagTest {
     void skippedModeMatchesNpmPackage() {
         PositionHash hash = PositionHash.NATIVE.withTag(new HashTag('{', '}', HashTag.Empty.SKIPPED));
         Property.check("an empty part is skipped", 20_000, random -> {
-            byte[] key = key(random, HashTag.BRACES);
+            byte[] key = randomKey(random, HashTag.BRACES);
             StringBuilder part = new StringBuilder();
             String expected = null;
             int open = -1;
@@ -135,13 +135,13 @@ class HashTagTest {
                     expected = part.toString();
                 }
             }
-            HashedPart found = hash.hashedPart(key, 0, key.length);
-            assertThat(new String(key, found.offset(), found.length(), StandardCharsets.ISO_8859_1))
+            HashedPart actualPart = hash.hashedPart(key, 0, key.length);
+            assertThat(new String(key, actualPart.offset(), actualPart.length(), StandardCharsets.ISO_8859_1))
                     .isEqualTo(expected == null ? new String(key, StandardCharsets.ISO_8859_1) : expected);
         });
     }
 
-    private static String hashed(PositionHash hash, byte[] key) {
+    private static String hashedText(PositionHash hash, byte[] key) {
         HashedPart part = hash.hashedPart(key, 0, key.length);
         return new String(key, part.offset(), part.length(), StandardCharsets.UTF_8);
     }
@@ -150,12 +150,12 @@ class HashTagTest {
     void labelsAreHashedWhole() {
         byte[] label = "{a}b".getBytes(StandardCharsets.UTF_8);
         for (HashFunction function : List.of(HashFunction.XXH3_64, HashFunction.MD5)) {
-            PositionHash whole = PositionHash.of(function, DigestCut.first(4), Space.bits(32));
+            PositionHash wholeKeyHash = PositionHash.of(function, DigestCut.first(4), Space.bits(32));
             List<Position> positions = new ArrayList<>();
-            whole.withTag(HashTag.BRACES).positions(label, 0, 4, 1, positions::add);
-            whole.withTag(HashTag.BRACES).positions(label, 0, 4, 2, positions::add);
-            assertThat(positions).containsOnly(whole.position(label, 0, 4), positions.get(2));
-            assertThat(whole.withTag(HashTag.BRACES).position(label, 0, 4)).isNotEqualTo(positions.get(0));
+            wholeKeyHash.withTag(HashTag.BRACES).positions(label, 0, 4, 1, positions::add);
+            wholeKeyHash.withTag(HashTag.BRACES).positions(label, 0, 4, 2, positions::add);
+            assertThat(positions).containsOnly(wholeKeyHash.position(label, 0, 4), positions.get(2));
+            assertThat(wholeKeyHash.withTag(HashTag.BRACES).position(label, 0, 4)).isNotEqualTo(positions.get(0));
         }
     }
 
@@ -173,28 +173,28 @@ class HashTagTest {
         "123456789,            12739, 123456789",
         "'',                   0,     ''"
     })
-    void matchesRedisClusterDocumentationExamples(String key, long slot, String hashed) {
+    void matchesRedisClusterDocumentationExamples(String key, long slot, String expectedPart) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         HashedPart part = PositionHash.REDIS_CLUSTER.hashedPart(bytes, 0, bytes.length);
         assertThat(new String(bytes, part.offset(), part.length(), StandardCharsets.UTF_8))
-                .isEqualTo(hashed);
+                .isEqualTo(expectedPart);
         assertThat(PositionHash.REDIS_CLUSTER.positionAsLong(bytes, 0, bytes.length))
                 .isEqualTo(slot);
         assertThat(PositionHash.REDIS_CLUSTER.position(bytes, 0, bytes.length)).isEqualTo(Position.of(slot));
     }
 
     @Test
-    void aTagIsPartOfAHashWherePresent() {
-        PositionHash whole = PositionHash.of(HashFunction.CRC16, Space.bits(14));
+    void tagAffectsEqualityAndToString() {
+        PositionHash wholeKeyHash = PositionHash.of(HashFunction.CRC16, Space.bits(14));
         assertThat(PositionHash.REDIS_CLUSTER)
                 .hasToString("crc16[0:2:big] mod 2^14 tag {}")
-                .isEqualTo(whole.withTag(HashTag.parse("{}")))
-                .hasSameHashCodeAs(whole.withTag(HashTag.parse("{}")))
-                .isNotEqualTo(whole)
-                .isNotEqualTo(whole.withTag(HashTag.parse("[]")));
+                .isEqualTo(wholeKeyHash.withTag(HashTag.parse("{}")))
+                .hasSameHashCodeAs(wholeKeyHash.withTag(HashTag.parse("{}")))
+                .isNotEqualTo(wholeKeyHash)
+                .isNotEqualTo(wholeKeyHash.withTag(HashTag.parse("[]")));
         assertThat(PositionHash.REDIS_CLUSTER.tag()).isEqualTo(HashTag.BRACES);
-        assertThat(PositionHash.REDIS_CLUSTER.withTag(null)).isEqualTo(whole).hasToString("crc16[0:2:big] mod 2^14");
-        assertThat(whole.tag()).isNull();
+        assertThat(PositionHash.REDIS_CLUSTER.withTag(null)).isEqualTo(wholeKeyHash).hasToString("crc16[0:2:big] mod 2^14");
+        assertThat(wholeKeyHash.tag()).isNull();
     }
 
     @Test

@@ -42,12 +42,12 @@ class PositionHashTest {
     @MethodSource("dev.clockwise.hash.HashFunction#standard")
     void aPositionIsTheCutModuloTheSpace(HashFunction function) {
         Property.check("a position is the cut modulo the space: " + function, 300, random -> {
-            DigestCut cut = cut(random, function, 1);
+            DigestCut cut = randomCut(random, function, 1);
             Space space = SPACES[random.nextInt(SPACES.length)];
             PositionHash hash = PositionHash.of(function, cut, space);
             byte[] key = new byte[random.nextInt(20)];
             random.nextBytes(key);
-            BigInteger expected = number(function, key, cut, 0).mod(space.size());
+            BigInteger expected = referenceCutValue(function, key, cut, 0).mod(space.size());
 
             assertThat(hash.position(key, 0, key.length).toBigInteger()).isEqualTo(expected);
             assertThat(hash.positionAsLong(key, 0, key.length)).isEqualTo(expected.longValue());
@@ -59,7 +59,7 @@ class PositionHashTest {
     void consecutiveCutsGiveSeveralPositions(HashFunction function) {
         Property.check("consecutive cuts give several positions: " + function, 200, random -> {
             int count = 1 + random.nextInt(Math.min(4, function.digestBytes()));
-            DigestCut cut = cut(random, function, count);
+            DigestCut cut = randomCut(random, function, count);
             Space space = SPACES[random.nextInt(SPACES.length)];
             byte[] label = new byte[random.nextInt(20)];
             random.nextBytes(label);
@@ -69,19 +69,19 @@ class PositionHashTest {
             for (int i = 0; i < count; i++) {
                 Position position = points.get(i);
                 assertThat(position.toBigInteger())
-                        .isEqualTo(number(function, label, cut, i).mod(space.size()));
+                        .isEqualTo(referenceCutValue(function, label, cut, i).mod(space.size()));
             }
             assertThat(points).hasSize(count);
         });
     }
 
-    private static DigestCut cut(SplittableRandom random, HashFunction function, int pieces) {
+    private static DigestCut randomCut(SplittableRandom random, HashFunction function, int pieces) {
         int bytes = 1 + random.nextInt(function.digestBytes() / pieces);
         int offset = random.nextInt(function.digestBytes() - pieces * bytes + 1);
         return new DigestCut(offset, bytes, random.nextBoolean() ? Order.BIG : Order.LITTLE);
     }
 
-    private static BigInteger number(HashFunction function, byte[] key, DigestCut cut, int piece) {
+    private static BigInteger referenceCutValue(HashFunction function, byte[] key, DigestCut cut, int piece) {
         byte[] digest = function.digest(key, 0, key.length);
         BigInteger number = BigInteger.ZERO;
         for (int i = 0; i < cut.bytes(); i++) {
@@ -102,12 +102,12 @@ class PositionHashTest {
     /** A whole big-endian digest of 15 bits has 2^15 values, and its first byte 2^7. */
     @Test
     void theRangeLeavesUnusedBitsOut() {
-        assertThat(range(ofBits(15), 0, 2, Order.BIG)).isEqualTo(1 << 15);
-        assertThat(range(ofBits(15), 0, 1, Order.BIG)).isEqualTo(1 << 7);
-        assertThat(range(ofBits(15), 1, 1, Order.BIG)).isEqualTo(1 << 8);
-        assertThat(range(ofBits(15), 0, 2, Order.LITTLE)).isEqualTo(1 << 16);
-        assertThat(range(ofBits(28), 0, 4, Order.BIG)).isEqualTo(1 << 28);
-        assertThat(range(ofBits(127), 0, 16, Order.BIG)).isEqualTo(BigInteger.ONE.shiftLeft(127));
+        assertThat(range(zeroHashOfBits(15), 0, 2, Order.BIG)).isEqualTo(1 << 15);
+        assertThat(range(zeroHashOfBits(15), 0, 1, Order.BIG)).isEqualTo(1 << 7);
+        assertThat(range(zeroHashOfBits(15), 1, 1, Order.BIG)).isEqualTo(1 << 8);
+        assertThat(range(zeroHashOfBits(15), 0, 2, Order.LITTLE)).isEqualTo(1 << 16);
+        assertThat(range(zeroHashOfBits(28), 0, 4, Order.BIG)).isEqualTo(1 << 28);
+        assertThat(range(zeroHashOfBits(127), 0, 16, Order.BIG)).isEqualTo(BigInteger.ONE.shiftLeft(127));
         assertThat(range(HashFunction.MD5, 0, 16, Order.BIG)).isEqualTo(BigInteger.ONE.shiftLeft(128));
     }
 
@@ -131,25 +131,26 @@ class PositionHashTest {
     @MethodSource("dev.clockwise.hash.HashFunction#standard")
     void aPrefixIsHashedBeforeEachKey(HashFunction function) {
         byte[] key = "xx{tag}yy".getBytes(StandardCharsets.UTF_8);
-        byte[] whole = "ns:é{tag}".getBytes(StandardCharsets.UTF_8);
-        byte[] part = "ns:étag".getBytes(StandardCharsets.UTF_8);
+        byte[] prefixedKey = "ns:é{tag}".getBytes(StandardCharsets.UTF_8);
+        byte[] prefixedTag = "ns:étag".getBytes(StandardCharsets.UTF_8);
         for (Space space : SPACES) {
-            PositionHash plain = PositionHash.of(function, space);
-            PositionHash prefixed = plain.withPrefix("ns:é");
-            assertThat(prefixed.position(key, 2, 5)).isEqualTo(plain.position(whole, 0, whole.length));
-            assertThat(prefixed.positionAsLong(key, 2, 5)).isEqualTo(plain.positionAsLong(whole, 0, whole.length));
-            assertThat(prefixed.digest(key, 2, 5)).isEqualTo(plain.digest(whole, 0, whole.length));
-            PositionHash tagged = prefixed.withTag(HashTag.BRACES);
-            assertThat(tagged.position(key, 0, key.length)).isEqualTo(plain.position(part, 0, part.length));
+            PositionHash baseHash = PositionHash.of(function, space);
+            PositionHash prefixedHash = baseHash.withPrefix("ns:é");
+            // Offset 2 and length 5 select "{tag}".
+            assertThat(prefixedHash.position(key, 2, 5)).isEqualTo(baseHash.position(prefixedKey, 0, prefixedKey.length));
+            assertThat(prefixedHash.positionAsLong(key, 2, 5)).isEqualTo(baseHash.positionAsLong(prefixedKey, 0, prefixedKey.length));
+            assertThat(prefixedHash.digest(key, 2, 5)).isEqualTo(baseHash.digest(prefixedKey, 0, prefixedKey.length));
+            PositionHash taggedHash = prefixedHash.withTag(HashTag.BRACES);
+            assertThat(taggedHash.position(key, 0, key.length)).isEqualTo(baseHash.position(prefixedTag, 0, prefixedTag.length));
             List<Position> points = new ArrayList<>();
-            plain.positions(key, 0, key.length, 1, points::add);
-            prefixed.positions(key, 0, key.length, 1, points::add);
+            baseHash.positions(key, 0, key.length, 1, points::add);
+            prefixedHash.positions(key, 0, key.length, 1, points::add);
             assertThat(points.get(1)).isEqualTo(points.get(0));
-            assertThat(prefixed)
-                    .isNotEqualTo(plain)
-                    .isEqualTo(plain.withPrefix("ns:é"))
-                    .hasToString(plain + " prefix ns:é");
-            assertThat(prefixed.withPrefix("")).isEqualTo(plain);
+            assertThat(prefixedHash)
+                    .isNotEqualTo(baseHash)
+                    .isEqualTo(baseHash.withPrefix("ns:é"))
+                    .hasToString(baseHash + " prefix ns:é");
+            assertThat(prefixedHash.withPrefix("")).isEqualTo(baseHash);
         }
     }
 
@@ -182,22 +183,22 @@ class PositionHashTest {
         assertThatIllegalArgumentException().isThrownBy(() -> DigestCut.first(0));
     }
 
-    private static HashFunction ofBits(int bits) {
+    private static HashFunction zeroHashOfBits(int bits) {
         return HashFunction.ofDigest("zero", bits, (bytes, offset, length) -> new byte[(bits + 7) / 8]);
     }
 
     @Test
     void signedPositionsStartAtMinimumValue() {
-        PositionHash plain = PositionHash.of(HashFunction.CRC16, Space.bits(16));
-        PositionHash signed = plain.withSigned(true);
-        assertThat(signed.isSigned()).isTrue();
-        assertThat(signed).isNotEqualTo(plain).hasToString(plain + " signed");
-        assertThat(signed.position(new byte[0], 0, 0)).isEqualTo(Position.of(32_768));
-        assertThat(signed.position(BigInteger.valueOf(-32_768))).isEqualTo(Position.of(0));
-        assertThat(signed.number(Position.of(32_767))).isEqualTo(-1);
-        assertThat(plain.number(Position.of(32_767))).isEqualTo(32_767);
+        PositionHash baseHash = PositionHash.of(HashFunction.CRC16, Space.bits(16));
+        PositionHash signedHash = baseHash.withSigned(true);
+        assertThat(signedHash.isSigned()).isTrue();
+        assertThat(signedHash).isNotEqualTo(baseHash).hasToString(baseHash + " signed");
+        assertThat(signedHash.position(new byte[0], 0, 0)).isEqualTo(Position.of(32_768));
+        assertThat(signedHash.position(BigInteger.valueOf(-32_768))).isEqualTo(Position.of(0));
+        assertThat(signedHash.number(Position.of(32_767))).isEqualTo(-1);
+        assertThat(baseHash.number(Position.of(32_767))).isEqualTo(32_767);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> signed.position(BigInteger.valueOf(32_768)))
+                .isThrownBy(() -> signedHash.position(BigInteger.valueOf(32_768)))
                 .withMessage("a hash value must be from -32768 to 32767 (was 32768)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->

@@ -25,39 +25,39 @@ class RedisClusterSlotTest {
     @Test
     void slotsMatchRealServer() throws Exception {
         SplittableRandom random = new SplittableRandom(16_384);
-        List<String> different = new ArrayList<>();
+        List<String> mismatches = new ArrayList<>();
         BitSet slots = new BitSet();
-        int parts = 0;
+        int taggedKeyCount = 0;
         try (RedisServer server = RedisServer.start("--cluster-enabled", "yes");
                 TestClient connection = server.connect()) {
-            for (int done = 0; done < KEYS; done += PIPELINE_SIZE) {
+            for (int keysChecked = 0; keysChecked < KEYS; keysChecked += PIPELINE_SIZE) {
                 List<byte[]> keys = keys(random);
-                List<Long> answers = ask(connection, keys);
+                List<Long> serverSlots = querySlots(connection, keys);
                 for (int i = 0; i < PIPELINE_SIZE; i++) {
                     byte[] key = keys.get(i);
                     long slot = HASH.positionAsLong(key, 0, key.length);
-                    if (slot != answers.get(i)) {
-                        different.add(HexFormat.of().formatHex(key) + " is in " + answers.get(i) + ", not " + slot);
+                    if (slot != serverSlots.get(i)) {
+                        mismatches.add(HexFormat.of().formatHex(key) + " is in " + serverSlots.get(i) + ", not " + slot);
                     }
                     slots.set((int) slot);
-                    parts += HASH.hashedPart(key, 0, key.length).length() < key.length ? 1 : 0;
+                    taggedKeyCount += HASH.hashedPart(key, 0, key.length).length() < key.length ? 1 : 0;
                 }
             }
         }
-        assertThat(different).isEmpty();
-        assertThat(parts).as("keys with a hash tag").isBetween(KEYS / 4, KEYS / 4 * 3);
+        assertThat(mismatches).isEmpty();
+        assertThat(taggedKeyCount).as("keys with a hash tag").isBetween(KEYS / 4, KEYS / 4 * 3);
         assertThat(slots.cardinality()).as("slots met").isGreaterThan(16_000);
     }
 
-    private static List<Long> ask(TestClient connection, List<byte[]> keys) throws IOException {
+    private static List<Long> querySlots(TestClient connection, List<byte[]> keys) throws IOException {
         for (byte[] key : keys) {
             connection.send(TestClient.request(ascii("CLUSTER"), ascii("KEYSLOT"), key));
         }
-        List<Long> answers = new ArrayList<>();
+        List<Long> serverSlots = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            answers.add(connection.readNumber());
+            serverSlots.add(connection.readNumber());
         }
-        return answers;
+        return serverSlots;
     }
 
     private static byte[] ascii(String text) {
@@ -76,9 +76,9 @@ class RedisClusterSlotTest {
     private static byte[] key(SplittableRandom random) {
         byte[] key = new byte[random.nextInt(24)];
         random.nextBytes(key);
-        int others = 1 + random.nextInt(12);
+        int nonBraceWeight = 1 + random.nextInt(12);
         for (int i = 0; i < key.length; i++) {
-            switch (random.nextInt(others + 2)) {
+            switch (random.nextInt(nonBraceWeight + 2)) {
                 case 0 -> key[i] = '{';
                 case 1 -> key[i] = '}';
                 default -> {}

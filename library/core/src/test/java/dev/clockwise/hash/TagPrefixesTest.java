@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class TagPrefixesTest {
 
-    private static final PositionHash TAGGED = PositionHash.NATIVE.withTag(HashTag.BRACES);
-    private static final PositionHash GROUPED = TAGGED.withTagPrefixes(List.of("bull:mail:", "rq:", "bull:"));
+    private static final PositionHash TAG_HASH = PositionHash.NATIVE.withTag(HashTag.BRACES);
+    private static final PositionHash PREFIX_HASH = TAG_HASH.withTagPrefixes(List.of("bull:mail:", "rq:", "bull:"));
 
     /** Surrounds the key with bytes that would complete a prefix if the bounds were ignored. */
     private static long position(PositionHash hash, String key) {
@@ -27,50 +27,50 @@ class TagPrefixesTest {
     @Test
     void aKeyIsHashedByItsLongestPrefixWhateverTagItHas() {
         for (String key : List.of("bull:", "bull:a:1", "bull:{a}", "bull:mail", "{bull:}x")) {
-            assertThat(position(GROUPED, key)).as(key).isEqualTo(position(TAGGED, "bull:"));
+            assertThat(position(PREFIX_HASH, key)).as(key).isEqualTo(position(TAG_HASH, "bull:"));
         }
-        assertThat(position(GROUPED, "bull:mail:1")).isEqualTo(position(TAGGED, "bull:mail:"));
-        assertThat(position(GROUPED.withTag(null), "rq:1")).isEqualTo(position(TAGGED, "rq:"));
+        assertThat(position(PREFIX_HASH, "bull:mail:1")).isEqualTo(position(TAG_HASH, "bull:mail:"));
+        assertThat(position(PREFIX_HASH.withTag(null), "rq:1")).isEqualTo(position(TAG_HASH, "rq:"));
     }
 
     @Test
     void otherKeysKeepTheirPositions() {
         for (String key : List.of("", "bull", "Bull:1", "a:bull:1", "{user:1}:name")) {
-            assertThat(position(GROUPED, key)).as(key).isEqualTo(position(TAGGED, key));
+            assertThat(position(PREFIX_HASH, key)).as(key).isEqualTo(position(TAG_HASH, key));
         }
     }
 
     @Test
     void theCanonicalTextIsSortedAndUnchangedWithoutPrefixes() {
-        assertThat(GROUPED)
-                .hasToString(TAGGED + " tag-prefix bull: tag-prefix bull:mail: tag-prefix rq:")
-                .isNotEqualTo(TAGGED);
-        assertThat(GROUPED.withTagPrefixes(List.of()))
-                .isEqualTo(TAGGED)
+        assertThat(PREFIX_HASH)
+                .hasToString(TAG_HASH + " tag-prefix bull: tag-prefix bull:mail: tag-prefix rq:")
+                .isNotEqualTo(TAG_HASH);
+        assertThat(PREFIX_HASH.withTagPrefixes(List.of()))
+                .isEqualTo(TAG_HASH)
                 .hasToString("xxh3_64[0:8:big] mod 2^64 tag {}");
     }
 
     @Test
     void badPrefixesAreRefused() {
-        for (String bad : List.of("", "a b", "ü:", "a".repeat(129))) {
-            assertThatThrownBy(() -> TAGGED.withTagPrefixes(List.of(bad)))
+        for (String invalidPrefix : List.of("", "a b", "ü:", "a".repeat(129))) {
+            assertThatThrownBy(() -> TAG_HASH.withTagPrefixes(List.of(invalidPrefix)))
                     .hasMessageStartingWith("a tag prefix must be 1 to 128");
         }
-        assertThatThrownBy(() -> TAGGED.withTagPrefixes(
+        assertThatThrownBy(() -> TAG_HASH.withTagPrefixes(
                         IntStream.range(0, 65).mapToObj(i -> "p" + i).toList()))
                 .hasMessageContaining("at most 64 tag prefixes are allowed (was 65)");
     }
 
     @Test
     void subKeysDoNotStartWithTagPrefix() {
-        SubKeys parts = SubKeys.of(16).withTagPrefixes(GROUPED.tagPrefixes());
-        assertThat(parts.name("rq:likes", 3)).isEqualTo("#3#partrq:likes#3#part");
-        assertThat(parts.name("likes", 3)).isEqualTo("likes#3#part");
+        SubKeys subKeys = SubKeys.of(16).withTagPrefixes(PREFIX_HASH.tagPrefixes());
+        assertThat(subKeys.name("rq:likes", 3)).isEqualTo("#3#partrq:likes#3#part");
+        assertThat(subKeys.name("likes", 3)).isEqualTo("likes#3#part");
         for (String key : List.of("rq:likes", "rq:{post}:likes")) {
-            assertThat(parts.names(key).stream().map(name -> position(GROUPED, name)))
+            assertThat(subKeys.names(key).stream().map(name -> position(PREFIX_HASH, name)))
                     .doesNotHaveDuplicates();
         }
-        assertThatThrownBy(() -> parts.withTagPrefixes(List.of("#")))
+        assertThatThrownBy(() -> subKeys.withTagPrefixes(List.of("#")))
                 .hasMessageContaining("do not support a tag prefix that starts with #");
     }
 }

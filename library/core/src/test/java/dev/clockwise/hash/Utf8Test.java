@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that text keys are encoded like {@code String.getBytes(UTF_8)}. */
 class Utf8Test {
 
-    private static void assertBytes(String text) {
+    private static void assertEncodesLikeJdk(String text) {
         byte[] expected = text.getBytes(StandardCharsets.UTF_8);
         Utf8 actual = Utf8.of(text);
         assertThat(actual.length()).isEqualTo(expected.length);
@@ -24,11 +24,11 @@ class Utf8Test {
 
     @Test
     void matchesJdkForRandomText() {
-        Property.check("any text", 2_000, random -> assertBytes(text(random, random.nextInt(40))));
+        Property.check("any text", 2_000, random -> assertEncodesLikeJdk(randomText(random, random.nextInt(40))));
     }
 
     /** Mixes characters of one, two and three bytes, surrogate pairs, and unpaired surrogates. */
-    private static String text(SplittableRandom random, int length) {
+    private static String randomText(SplittableRandom random, int length) {
         StringBuilder text = new StringBuilder();
         while (text.length() < length) {
             switch (random.nextInt(6)) {
@@ -47,7 +47,7 @@ class Utf8Test {
     void matchesJdkForEveryCharacter() {
         IntStream.rangeClosed(0, 0xffff).mapToObj(c -> String.valueOf((char) c)).forEach(text -> {
             if (!Arrays.equals(Utf8.of(text).toArray(), text.getBytes(StandardCharsets.UTF_8))) {
-                assertBytes(text);
+                assertEncodesLikeJdk(text);
             }
         });
     }
@@ -55,32 +55,32 @@ class Utf8Test {
     @Test
     void matchesJdkAtEncodingLengthBoundaries() {
         for (int point : new int[] {0, 0x7f, 0x80, 0x7ff, 0x800, 0xd7ff, 0xe000, 0xffff, 0x10000, 0x10ffff}) {
-            assertBytes(Character.toString(point));
-            assertBytes("a" + Character.toString(point) + "b");
+            assertEncodesLikeJdk(Character.toString(point));
+            assertEncodesLikeJdk("a" + Character.toString(point) + "b");
         }
-        assertBytes("");
-        assertBytes("\ud83d");
-        assertBytes("\ude00");
-        assertBytes("\ude00\ud83d");
-        assertBytes("\ud83d\ud83d\ude00");
+        assertEncodesLikeJdk("");
+        assertEncodesLikeJdk("\ud83d");
+        assertEncodesLikeJdk("\ude00");
+        assertEncodesLikeJdk("\ude00\ud83d");
+        assertEncodesLikeJdk("\ud83d\ud83d\ude00");
     }
 
     @Test
     void handlesAlternatingLongAndShortKeys() {
         SplittableRandom random = new SplittableRandom(4);
         for (int length : new int[] {0, 255, 256, 257, 10, 21_844, 21_845, 21_846, 3, 70_000, 200_000, 1}) {
-            assertBytes(text(random, length));
-            assertBytes("é".repeat(length));
+            assertEncodesLikeJdk(randomText(random, length));
+            assertEncodesLikeJdk("é".repeat(length));
         }
     }
 
     @Test
     void aLongKeyDoesNotKeepItsBuffer() {
-        Utf8 kept = Utf8.of("short");
-        Utf8 large = Utf8.of("x".repeat(100_000));
-        assertThat(large).isNotSameAs(kept);
-        assertThat(Utf8.of("short")).isSameAs(kept);
-        assertThat(kept.bytes().length).isLessThanOrEqualTo(64 << 10);
+        Utf8 reusedEncoder = Utf8.of("short");
+        Utf8 oversizedEncoder = Utf8.of("x".repeat(100_000));
+        assertThat(oversizedEncoder).isNotSameAs(reusedEncoder);
+        assertThat(Utf8.of("short")).isSameAs(reusedEncoder);
+        assertThat(reusedEncoder.bytes().length).isLessThanOrEqualTo(64 << 10);
     }
 
     @Test

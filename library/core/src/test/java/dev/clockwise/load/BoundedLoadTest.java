@@ -26,7 +26,7 @@ class BoundedLoadTest {
     }
 
     /** Acquires one position repeatedly, and returns the concatenated IDs of the chosen nodes. */
-    private static String acquired(BoundedLoad load, long position, int times) {
+    private static String acquireRepeatedly(BoundedLoad load, long position, int times) {
         StringBuilder ids = new StringBuilder();
         for (int i = 0; i < times; i++) {
             ids.append(load.acquireAt(position).id());
@@ -45,20 +45,20 @@ class BoundedLoadTest {
     void oneHotKeySpillsOverToTheNextNodes() {
         // Capacities for totals 1, 2, 3 …: 1 1 2 2 3 3 3 4 4 5.
         BoundedLoad load = BoundedLoad.of(ABC, "1.25");
-        assertThat(acquired(load, 0, 10)).isEqualTo("abababcaba");
+        assertThat(acquireRepeatedly(load, 0, 10)).isEqualTo("abababcaba");
         assertThat(describeLoads(load)).containsExactly("a 5/5", "b 4/5", "c 1/5");
         assertThat(load.total()).isEqualTo(10);
     }
 
     @Test
     void factorOneIsRoundRobin() {
-        assertThat(acquired(BoundedLoad.of(ABC, "1"), 1, 7)).isEqualTo("bcabcab");
+        assertThat(acquireRepeatedly(BoundedLoad.of(ABC, "1"), 1, 7)).isEqualTo("bcabcab");
     }
 
     @Test
     void largeFactorSendsAllLoadToOwner() {
-        assertThat(acquired(BoundedLoad.of(ABC, "3"), 2, 50)).isEqualTo("c".repeat(50));
-        assertThat(acquired(BoundedLoad.of(ABC, BoundedLoad.MAX_FACTOR), 2, 50)).isEqualTo("c".repeat(50));
+        assertThat(acquireRepeatedly(BoundedLoad.of(ABC, "3"), 2, 50)).isEqualTo("c".repeat(50));
+        assertThat(acquireRepeatedly(BoundedLoad.of(ABC, BoundedLoad.MAX_FACTOR), 2, 50)).isEqualTo("c".repeat(50));
     }
 
     @Test
@@ -66,7 +66,7 @@ class BoundedLoadTest {
         // b may hold 3/4 and a 1/4; residues 0 → a; 1, 2, 3 → b.
         Placement placement = modulo(Node.of("a"), Node.of("b").withWeight(3));
         BoundedLoad load = BoundedLoad.of(placement, "1");
-        assertThat(acquired(load, 0, 9)).isEqualTo("abbbabbba");
+        assertThat(acquireRepeatedly(load, 0, 9)).isEqualTo("abbbabbba");
         assertThat(describeLoads(load)).containsExactly("a 3/3", "b 6/7");
     }
 
@@ -75,7 +75,7 @@ class BoundedLoadTest {
         Placement placement =
                 modulo(Node.of("a").withWeight("0.000000001"), Node.of("b").withWeight("0.999999999"));
         BoundedLoad load = BoundedLoad.of(placement, "1");
-        assertThat(acquired(load, 0, 5)).isEqualTo("abbbb");
+        assertThat(acquireRepeatedly(load, 0, 5)).isEqualTo("abbbb");
         assertThat(load.capacity(Node.of("a"), 1_000_000_000)).isEqualTo(1);
         assertThat(load.capacity(Node.of("b"), 1_000_000_000)).isEqualTo(999_999_999);
     }
@@ -86,7 +86,7 @@ class BoundedLoadTest {
                 Node.of("a").withZone("x"),
                 Node.of("b").withZone("x"),
                 Node.of("c").withZone("y"));
-        assertThat(acquired(BoundedLoad.of(placement, "1"), 0, 3)).isEqualTo("acb");
+        assertThat(acquireRepeatedly(BoundedLoad.of(placement, "1"), 0, 3)).isEqualTo("acb");
     }
 
     @Test
@@ -94,7 +94,7 @@ class BoundedLoadTest {
         String[] ids =
                 Stream.iterate(10, i -> i + 1).limit(90).map(i -> "n" + i).toArray(String[]::new);
         BoundedLoad load = BoundedLoad.of(Placement.modulo(ids), "1");
-        assertThat(acquired(load, 5, 90))
+        assertThat(acquireRepeatedly(load, 5, 90))
                 .isEqualTo(Stream.concat(Stream.of(ids).skip(5), Stream.of(ids).limit(5))
                         .reduce("", String::concat));
     }
@@ -102,40 +102,40 @@ class BoundedLoadTest {
     @Test
     void releaseFreesCapacity() {
         BoundedLoad load = BoundedLoad.of(ABC, "1");
-        assertThat(acquired(load, 0, 3)).isEqualTo("abc");
+        assertThat(acquireRepeatedly(load, 0, 3)).isEqualTo("abc");
         load.release(Node.of("b"));
         assertThat(describeLoads(load)).containsExactly("a 1/1", "b 0/1", "c 1/1");
-        assertThat(acquired(load, 0, 1)).isEqualTo("b");
+        assertThat(acquireRepeatedly(load, 0, 1)).isEqualTo("b");
     }
 
     @Test
     void nodeOverCapacityAfterTotalDropsGetsNoNewLoad() {
         BoundedLoad load = BoundedLoad.of(ABC, "1.5");
-        assertThat(acquired(load, 0, 4) + acquired(load, 2, 2)).isEqualTo("ababcc");
+        assertThat(acquireRepeatedly(load, 0, 4) + acquireRepeatedly(load, 2, 2)).isEqualTo("ababcc");
         for (String id : List.of("b", "b", "c", "c")) {
             load.release(Node.of(id));
         }
         assertThat(describeLoads(load)).containsExactly("a 2/1", "b 0/1", "c 0/1");
-        assertThat(acquired(load, 0, 1)).isEqualTo("b");
+        assertThat(acquireRepeatedly(load, 0, 1)).isEqualTo("b");
     }
 
     @Test
     void allKeyOverloadsAgree() {
         Placement ring = Placement.ring("a", "b", "c", "d");
         byte[] key = "user:42".getBytes(StandardCharsets.UTF_8);
-        byte[] within = "<user:42>".getBytes(StandardCharsets.UTF_8);
+        byte[] paddedKey = "<user:42>".getBytes(StandardCharsets.UTF_8);
         long position = ring.keyHash().positionAsLong(key, 0, key.length);
         List<Node> order = ring.owners("user:42", 4);
         for (int form = 0; form < 4; form++) {
             BoundedLoad load = BoundedLoad.of(ring, "1");
             for (int i = 0; i < 8; i++) {
-                Node given = switch (form) {
+                Node acquiredNode = switch (form) {
                     case 0 -> load.acquire(key);
-                    case 1 -> load.acquire(within, 1, 7);
+                    case 1 -> load.acquire(paddedKey, 1, 7);
                     case 2 -> load.acquire("user:42");
                     default -> load.acquireAt(position);
                 };
-                assertThat(given).as("form %s", form).isEqualTo(order.get(i % 4));
+                assertThat(acquiredNode).as("form %s", form).isEqualTo(order.get(i % 4));
             }
         }
     }

@@ -20,17 +20,17 @@ class HealthyLoadTest {
             List<Node> nodes = IntStream.range(0, 12)
                     .mapToObj(i -> Node.of("n" + i).withWeight(1 + random.nextInt(3)))
                     .toList();
-            List<Node> healthy = nodes.subList(0, 1 + random.nextInt(nodes.size()));
+            List<Node> healthyNodes = nodes.subList(0, 1 + random.nextInt(nodes.size()));
             double factor = random.nextBoolean() ? 1 : 1.25;
             BoundedLoad load = BoundedLoad.of(Placement.ring(nodes), factor);
-            BoundedLoad onlyHealthy = BoundedLoad.of(Placement.ring(healthy), factor);
+            BoundedLoad healthyNodesLoad = BoundedLoad.of(Placement.ring(healthyNodes), factor);
             for (int i = 0; i < 200; i++) {
                 String key = "key:" + random.nextInt(20);
-                Node owner = onlyHealthy.placement().owner(key);
+                Node owner = healthyNodesLoad.placement().owner(key);
                 boolean ownerHasCapacity = load.load(owner) < load.capacity(owner, i + 1);
-                Node node = load.acquire(key, healthy::contains);
-                assertThat(node).isIn(ownerHasCapacity ? List.of(owner) : healthy);
-                assertThat(load.load(node)).isLessThanOrEqualTo(onlyHealthy.capacity(node, i + 1));
+                Node node = load.acquire(key, healthyNodes::contains);
+                assertThat(node).isIn(ownerHasCapacity ? List.of(owner) : healthyNodes);
+                assertThat(load.load(node)).isLessThanOrEqualTo(healthyNodesLoad.capacity(node, i + 1));
             }
             assertThat(load.total()).isEqualTo(200);
         });
@@ -41,12 +41,13 @@ class HealthyLoadTest {
         Placement ring =
                 Placement.ring(IntStream.range(0, 500).mapToObj(i -> "n" + i).toList());
         BoundedLoad load = BoundedLoad.of(ring, 1.25);
-        BoundedLoad expected = BoundedLoad.of(ring, 1.25);
-        List<Node> checked = new ArrayList<>();
+        BoundedLoad referenceLoad = BoundedLoad.of(ring, 1.25);
+        List<Node> checkedNodes = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
-            assertThat(load.acquire("key:" + i, checked::add)).isEqualTo(expected.acquire("key:" + i));
+            assertThat(load.acquire("key:" + i, checkedNodes::add)).isEqualTo(referenceLoad.acquire("key:" + i));
         }
-        assertThat(checked.size()).isLessThan(3 * 5_000);
+        // Fewer than three health checks per key on average, although there are 500 nodes.
+        assertThat(checkedNodes.size()).isLessThan(3 * 5_000);
     }
 
     @Test

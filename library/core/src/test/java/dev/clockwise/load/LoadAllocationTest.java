@@ -23,7 +23,7 @@ class LoadAllocationTest {
             IntStream.range(0, 50).mapToObj(i -> Node.of("node-" + i)).toList();
 
     /** Returns the bytes that this thread allocates for repeated rounds, after warm-up. */
-    private static long allocated(Runnable round) {
+    private static long allocatedBytes(Runnable round) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = 0;
         for (int turn = 0; turn < 2; turn++) {
@@ -38,13 +38,13 @@ class LoadAllocationTest {
     private static void assertNothingAllocated(Topology topology) {
         BoundedLoad load = BoundedLoad.of(Placement.of(topology), "1.25");
         byte[] key = "user:1234567".getBytes(StandardCharsets.UTF_8);
-        assertThat(allocated(() -> load.release(load.acquire(key, 2, 7))))
+        assertThat(allocatedBytes(() -> load.release(load.acquire(key, 2, 7))))
                 .as("bytes")
                 .isLessThan(ROUNDS);
-        assertThat(allocated(() -> load.release(load.acquire("user:ключ:1234567"))))
+        assertThat(allocatedBytes(() -> load.release(load.acquire("user:ключ:1234567"))))
                 .as("text")
                 .isLessThan(ROUNDS);
-        assertThat(allocated(() -> load.release(load.acquireAt(0x123456789abcdefL))))
+        assertThat(allocatedBytes(() -> load.release(load.acquireAt(0x123456789abcdefL))))
                 .as("position")
                 .isLessThan(ROUNDS);
         assertThat(load.total()).isZero();
@@ -66,10 +66,10 @@ class LoadAllocationTest {
                 .map(node -> node.withWeight(node.id().endsWith("7") ? "0.123456789" : "0.987654321"))
                 .toList();
         assertNothingAllocated(Topology.of(RingRule.ofPoints(40), nodes));
-        List<Node> heavy = IntStream.range(0, 50)
+        List<Node> heavyNodes = IntStream.range(0, 50)
                 .mapToObj(i -> Node.of("node-" + i).withWeight("99999999" + (i % 10) + ".123456789"))
                 .toList();
-        assertNothingAllocated(Topology.of(ModuloRule.NATIVE, heavy.subList(0, 5)));
+        assertNothingAllocated(Topology.of(ModuloRule.NATIVE, heavyNodes.subList(0, 5)));
     }
 
     /** Positive control: overflowing to another node allocates a list. */
@@ -77,7 +77,7 @@ class LoadAllocationTest {
     void fallbackPastFullOwnerAllocates() {
         BoundedLoad load = BoundedLoad.of(Placement.of(Topology.of(RingRule.NATIVE, NODES)), "1");
         Node owner = load.acquireAt(1);
-        assertThat(allocated(() -> load.release(load.acquireAt(1)))).isGreaterThan(ROUNDS * 16L);
+        assertThat(allocatedBytes(() -> load.release(load.acquireAt(1)))).isGreaterThan(ROUNDS * 16L);
         assertThat(load.load(owner)).isEqualTo(1);
     }
 }

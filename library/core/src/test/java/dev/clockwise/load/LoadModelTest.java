@@ -61,40 +61,40 @@ class LoadModelTest {
         private final BoundedLoad load;
         private final LoadModel model;
         private final SplittableRandom random;
-        private final List<Node> held = new ArrayList<>();
-        private final Position hot;
+        private final List<Node> acquiredNodes = new ArrayList<>();
+        private final Position hotPosition;
 
         Run(BoundedLoad load, LoadModel model, SplittableRandom random) {
             this.load = load;
             this.model = model;
             this.random = random;
-            this.hot = Position.of(random.nextLong());
+            this.hotPosition = Position.of(random.nextLong());
         }
 
         void steps(Topologies topologies) {
             for (int step = 0; step < STEPS; step++) {
                 int draw = random.nextInt(100);
                 if (draw < 60) {
-                    acquire(random.nextInt(3) == 0 ? hot : Position.of(random.nextLong()));
-                } else if (draw < 90 && !held.isEmpty()) {
-                    Node node = held.remove(random.nextInt(held.size()));
+                    acquire(random.nextInt(3) == 0 ? hotPosition : Position.of(random.nextLong()));
+                } else if (draw < 90 && !acquiredNodes.isEmpty()) {
+                    Node node = acquiredNodes.remove(random.nextInt(acquiredNodes.size()));
                     assertThat(model.release(node)).isTrue();
                     load.release(node);
                 } else if (draw < 95) {
                     releaseWithoutAcquire(topologies);
                 } else {
-                    Placement next = changed(topologies);
+                    Placement next = randomlyChangedPlacement(topologies);
                     load.update(next);
                     model.update(next);
                 }
-                assertThat(load.total()).isEqualTo(held.size());
+                assertThat(load.total()).isEqualTo(acquiredNodes.size());
                 if (step % 8 == 7) {
-                    assertThat(shown()).isEqualTo(model.shown());
+                    assertThat(describeLoads()).isEqualTo(model.shown());
                 }
             }
         }
 
-        private List<String> shown() {
+        private List<String> describeLoads() {
             return load.loads().stream()
                     .map(each -> each.node().id() + " " + each.load() + "/" + each.capacity())
                     .toList();
@@ -107,10 +107,10 @@ class LoadModelTest {
                 keysWithoutOwner++;
                 return;
             }
-            held.add(node);
+            acquiredNodes.add(node);
             assertThat(load.load(node))
                     .isBetween(1L, load.capacity(node))
-                    .isEqualTo(held.stream()
+                    .isEqualTo(acquiredNodes.stream()
                             .filter(each -> each.id().equals(node.id()))
                             .count());
             overflowedKeys += node.equals(load.placement().ownerAt(position)) ? 0 : 1;
@@ -124,17 +124,17 @@ class LoadModelTest {
             }
         }
 
-        private Placement changed(Topologies topologies) {
+        private Placement randomlyChangedPlacement(Topologies topologies) {
             Topology topology = load.placement().topology();
             if (topology.nodes().isEmpty() || random.nextInt(4) == 0) {
                 return Placement.of(topologies.next(random));
             }
-            Node any = topology.nodes().get(random.nextInt(topology.nodes().size()));
+            Node randomNode = topology.nodes().get(random.nextInt(topology.nodes().size()));
             return switch (random.nextInt(4)) {
                 case 0 -> Placement.of(topology.plus(topologies.newNode(random, topology)));
-                case 1 -> Placement.of(topology.minus(any.id()));
-                case 2 -> Placement.of(topology.with(any.withWeight(0)));
-                default -> Placement.of(topology.with(any.withWeight(1 + random.nextInt(5))));
+                case 1 -> Placement.of(topology.minus(randomNode.id()));
+                case 2 -> Placement.of(topology.with(randomNode.withWeight(0)));
+                default -> Placement.of(topology.with(randomNode.withWeight(1 + random.nextInt(5))));
             };
         }
     }

@@ -29,7 +29,7 @@ class LoadStatisticsTest {
         private final SplittableRandom random;
         private final Node[] held;
         private final int hotPercent;
-        private final long hot;
+        private final long hotPosition;
         private final int nodes;
 
         private long keys;
@@ -40,7 +40,7 @@ class LoadStatisticsTest {
             this.random = new SplittableRandom(seed);
             this.held = new Node[held];
             this.hotPercent = hotPercent;
-            this.hot = random.nextLong();
+            this.hotPosition = random.nextLong();
             this.nodes = ring.topology().nodes().size();
             for (int i = 0; i < held; i++) {
                 this.held[i] = acquire();
@@ -49,14 +49,14 @@ class LoadStatisticsTest {
 
         /** Replaces a random acquisition. */
         Node step() {
-            int any = random.nextInt(held.length);
-            load.release(held[any]);
-            held[any] = acquire();
-            return held[any];
+            int index = random.nextInt(held.length);
+            load.release(held[index]);
+            held[index] = acquire();
+            return held[index];
         }
 
         private Node acquire() {
-            long position = random.nextInt(100) < hotPercent ? hot : random.nextLong();
+            long position = random.nextInt(100) < hotPercent ? hotPosition : random.nextLong();
             Node node = load.acquireAt(position);
             keys++;
             probes += node.equals(load.placement().ownerAt(position))
@@ -74,6 +74,7 @@ class LoadStatisticsTest {
     void hotKeyWithThirtyPercentOfTrafficOverloadsNoNode() {
         for (int seed = 0; seed < 20; seed++) {
             Traffic traffic = new Traffic(ring(20, seed), "1.25", 1_000, 30, seed);
+            // The capacity is 1.25 * 1,000 acquisitions / 20 nodes = 62.5, rounded up.
             assertThat(traffic.load.loads()).allMatch(each -> each.capacity() == 63 && each.load() <= 63);
             for (int i = 0; i < 2_000; i++) {
                 assertThat(traffic.load.load(traffic.step())).isLessThanOrEqualTo(63);
@@ -83,7 +84,7 @@ class LoadStatisticsTest {
     }
 
     /** Returns the mean number of probes per key, for 100 nodes with a mean load of 64 and no hot key. */
-    private static double probes(String factor, int seeds) {
+    private static double meanProbes(String factor, int seeds) {
         long keys = 0;
         long probes = 0;
         for (int seed = 0; seed < seeds; seed++) {
@@ -105,8 +106,8 @@ class LoadStatisticsTest {
     @Test
     @Tag("long")
     void mostKeysStayWithTheirOwner() {
-        assertThat(probes("1.25", 12)).isBetween(1.008, 1.018);
-        assertThat(probes("1.1", 12)).isBetween(1.07, 1.11);
-        assertThat(probes("1000", 1)).isEqualTo(1.0);
+        assertThat(meanProbes("1.25", 12)).isBetween(1.008, 1.018);
+        assertThat(meanProbes("1.1", 12)).isBetween(1.07, 1.11);
+        assertThat(meanProbes("1000", 1)).isEqualTo(1.0);
     }
 }

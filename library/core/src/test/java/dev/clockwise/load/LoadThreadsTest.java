@@ -67,8 +67,8 @@ class LoadThreadsTest {
             inAllThreads(thread -> {
                 for (int i = 0; i < ROUNDS; i++) {
                     Node node = load.acquire(i % 3 == 0 ? "hot" : "key-" + thread + "-" + i);
-                    long seen = load.load(node);
-                    assertThat(seen).isBetween(1L, load.capacity(node, load.total()));
+                    long observedLoad = load.load(node);
+                    assertThat(observedLoad).isBetween(1L, load.capacity(node, load.total()));
                 }
             });
             assertThat(load.total()).isEqualTo((long) THREADS * ROUNDS);
@@ -84,20 +84,20 @@ class LoadThreadsTest {
         BoundedLoad load = BoundedLoad.of(SEVEN_NODES, "1.25");
         inAllThreads(thread -> {
             SplittableRandom random = new SplittableRandom(thread);
-            List<Node> held = new ArrayList<>();
+            List<Node> acquiredNodes = new ArrayList<>();
             for (int i = 0; i < ROUNDS; i++) {
-                if (held.size() < maxHeld && random.nextInt(5) < 3) {
-                    held.add(load.acquire(random.nextInt(3) == 0 ? "hot" : "key-" + random.nextInt(1000)));
-                } else if (!held.isEmpty()) {
-                    load.release(held.remove(random.nextInt(held.size())));
+                if (acquiredNodes.size() < maxHeld && random.nextInt(5) < 3) {
+                    acquiredNodes.add(load.acquire(random.nextInt(3) == 0 ? "hot" : "key-" + random.nextInt(1000)));
+                } else if (!acquiredNodes.isEmpty()) {
+                    load.release(acquiredNodes.remove(random.nextInt(acquiredNodes.size())));
                 }
-                assertThat(load.total()).isBetween((long) held.size(), (long) THREADS * maxHeld);
-                Node any = NODES.get(random.nextInt(NODES.size()));
-                assertThat(load.load(any)).isBetween(0L, load.capacity(any, (long) THREADS * maxHeld));
-                long mine = held.stream().filter(any::equals).count();
-                assertThat(load.load(any)).isGreaterThanOrEqualTo(mine);
+                assertThat(load.total()).isBetween((long) acquiredNodes.size(), (long) THREADS * maxHeld);
+                Node randomNode = NODES.get(random.nextInt(NODES.size()));
+                assertThat(load.load(randomNode)).isBetween(0L, load.capacity(randomNode, (long) THREADS * maxHeld));
+                long loadFromThisThread = acquiredNodes.stream().filter(randomNode::equals).count();
+                assertThat(load.load(randomNode)).isGreaterThanOrEqualTo(loadFromThisThread);
             }
-            held.forEach(load::release);
+            acquiredNodes.forEach(load::release);
             load.acquire("hot");
         });
         assertThat(load.total()).isEqualTo(THREADS);
@@ -107,12 +107,13 @@ class LoadThreadsTest {
     /** Factor 1 leaves almost no spare capacity, but every search must still terminate. */
     @Test
     void concurrentAcquireAlwaysFindsCapacityAtFactorOne() throws Exception {
-        Placement equal = Placement.ring("a", "b", "c", "d", "e");
-        BoundedLoad load = BoundedLoad.of(equal, "1");
+        Placement equalWeightRing = Placement.ring("a", "b", "c", "d", "e");
+        BoundedLoad load = BoundedLoad.of(equalWeightRing, "1");
         inAllThreads(thread -> {
             for (int i = 0; i < ROUNDS; i++) {
                 Node node = load.acquire("hot");
                 assertThat(node.isNone()).isFalse();
+                // The capacity is at most 8 threads / 5 nodes, rounded up.
                 assertThat(load.load(node)).isBetween(1L, 2L);
                 load.release(node);
             }
@@ -141,18 +142,18 @@ class LoadThreadsTest {
                 load.update(SEVEN_NODES);
                 return;
             }
-            List<Node> held = new ArrayList<>();
-            for (int i = 0, granted = 0; i < ROUNDS || granted < MIN_ACQUISITIONS; i++) {
+            List<Node> acquiredNodes = new ArrayList<>();
+            for (int i = 0, acquisitions = 0; i < ROUNDS || acquisitions < MIN_ACQUISITIONS; i++) {
                 Node node = load.acquire("key-" + random.nextInt(50));
                 if (!node.isNone()) {
-                    held.add(node);
-                    granted++;
+                    acquiredNodes.add(node);
+                    acquisitions++;
                 }
-                while (held.size() > random.nextInt(4)) {
-                    load.release(held.remove(random.nextInt(held.size())));
+                while (acquiredNodes.size() > random.nextInt(4)) {
+                    load.release(acquiredNodes.remove(random.nextInt(acquiredNodes.size())));
                 }
             }
-            held.forEach(load::release);
+            acquiredNodes.forEach(load::release);
         });
         assertThat(load.total()).isZero();
         assertThat(load.loads()).allMatch(each -> each.load() == 0);

@@ -26,6 +26,7 @@ class LoadUpdateTest {
         return load;
     }
 
+    /** Describes each node as "node load/capacity". */
     private static List<String> describeLoads(BoundedLoad load) {
         return load.loads().stream()
                 .map(each -> each.node() + " " + each.load() + "/" + each.capacity())
@@ -35,9 +36,9 @@ class LoadUpdateTest {
     @Test
     void newNodeReceivesOverflowFromFullNodes() {
         BoundedLoad load = loadOfTwoPerNode();
-        Placement wider = ABC.plus(Node.of("d"));
-        load.update(wider);
-        assertThat(load.placement()).isSameAs(wider);
+        Placement placementWithD = ABC.plus(Node.of("d"));
+        load.update(placementWithD);
+        assertThat(load.placement()).isSameAs(placementWithD);
         assertThat(describeLoads(load)).containsExactly("a 2/2", "b 2/2", "c 2/2", "d 0/2");
         assertThat(load.acquireAt(0).id()).isEqualTo("d");
     }

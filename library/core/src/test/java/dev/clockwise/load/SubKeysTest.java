@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The names of sub-keys are fixed, and spread over the nodes. */
 class SubKeysTest {
 
-    private static final SubKeys PARTS = SubKeys.of(400);
+    private static final SubKeys SUB_KEYS = SubKeys.of(400);
 
     @ParameterizedTest
     @CsvSource({
@@ -33,13 +33,13 @@ class SubKeysTest {
         "'', #3#part",
         "größe, größe#3#part"
     })
-    void theNamesFollowTheRule(String key, String third) {
-        assertThat(PARTS.name(key, 3)).isEqualTo(third);
-        assertThat(PARTS.names(key))
+    void theNamesFollowTheRule(String key, String expectedName) {
+        assertThat(SUB_KEYS.name(key, 3)).isEqualTo(expectedName);
+        assertThat(SUB_KEYS.names(key))
                 .hasSize(400)
                 .doesNotHaveDuplicates()
                 .element(3)
-                .isEqualTo(third);
+                .isEqualTo(expectedName);
     }
 
     @ParameterizedTest
@@ -50,16 +50,17 @@ class SubKeysTest {
         for (PlacementRule rule : List.of(
                 SlotsRule.NATIVE, RingRule.NATIVE.withTag(tag), SlotsRule.of(PositionHash.NATIVE.withTag(tag), 16))) {
             Placement placement = Placement.of(Topology.of(rule, nodes));
-            Map<Node, Long> parts = PARTS.withTag(tag).names(key).stream()
+            Map<Node, Long> subKeysPerNode = SUB_KEYS.withTag(tag).names(key).stream()
                     .collect(Collectors.groupingBy(placement::owner, Collectors.counting()));
-            assertThat(parts.values()).hasSize(4).allMatch(count -> count > 60 && count < 140);
+            // 400 sub-keys on 4 nodes average 100 per node.
+            assertThat(subKeysPerNode.values()).hasSize(4).allMatch(count -> count > 60 && count < 140);
         }
     }
 
     @Test
     void badArgumentsAreRefused() {
         assertThatThrownBy(() -> SubKeys.of(0)).hasMessageContaining("1 to 65536 sub-keys (was 0)");
-        assertThatThrownBy(() -> PARTS.withTag(new HashTag('#', '#'))).hasMessageContaining("choose other characters");
-        assertThatThrownBy(() -> PARTS.name("k", 400)).isInstanceOf(IndexOutOfBoundsException.class);
+        assertThatThrownBy(() -> SUB_KEYS.withTag(new HashTag('#', '#'))).hasMessageContaining("choose other characters");
+        assertThatThrownBy(() -> SUB_KEYS.name("k", 400)).isInstanceOf(IndexOutOfBoundsException.class);
     }
 }

@@ -58,14 +58,14 @@ class CopyMovementTest {
 
     private static void assertNodes(SmallWorld world, CopyMovement movement, Side before, Side after) {
         Map<String, Count> counts = new HashMap<>();
-        List<List<Node>> was = lists(world, before, movement.copies());
-        List<List<Node>> is = lists(world, after, movement.copies());
+        List<List<Node>> oldLists = lists(world, before, movement.copies());
+        List<List<Node>> newLists = lists(world, after, movement.copies());
         for (int value = 0; value < world.values(); value++) {
-            Set<String> oldIds = ids(was.get(value % world.size()));
-            Set<String> newIds = ids(is.get(value % world.size()));
-            Set<String> all = new HashSet<>(oldIds);
-            all.addAll(newIds);
-            for (String id : all) {
+            Set<String> oldIds = ids(oldLists.get(value % world.size()));
+            Set<String> newIds = ids(newLists.get(value % world.size()));
+            Set<String> allIds = new HashSet<>(oldIds);
+            allIds.addAll(newIds);
+            for (String id : allIds) {
                 Count count = counts.computeIfAbsent(id, any -> new Count());
                 count.created += oldIds.contains(id) ? 0 : 1;
                 count.dropped += newIds.contains(id) ? 0 : 1;
@@ -94,30 +94,30 @@ class CopyMovementTest {
 
     /** Asserts that exactly the positions whose lists change are covered, each by one arc with the correct list. */
     private static void assertArcs(SmallWorld world, CopyMovement movement, Side before, Side after) {
-        List<List<Node>> was = lists(world, before, movement.copies());
-        List<List<Node>> is = lists(world, after, movement.copies());
-        List<Integer> changed = new ArrayList<>();
+        List<List<Node>> oldLists = lists(world, before, movement.copies());
+        List<List<Node>> newLists = lists(world, after, movement.copies());
+        List<Integer> changedPositions = new ArrayList<>();
         for (CopyArc arc : movement.arcs()) {
             assertThat(arc.from()).isLessThanOrEqualTo(arc.to());
-            for (int at = (int) arc.from().low(); at <= arc.to().low(); at++) {
-                changed.add(at);
-                assertThat(SmallWorld.plain(arc.before())).isEqualTo(was.get(at));
-                assertThat(SmallWorld.plain(arc.after())).isEqualTo(is.get(at));
+            for (int position = (int) arc.from().low(); position <= arc.to().low(); position++) {
+                changedPositions.add(position);
+                assertThat(SmallWorld.plain(arc.before())).isEqualTo(oldLists.get(position));
+                assertThat(SmallWorld.plain(arc.after())).isEqualTo(newLists.get(position));
             }
         }
         List<Integer> expected = new ArrayList<>();
-        for (int at = 0; at < world.size(); at++) {
-            if (!idList(was.get(at)).equals(idList(is.get(at)))) {
-                expected.add(at);
+        for (int position = 0; position < world.size(); position++) {
+            if (!idList(oldLists.get(position)).equals(idList(newLists.get(position)))) {
+                expected.add(position);
             }
         }
-        assertThat(changed).isEqualTo(expected);
+        assertThat(changedPositions).isEqualTo(expected);
     }
 
     private static List<List<Node>> lists(SmallWorld world, Side side, int copies) {
         List<List<Node>> lists = new ArrayList<>();
-        for (int at = 0; at < world.size(); at++) {
-            lists.add(side.list(at, copies));
+        for (int position = 0; position < world.size(); position++) {
+            lists.add(side.list(position, copies));
         }
         return lists;
     }
@@ -149,9 +149,9 @@ class CopyMovementTest {
     @Test
     void reportsNodeFromNewTopology() {
         Placement before = Placement.ring("a", "b", "c");
-        Node moved = Node.of("b").withAddress("redis://10.0.0.2:6379");
-        CopyMovement movement = Movement.between(before, before.with(moved)).copies(2);
-        assertThat(movement.nodes()).extracting(NodeCopies::node).contains(moved);
+        Node readdressedNode = Node.of("b").withAddress("redis://10.0.0.2:6379");
+        CopyMovement movement = Movement.between(before, before.with(readdressedNode)).copies(2);
+        assertThat(movement.nodes()).extracting(NodeCopies::node).contains(readdressedNode);
         assertThat(movement.arcs()).as("no list changes its ids").isEmpty();
         assertThat(movement.created()).isEqualTo(Share.ZERO);
     }
@@ -160,7 +160,7 @@ class CopyMovementTest {
     void rejectsInvalidArguments() {
         Placement ring = Placement.ring("a", "b");
         Placement modulo = Placement.modulo("a", "b");
-        Placement other = Placement.of(
+        Placement xxh64Ring = Placement.of(
                 Topology.of(RingRule.of(PositionHash.of(HashFunction.XXH64, Space.BITS_64)), List.of(Node.of("a"))));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Movement.between(ring, ring).copies(0))
@@ -170,7 +170,7 @@ class CopyMovementTest {
                 .withMessage("the movement of copies needs two placements with arcs (was ring and modulo): use rings"
                         + " or slot tables");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Movement.expected(ring, other).copies(2))
+                .isThrownBy(() -> Movement.expected(ring, xxh64Ring).copies(2))
                 .withMessageStartingWith("exact movement needs the same key hash in both placements");
         assertThat(Movement.between(ring, ring).copies(2).arcs()).isEmpty();
         assertThat(ring.ownersAt(Position.of(0), 2)).hasSize(2);

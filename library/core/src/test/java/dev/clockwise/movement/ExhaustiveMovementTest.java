@@ -83,10 +83,10 @@ class ExhaustiveMovementTest {
             assertThat(flows.put(flow.from().id() + " " + flow.to().id(), flow.share()))
                     .isNull();
         }
-        Map<String, Share> counted = world.flows(before, after);
+        Map<String, Share> countedFlows = world.flows(before, after);
         assertThat(movement.method()).isEqualTo(Method.EXACT);
-        assertThat(flows).isEqualTo(counted);
-        assertThat(movement.moved()).isEqualTo(counted.values().stream().reduce(Share.ZERO, Share::plus));
+        assertThat(flows).isEqualTo(countedFlows);
+        assertThat(movement.moved()).isEqualTo(countedFlows.values().stream().reduce(Share.ZERO, Share::plus));
         assertBalance(world, before);
         assertBalance(world, after);
         if (!movement.arcs().isEmpty()) {
@@ -96,29 +96,29 @@ class ExhaustiveMovementTest {
     }
 
     private static void assertBalance(SmallWorld world, Side side) {
-        Map<String, Share> counted = world.shares(side);
+        Map<String, Share> countedShares = world.shares(side);
         for (Balance.NodeShare each : Balance.of(side.placement()).nodes()) {
-            assertThat(each.share()).isEqualTo(counted.getOrDefault(each.node().id(), Share.ZERO));
+            assertThat(each.share()).isEqualTo(countedShares.getOrDefault(each.node().id(), Share.ZERO));
         }
     }
 
     /** Every position lies in exactly one arc, which names its owners. */
     private static void assertArcs(SmallWorld world, Movement movement, Side before, Side after) {
-        int[] covered = new int[world.size()];
+        int[] arcsPerPosition = new int[world.size()];
         for (Arc arc : movement.arcs()) {
             int from = Math.toIntExact(arc.from().low());
             int to = Math.toIntExact(arc.to().low());
             int length = Math.floorMod(to - from, world.size()) + 1;
             for (int i = 0; i < length; i++) {
-                int at = (from + i) % world.size();
-                covered[at]++;
-                if (!arc.before().equals(before.owners().get(at))
-                        || !arc.after().equals(after.owners().get(at))) {
-                    throw new AssertionError("position " + at + " is not as in " + arc);
+                int position = (from + i) % world.size();
+                arcsPerPosition[position]++;
+                if (!arc.before().equals(before.owners().get(position))
+                        || !arc.after().equals(after.owners().get(position))) {
+                    throw new AssertionError("position " + position + " is not as in " + arc);
                 }
             }
         }
-        assertThat(covered).containsOnly(1);
+        assertThat(arcsPerPosition).containsOnly(1);
         assertThat(movement.movedArcs())
                 .isEqualTo(movement.arcs().stream().filter(Arc::isMoved).toList());
     }
@@ -137,10 +137,10 @@ class ExhaustiveMovementTest {
         Property.check("lookup agrees with the oracles", 60, random -> {
             Side side = world.random(random, false);
             Placement placement = side.placement();
-            for (int at = 0; at < world.size(); at++) {
-                assertThat(placement.ownerAt(at)).isEqualTo(side.owners().get(at));
-                assertThat(placement.ownerAt(Position.of(at)))
-                        .isEqualTo(side.owners().get(at));
+            for (int position = 0; position < world.size(); position++) {
+                assertThat(placement.ownerAt(position)).isEqualTo(side.owners().get(position));
+                assertThat(placement.ownerAt(Position.of(position)))
+                        .isEqualTo(side.owners().get(position));
             }
         });
     }

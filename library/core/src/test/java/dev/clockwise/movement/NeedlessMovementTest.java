@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 /** Movement between two unchanged nodes is needless, whether a rule or a planner causes it. */
 class NeedlessMovementTest {
 
-    private static final List<PlacementRule> PLANNED =
+    private static final List<PlacementRule> PLANNED_RULES =
             List.of(RingRule.TOKENS, SlotTableRule.REDIS_CLUSTER, SlotTableRule.ofSlots(1_024));
 
-    private static final List<PlacementRule> UNPLANNED = List.of(
+    private static final List<PlacementRule> OTHER_RULES = List.of(
             RingRule.NATIVE,
             RingRule.RANGE,
             RingRule.TOKENS.withBoundary(Boundary.AT_OR_AFTER),
@@ -39,31 +39,31 @@ class NeedlessMovementTest {
             MaglevRule.NATIVE,
             ModuloRule.NATIVE);
 
-    private static Topology planned(Topology before, Topology wanted) {
-        return Planner.of(wanted.rule()).orElseThrow().plan(before, wanted);
+    private static Topology plannedTopology(Topology before, Topology targetTopology) {
+        return Planner.of(targetTopology.rule()).orElseThrow().plan(before, targetTopology);
     }
 
-    private static Topology planned(PlacementRule rule, List<Node> nodes) {
-        return planned(Topology.of(rule, List.of()), Topology.of(rule, nodes));
+    private static Topology plannedTopology(PlacementRule rule, List<Node> nodes) {
+        return plannedTopology(Topology.of(rule, List.of()), Topology.of(rule, nodes));
     }
 
     private static Movement movement(Topology before, Topology after) {
         return Movement.of(Placement.of(before), Placement.of(after));
     }
 
-    private static Node points(String id, LongStream points) {
+    private static Node nodeWithPoints(String id, LongStream points) {
         return Node.of(id).withPoints(points.mapToObj(Position::of).toList());
     }
 
     @Test
     void ruleIsPlannedExactlyIfItHasAPlanner() {
-        for (PlacementRule rule : PLANNED) {
+        for (PlacementRule rule : PLANNED_RULES) {
             assertThat(rule.isPlanned()).as("%s", rule).isTrue();
             assertThat(Planner.of(rule)).isPresent();
         }
-        for (PlacementRule rule : UNPLANNED) {
-            boolean has = Planner.of(rule).isPresent();
-            assertThat(rule.isPlanned()).as("%s", rule).isEqualTo(has);
+        for (PlacementRule rule : OTHER_RULES) {
+            boolean hasPlanner = Planner.of(rule).isPresent();
+            assertThat(rule.isPlanned()).as("%s", rule).isEqualTo(hasPlanner);
         }
     }
 
@@ -72,13 +72,13 @@ class NeedlessMovementTest {
         Topology before = Topology.of(
                         SlotTableRule.REDIS_CLUSTER,
                         List.of(
-                                points("a", LongStream.rangeClosed(0, 5_000)).withZone("x"),
-                                points("b", LongStream.rangeClosed(5_001, 6_000))
+                                nodeWithPoints("a", LongStream.rangeClosed(0, 5_000)).withZone("x"),
+                                nodeWithPoints("b", LongStream.rangeClosed(5_001, 6_000))
                                         .withZone("x"),
                                 Node.of("c").withZone("yy")))
                 .withReplicas(2);
         Topology after =
-                planned(before, before.with(before.node("c").orElseThrow().withZone("zz")));
+                plannedTopology(before, before.with(before.node("c").orElseThrow().withZone("zz")));
         Movement movement = movement(before, after);
         assertThat(movement.needless().toPercent(2)).isEqualTo("6.20 %");
         assertThat(movement.needlessFlows())
@@ -91,16 +91,16 @@ class NeedlessMovementTest {
     @Tag("long")
     void plannersMoveNothingNeedlesslyWhereANodeJoinsLeavesOrChanges() {
         Property.check("planners move nothing needlessly", 40, random -> {
-            for (PlacementRule rule : PLANNED) {
-                Topology before = planned(rule, nodes(random));
-                Node joiner = zoned(random, "new").withWeight(1 + random.nextInt(4));
-                Node some = before.nodes().get(1 + random.nextInt(before.nodes().size() - 1));
-                Topology wanted = switch (random.nextInt(3)) {
+            for (PlacementRule rule : PLANNED_RULES) {
+                Topology before = plannedTopology(rule, nodes(random));
+                Node joiner = nodeInRandomZone(random, "new").withWeight(1 + random.nextInt(4));
+                Node randomNode = before.nodes().get(1 + random.nextInt(before.nodes().size() - 1));
+                Topology targetTopology = switch (random.nextInt(3)) {
                     case 0 -> before.plus(joiner);
-                    case 1 -> before.minus(some.id());
-                    default -> before.with(some.withWeight(1 + random.nextInt(4)));
+                    case 1 -> before.minus(randomNode.id());
+                    default -> before.with(randomNode.withWeight(1 + random.nextInt(4)));
                 };
-                Movement movement = movement(before, planned(before, wanted));
+                Movement movement = movement(before, plannedTopology(before, targetTopology));
                 assertThat(movement.needless()).as("%s", movement).isEqualTo(Share.ZERO);
             }
         });
@@ -109,21 +109,22 @@ class NeedlessMovementTest {
     private static List<Node> nodes(SplittableRandom random) {
         Node[] nodes = new Node[2 + random.nextInt(8)];
         for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = zoned(random, "n" + i).withWeight(i == 0 ? 1 : 1 + random.nextInt(4));
+            nodes[i] = nodeInRandomZone(random, "n" + i).withWeight(i == 0 ? 1 : 1 + random.nextInt(4));
         }
         return List.of(nodes);
     }
 
-    private static Node zoned(SplittableRandom random, String id) {
+    private static Node nodeInRandomZone(SplittableRandom random, String id) {
         return Node.of(id).withZone("z" + random.nextInt(3));
     }
 
     @Test
     void changingUserDefinedPointsMarksNodeAsChanged() {
         Topology before = Topology.of(
-                RingRule.RANGE, List.of(points("a", LongStream.of(0)), points("b", LongStream.of(1L << 62))));
-        Topology after = before.with(points("b", LongStream.of(1L << 61)));
+                RingRule.RANGE, List.of(nodeWithPoints("a", LongStream.of(0)), nodeWithPoints("b", LongStream.of(1L << 62))));
+        Topology after = before.with(nodeWithPoints("b", LongStream.of(1L << 61)));
         Movement movement = movement(before, after);
+        // The range from 2^61 to 2^62 moves, which is 1/8 of the 2^64 positions.
         assertThat(movement.moved()).isEqualTo(Share.of(1, 8));
         assertThat(movement.isUnchanged("a")).isTrue();
         assertThat(movement.isUnchanged("b")).isFalse();
@@ -134,15 +135,15 @@ class NeedlessMovementTest {
     @Test
     void ignoredOrPlannedPointsDoNotMarkNodeAsChanged() {
         Topology ring = Topology.of(Node.of("a"), Node.of("b"));
-        Topology pointed =
-                Topology.of(points("a", LongStream.of(7)), Node.of("b").withAddress("h:1"));
-        assertThat(movement(ring, pointed).isUnchanged("a")).isTrue();
-        assertThat(movement(ring, pointed).isUnchanged("b")).isTrue();
+        Topology ringWithIgnoredPoints =
+                Topology.of(nodeWithPoints("a", LongStream.of(7)), Node.of("b").withAddress("h:1"));
+        assertThat(movement(ring, ringWithIgnoredPoints).isUnchanged("a")).isTrue();
+        assertThat(movement(ring, ringWithIgnoredPoints).isUnchanged("b")).isTrue();
         for (Topology other : List.of(
-                planned(RingRule.TOKENS, ring.nodes()),
+                plannedTopology(RingRule.TOKENS, ring.nodes()),
                 Topology.of(
                         RingRule.RANGE,
-                        List.of(points("a", LongStream.of(0)), points("b", LongStream.of(1L << 62)))))) {
+                        List.of(nodeWithPoints("a", LongStream.of(0)), nodeWithPoints("b", LongStream.of(1L << 62)))))) {
             Movement movement = movement(ring, other);
             assertThat(movement.moved().isZero()).isFalse();
             assertThat(movement.needless()).isEqualTo(movement.moved());

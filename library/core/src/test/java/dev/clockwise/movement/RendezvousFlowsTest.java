@@ -102,35 +102,35 @@ class RendezvousFlowsTest {
     void countedFlowsMatchExpectedFlows() {
         int keys = 4_000;
         Property.check("keys do what theory expects", 25, random -> {
-            Placement before = random(random);
-            Placement after = random(random);
-            KeyMovement counting = Movement.counting(before, after);
+            Placement before = randomPlacement(random);
+            Placement after = randomPlacement(random);
+            KeyMovement keyCounter = Movement.counting(before, after);
             for (int i = 0; i < keys; i++) {
                 byte[] key = new byte[12];
                 random.nextBytes(key);
-                counting.add(key);
+                keyCounter.add(key);
             }
             Map<String, Share> expected = flows(before, after);
-            Map<String, Share> counted = new HashMap<>();
-            for (Flow flow : counting.movement().flows()) {
-                counted.put(flow.from().id() + ">" + flow.to().id(), flow.share());
+            Map<String, Share> countedFlows = new HashMap<>();
+            for (Flow flow : keyCounter.movement().flows()) {
+                countedFlows.put(flow.from().id() + ">" + flow.to().id(), flow.share());
             }
-            List<String> wrong = new ArrayList<>();
+            List<String> mismatches = new ArrayList<>();
             expected.forEach((pair, share) -> {
                 double p = share.toDouble();
-                double seen = counted.getOrDefault(pair, Share.ZERO).toDouble();
+                double countedShare = countedFlows.getOrDefault(pair, Share.ZERO).toDouble();
                 // Allows six standard deviations plus one key, so that thousands of comparisons pass reliably.
-                if (Math.abs(seen - p) > 6 * Math.sqrt(p / keys) + 1.0 / keys) {
-                    wrong.add(pair + " expected " + p + " counted " + seen);
+                if (Math.abs(countedShare - p) > 6 * Math.sqrt(p / keys) + 1.0 / keys) {
+                    mismatches.add(pair + " expected " + p + " counted " + countedShare);
                 }
             });
-            assertThat(wrong).isEmpty();
-            assertThat(expected.keySet()).containsAll(counted.keySet());
+            assertThat(mismatches).isEmpty();
+            assertThat(expected.keySet()).containsAll(countedFlows.keySet());
         });
     }
 
     /** Some of six nodes, with small weights, so that many pairs exchange keys. */
-    private static Placement random(SplittableRandom random) {
+    private static Placement randomPlacement(SplittableRandom random) {
         List<Node> nodes = new ArrayList<>();
         for (String id : List.of("a", "b", "c", "d", "e", "f")) {
             if (random.nextInt(4) > 0) {
@@ -141,7 +141,7 @@ class RendezvousFlowsTest {
         return rendezvous(nodes.toArray(Node[]::new));
     }
 
-    /** Changing 1,000 weights by different ratios forces sums to be truncated. The result must stay accurate. */
+    /** Changing 300 weights by different ratios forces sums to be truncated. The result must stay accurate. */
     @Test
     @Tag("exhaustive")
     void flowsStayAccurateWithManyWeightRatios() {
@@ -156,14 +156,15 @@ class RendezvousFlowsTest {
         Movement movement = Movement.expected(from, to);
         Share gained = movement.donors("n5").stream().map(Flow::share).reduce(Share.ZERO, Share::plus);
         Share lost = movement.heirs("n5").stream().map(Flow::share).reduce(Share.ZERO, Share::plus);
-        double was = (1 + 5)
+        // The weight of n5 changes from 1 + 5 to 1 + 5 * 31.
+        double oldShare = (1 + 5)
                 / before.stream()
                         .mapToDouble(node -> node.weight().doubleValue())
                         .sum();
-        double is = (1 + 155)
+        double newShare = (1 + 155)
                 / after.stream()
                         .mapToDouble(node -> node.weight().doubleValue())
                         .sum();
-        assertThat(gained.toDouble() - lost.toDouble()).isCloseTo(is - was, org.assertj.core.data.Offset.offset(1e-12));
+        assertThat(gained.toDouble() - lost.toDouble()).isCloseTo(newShare - oldShare, org.assertj.core.data.Offset.offset(1e-12));
     }
 }

@@ -54,11 +54,11 @@ class ResidueMovementTest {
             Placement after = place(MaglevRule.NATIVE, nodes(1, 3 + random.nextInt(20)));
             Map<String, Share> flows = new HashMap<>();
             // 2^64 = 281470681808895 · 65537 + 1, so that residue 0 has one position more than the others.
-            BigInteger each = BigInteger.valueOf(281_470_681_808_895L);
+            BigInteger positionsPerEntry = BigInteger.valueOf(281_470_681_808_895L);
             for (int entry = 0; entry < 65_537; entry++) {
                 String from = before.ownerAt(entry).id();
                 String to = after.ownerAt(entry).id();
-                BigInteger positions = entry == 0 ? each.add(BigInteger.ONE) : each;
+                BigInteger positions = entry == 0 ? positionsPerEntry.add(BigInteger.ONE) : positionsPerEntry;
                 if (!from.equals(to)) {
                     flows.merge(from + " " + to, Share.of(positions, BigInteger.ONE.shiftLeft(64)), Share::plus);
                 }
@@ -73,26 +73,26 @@ class ResidueMovementTest {
     @Test
     @Tag("exhaustive")
     void longPeriodsUseExpectedMovement() {
-        List<Node> few = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
-        Placement table = place(MaglevRule.ofTable(7), few);
-        assertPeriod(table, runs(2_000_000, 396_743), Method.EXACT);
-        assertPeriod(runs(2_000_000, 396_743), table, Method.EXACT);
-        assertPeriod(table, runs(2_000_000, 796_203), Method.EXPECTED);
-        assertPeriod(runs(2_000_000, 796_203), table, Method.EXPECTED);
+        List<Node> threeNodes = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
+        Placement table = place(MaglevRule.ofTable(7), threeNodes);
+        assertPeriod(table, weightedModulo(2_000_000, 396_743), Method.EXACT);
+        assertPeriod(weightedModulo(2_000_000, 396_743), table, Method.EXACT);
+        assertPeriod(table, weightedModulo(2_000_000, 796_203), Method.EXPECTED);
+        assertPeriod(weightedModulo(2_000_000, 796_203), table, Method.EXPECTED);
     }
 
     /** The modulus, 7 · 2,396,747, exceeds 2^24 but is a multiple of the table size, so the two are not independent. */
     @Test
     void tableSizeDividingLongModulusMustBeCounted() {
-        List<Node> few = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
-        Placement table = place(MaglevRule.ofTable(7), few);
-        Placement runs = runs(16_777_226, 3);
-        assertThat(((Residues) runs.ownership()).modulus()).isEqualTo(7 * 2_396_747L);
-        assertThat(Movement.bestMethod(table, runs)).isEqualTo(Method.COUNTED);
-        assertThat(Movement.bestMethod(runs, table)).isEqualTo(Method.COUNTED);
+        List<Node> threeNodes = List.of(Node.of("a"), Node.of("b").withWeight(2), Node.of("c"));
+        Placement table = place(MaglevRule.ofTable(7), threeNodes);
+        Placement modulo = weightedModulo(16_777_226, 3);
+        assertThat(((Residues) modulo.ownership()).modulus()).isEqualTo(7 * 2_396_747L);
+        assertThat(Movement.bestMethod(table, modulo)).isEqualTo(Method.COUNTED);
+        assertThat(Movement.bestMethod(modulo, table)).isEqualTo(Method.COUNTED);
     }
 
-    private static Placement runs(int a, int b) {
+    private static Placement weightedModulo(int a, int b) {
         return place(
                 ModuloRule.NATIVE,
                 List.of(Node.of("a").withWeight(a), Node.of("b").withWeight(b)));
@@ -130,7 +130,7 @@ class ResidueMovementTest {
     }
 
     @Test
-    void ringVersusModuloUsesExpectedMovement() {
+    void maglevVersusRingOrSlotsUsesExpectedMovement() {
         Placement maglev = place(MaglevRule.NATIVE, nodes(0, 5));
         for (PlacementRule rule : List.of(RingRule.NATIVE, SlotsRule.NATIVE)) {
             Placement other = place(rule, nodes(0, 4));

@@ -39,7 +39,7 @@ class ArcIndexTest {
         RANDOM {
             @Override
             BigInteger next(SplittableRandom random, BigInteger size) {
-                return number(random).mod(size);
+                return randomNumber(random).mod(size);
             }
         },
         /** All in one bucket, or nearly so. */
@@ -54,17 +54,17 @@ class ArcIndexTest {
         AT_THE_ENDS {
             @Override
             BigInteger next(SplittableRandom random, BigInteger size) {
-                BigInteger near = BigInteger.valueOf(random.nextInt(5)).mod(size);
+                BigInteger distance = BigInteger.valueOf(random.nextInt(5)).mod(size);
                 return random.nextBoolean()
-                        ? near
-                        : size.subtract(BigInteger.ONE).subtract(near);
+                        ? distance
+                        : size.subtract(BigInteger.ONE).subtract(distance);
             }
         },
         /** At doubling distances from 0, so that buckets are as uneven as can be. */
         DOUBLING {
             @Override
             BigInteger next(SplittableRandom random, BigInteger size) {
-                return number(random).mod(size).shiftRight(random.nextInt(128));
+                return randomNumber(random).mod(size).shiftRight(random.nextInt(128));
             }
         },
         /** At and next to bucket boundaries. */
@@ -82,7 +82,7 @@ class ArcIndexTest {
         abstract BigInteger next(SplittableRandom random, BigInteger size);
     }
 
-    private static BigInteger number(SplittableRandom random) {
+    private static BigInteger randomNumber(SplittableRandom random) {
         byte[] bytes = new byte[17];
         random.nextBytes(bytes);
         return new BigInteger(1, bytes);
@@ -116,17 +116,17 @@ class ArcIndexTest {
         int cells = starts.size();
         Positions array = new Positions(space, points + 1);
         int[] owners = new int[points + 1];
-        List<Position> sorted = new ArrayList<>();
+        List<Position> sortedStarts = new ArrayList<>();
         for (BigInteger start : starts) {
             Position position = Position.of(start);
-            array.set(sorted.size(), position);
-            owners[sorted.size()] = random.nextInt(nodes);
-            sorted.add(position);
+            array.set(sortedStarts.size(), position);
+            owners[sortedStarts.size()] = random.nextInt(nodes);
+            sortedStarts.add(position);
         }
         RingArcs arcs = new RingArcs(space, new ActiveNodes(Topology.of()), array, owners, cells, 0, false);
         ArcIndex index = space.isNarrow() ? new ArcIndex(space, cells, array.leadingWords(), owners, nodes) : null;
         for (BigInteger position : positions(starts, space, random)) {
-            int cell = scanned(sorted, Position.of(position));
+            int cell = findCellByLinearSearch(sortedStarts, Position.of(position));
             Position at = Position.of(position);
             assertThat(arcs.cellAt(at))
                     .as("cell of %s in %s of %s", position, starts, space)
@@ -144,17 +144,17 @@ class ArcIndexTest {
     private static Set<BigInteger> positions(Set<BigInteger> starts, Space space, SplittableRandom random) {
         TreeSet<BigInteger> positions = new TreeSet<>();
         for (BigInteger start : starts) {
-            for (int beside = -1; beside <= 1; beside++) {
-                positions.add(start.add(BigInteger.valueOf(beside)).mod(space.size()));
+            for (int offset = -1; offset <= 1; offset++) {
+                positions.add(start.add(BigInteger.valueOf(offset)).mod(space.size()));
             }
         }
         for (int i = 0; i < RANDOM_POSITIONS; i++) {
-            positions.add(number(random).mod(space.size()));
+            positions.add(randomNumber(random).mod(space.size()));
         }
         return positions;
     }
 
-    private static int scanned(List<Position> starts, Position position) {
+    private static int findCellByLinearSearch(List<Position> starts, Position position) {
         int cell = 0;
         while (cell + 1 < starts.size() && starts.get(cell + 1).compareTo(position) <= 0) {
             cell++;

@@ -41,25 +41,26 @@ class BucketJumpRuleTest {
         Placement before = place(7, node("a", 0, 6), node("b", 1).withWeight(3), node("c", 2));
         Placement after = place(
                 buckets, node("a", 0, 3), node("b", 1), node("d", buckets - 1).withWeight(2));
-        Map<String, Double> counted = new HashMap<>();
+        // The key "a" holds the share of a, and "ab" holds the flow from a to b.
+        Map<String, Double> countedShares = new HashMap<>();
         for (int i = 0; i < KEYS; i++) {
             String from = before.owner("key" + i).id();
-            counted.merge(from, 1.0 / KEYS, Double::sum);
-            counted.merge(from + after.owner("key" + i).id(), 1.0 / KEYS, Double::sum);
+            countedShares.merge(from, 1.0 / KEYS, Double::sum);
+            countedShares.merge(from + after.owner("key" + i).id(), 1.0 / KEYS, Double::sum);
         }
         assertThat(Balance.of(before).nodes())
                 .hasSize(3)
                 .allSatisfy(each -> assertThat(each.share().toDouble())
-                        .isCloseTo(counted.get(each.node().id()), within(0.01)));
-        Map<String, Double> expected = new HashMap<>();
+                        .isCloseTo(countedShares.get(each.node().id()), within(0.01)));
+        Map<String, Double> expectedFlows = new HashMap<>();
         Movement.of(before, after)
                 .flows()
-                .forEach(flow -> expected.put(
+                .forEach(flow -> expectedFlows.put(
                         flow.from().id() + flow.to().id(), flow.share().toDouble()));
         for (String pair : List.of("ab", "ad", "ba", "bd", "ca", "cb", "cd")) {
-            assertThat(expected.getOrDefault(pair, 0.0))
+            assertThat(expectedFlows.getOrDefault(pair, 0.0))
                     .as(pair)
-                    .isCloseTo(counted.getOrDefault(pair, 0.0), within(0.01));
+                    .isCloseTo(countedShares.getOrDefault(pair, 0.0), within(0.01));
         }
     }
 

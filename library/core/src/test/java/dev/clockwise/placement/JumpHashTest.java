@@ -17,26 +17,26 @@ class JumpHashTest {
     @Test
     void matchesGuavaUpToTenThousandBuckets() {
         SplittableRandom random = new SplittableRandom(1);
-        List<String> wrong = new ArrayList<>();
+        List<String> mismatches = new ArrayList<>();
         for (int buckets = 1; buckets <= 10_000; buckets++) {
             for (long key : keys(random)) {
-                compare(key, buckets, wrong);
+                compare(key, buckets, mismatches);
             }
         }
-        assertThat(wrong).isEmpty();
+        assertThat(mismatches).isEmpty();
     }
 
     @Test
     void matchesGuavaForLargeBucketCounts() {
         SplittableRandom random = new SplittableRandom(2);
-        List<String> wrong = new ArrayList<>();
+        List<String> mismatches = new ArrayList<>();
         for (int i = 0; i < 100_000; i++) {
-            compare(random.nextLong(), 1 + random.nextInt(JumpHash.MAX_BUCKETS), wrong);
+            compare(random.nextLong(), 1 + random.nextInt(JumpHash.MAX_BUCKETS), mismatches);
         }
         for (long key : keys(random)) {
-            compare(key, JumpHash.MAX_BUCKETS, wrong);
+            compare(key, JumpHash.MAX_BUCKETS, mismatches);
         }
-        assertThat(wrong).isEmpty();
+        assertThat(mismatches).isEmpty();
     }
 
     private static long[] keys(SplittableRandom random) {
@@ -45,11 +45,11 @@ class JumpHashTest {
         };
     }
 
-    private static void compare(long key, int buckets, List<String> wrong) {
+    private static void compare(long key, int buckets, List<String> mismatches) {
         int bucket = JumpHash.bucket(key, buckets);
         int guava = Hashing.consistentHash(key, buckets);
         if (bucket != guava) {
-            wrong.add(key + " of " + buckets + " buckets: " + bucket + " instead of " + guava);
+            mismatches.add(key + " of " + buckets + " buckets: " + bucket + " instead of " + guava);
         }
     }
 
@@ -79,35 +79,36 @@ class JumpHashTest {
         return next < 0 ? Integer.MAX_VALUE : next;
     }
 
-    private static int landing(int n, long m) {
+    private static int actualNextBucket(int n, long m) {
         return (int) Math.min(JumpHash.nextBucket(n, m), Integer.MAX_VALUE);
     }
 
     @Test
     void exactDivisionsMatchDoubleArithmetic() {
+        // Counts all draws, and the draws on which both implementations agree.
         long[] pairs = {0, 0};
         exactDivisions(10_000, (n, m) -> {
             pairs[0]++;
-            pairs[1] += landing(n, m) == guavaNextBucket(n, m) ? 1 : 0;
+            pairs[1] += actualNextBucket(n, m) == guavaNextBucket(n, m) ? 1 : 0;
         });
         assertThat(pairs[0]).isGreaterThan(1_300_000).isEqualTo(pairs[1]);
     }
 
     @Test
     void nearExactDivisionsMatchDoubleArithmetic() {
-        long[] wrong = {0};
+        long[] mismatches = {0};
         exactDivisions(2_000, (n, m) -> {
             for (long draw = Math.max(1, m - 2); draw <= Math.min(MAX_DRAW, m + 2); draw++) {
-                wrong[0] += landing(n, draw) == guavaNextBucket(n, draw) ? 0 : 1;
+                mismatches[0] += actualNextBucket(n, draw) == guavaNextBucket(n, draw) ? 0 : 1;
             }
         });
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 2_000_000; i++) {
             int n = 1 + random.nextInt(JumpHash.MAX_BUCKETS);
             long m = 1 + (random.nextLong(MAX_DRAW) >>> random.nextInt(31));
-            wrong[0] += landing(n, m) == guavaNextBucket(n, m) ? 0 : 1;
+            mismatches[0] += actualNextBucket(n, m) == guavaNextBucket(n, m) ? 0 : 1;
         }
-        assertThat(wrong[0]).isZero();
+        assertThat(mismatches[0]).isZero();
     }
 
     /** The paper's code rounds twice, so it can be one bucket lower, but only when the division is exact. */
@@ -115,11 +116,12 @@ class JumpHashTest {
     void publishedAlgorithmSometimesGivesOneBucketLower() {
         assertThat(paperNextBucket(49, 49)).isEqualTo(MAX_DRAW - 1);
         assertThat(JumpHash.nextBucket(49, 49)).isEqualTo(MAX_DRAW);
+        // Counts the results that are one bucket lower, and those that differ by any other amount.
         long[] counts = {0, 0};
         exactDivisions(10_000, (n, m) -> {
-            long less = m == MAX_DRAW ? 0 : JumpHash.nextBucket(n, m) - paperNextBucket(n, m);
-            counts[0] += less == 1 ? 1 : 0;
-            counts[1] += less == 0 || less == 1 ? 0 : 1;
+            long difference = m == MAX_DRAW ? 0 : JumpHash.nextBucket(n, m) - paperNextBucket(n, m);
+            counts[0] += difference == 1 ? 1 : 0;
+            counts[1] += difference == 0 || difference == 1 ? 0 : 1;
         });
         assertThat(counts[0]).isEqualTo(36_919);
         assertThat(counts[1]).isZero();
@@ -134,22 +136,22 @@ class JumpHashTest {
     @Test
     void matchesGuavaWhenDrawDividesExactly() {
         SplittableRandom random = new SplittableRandom(4);
-        List<String> wrong = new ArrayList<>();
+        List<String> mismatches = new ArrayList<>();
         int[] keys = {0};
         exactDivisions(40, (n, m) -> {
-            long landing = JumpHash.nextBucket(n, m);
-            if (n > 1 && (landing <= JumpHash.MAX_BUCKETS || m == MAX_DRAW)) {
+            long nextBucket = JumpHash.nextBucket(n, m);
+            if (n > 1 && (nextBucket <= JumpHash.MAX_BUCKETS || m == MAX_DRAW)) {
                 long key = keyOf(random, n, m);
-                int edge = m == MAX_DRAW ? n + 1 : (int) landing;
-                compare(key, Math.max(n, edge - 1), wrong);
-                compare(key, edge, wrong);
-                compare(key, Math.min(JumpHash.MAX_BUCKETS, edge + 1), wrong);
+                int edge = m == MAX_DRAW ? n + 1 : (int) nextBucket;
+                compare(key, Math.max(n, edge - 1), mismatches);
+                compare(key, edge, mismatches);
+                compare(key, Math.min(JumpHash.MAX_BUCKETS, edge + 1), mismatches);
                 assertThat(JumpHash.bucket(key, n)).isEqualTo(n - 1);
                 keys[0]++;
             }
         });
         assertThat(keys[0]).isGreaterThan(1_000);
-        assertThat(wrong).isEmpty();
+        assertThat(mismatches).isEmpty();
     }
 
     /** A key that jumps from bucket 0 to n - 1 and then draws m. */
@@ -159,10 +161,10 @@ class JumpHashTest {
             inverse *= 2 - MULTIPLIER * inverse;
         }
         while (true) {
-            long second = (m - 1) << 33 | random.nextLong() >>> 31;
-            long first = (second - 1) * inverse;
-            if (JumpHash.nextBucket(1, (first >>> 33) + 1) == n - 1) {
-                return (first - 1) * inverse;
+            long secondState = (m - 1) << 33 | random.nextLong() >>> 31;
+            long firstState = (secondState - 1) * inverse;
+            if (JumpHash.nextBucket(1, (firstState >>> 33) + 1) == n - 1) {
+                return (firstState - 1) * inverse;
             }
         }
     }
@@ -173,9 +175,9 @@ class JumpHashTest {
         for (int i = 0; i < 2_000; i++) {
             long key = random.nextLong();
             int buckets = 1 + random.nextInt(1_000);
-            int more = buckets + random.nextInt(1_000);
-            int bucket = JumpHash.bucket(key, more);
-            assertThat(bucket).isBetween(0, more - 1);
+            int largerBucketCount = buckets + random.nextInt(1_000);
+            int bucket = JumpHash.bucket(key, largerBucketCount);
+            assertThat(bucket).isBetween(0, largerBucketCount - 1);
             if (bucket < buckets) {
                 assertThat(JumpHash.bucket(key, buckets)).isEqualTo(bucket);
             }

@@ -32,11 +32,11 @@ class JumpRuleTest {
         for (int nodes : new int[] {2, 3, 12, 200}) {
             Placement placement = jump(nodes);
             for (long position : random.longs(500).toArray()) {
-                int number = Hashing.consistentHash(position, nodes);
-                assertThat(placement.ownerAt(position).id()).isEqualTo("s" + number);
+                int bucket = Hashing.consistentHash(position, nodes);
+                assertThat(placement.ownerAt(position).id()).isEqualTo("s" + bucket);
                 assertThat(placement.ownersAt(Position.of(position), 2))
                         .extracting(Node::id)
-                        .containsExactly("s" + number, "s" + (number + 1) % nodes);
+                        .containsExactly("s" + bucket, "s" + (bucket + 1) % nodes);
             }
         }
     }
@@ -53,6 +53,7 @@ class JumpRuleTest {
 
     @Test
     void aLeaveInTheMiddleMovesKeysNeedlessly() {
+        // All keys of s2 (1/4) move to s3, and two thirds of the keys of s3 (1/6) move to s0 and s2.
         assertThat(Movement.of(jump(4), jump(4).minus("s1")).needless()).isEqualTo(Share.of(5, 12));
     }
 

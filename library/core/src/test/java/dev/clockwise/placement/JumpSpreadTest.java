@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JumpSpreadTest {
 
     private static final double ALPHA = 0.001;
+    /** Four bucket counts and three topology changes. */
     private static final int TESTS = 4 + 3;
     private static final int KEYS = 100_000;
 
@@ -48,9 +49,9 @@ class JumpSpreadTest {
         for (long position : positions()) {
             counts[JumpHash.bucket(position, buckets)]++;
         }
-        double[] even = new double[buckets];
-        Arrays.fill(even, 1);
-        assertNotSignificant(even, counts);
+        double[] uniformWeights = new double[buckets];
+        Arrays.fill(uniformWeights, 1);
+        assertNotSignificant(uniformWeights, counts);
     }
 
     /** Compares counted flows with expected flows, treating unmoved keys as one more category. */
@@ -75,9 +76,9 @@ class JumpSpreadTest {
 
     @Test
     void keysMoveAsExpected() {
-        Placement seven = JumpRuleTest.jump(7);
-        assertMovesAsExpected(JumpRuleTest.jump(4), seven);
-        assertMovesAsExpected(seven, JumpRuleTest.jump(3));
-        assertMovesAsExpected(seven, seven.minus("s2"));
+        Placement sevenNodes = JumpRuleTest.jump(7);
+        assertMovesAsExpected(JumpRuleTest.jump(4), sevenNodes);
+        assertMovesAsExpected(sevenNodes, JumpRuleTest.jump(3));
+        assertMovesAsExpected(sevenNodes, sevenNodes.minus("s2"));
     }
 }

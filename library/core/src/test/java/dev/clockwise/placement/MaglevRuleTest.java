@@ -94,20 +94,21 @@ class MaglevRuleTest {
         "4194302, 4194301",
         "2147483647, 4194301"
     })
-    void tableSizeMustBePrime(int table, int nearest) {
-        if (table == nearest) {
+    void tableSizeMustBePrime(int table, int nearestPrime) {
+        if (table == nearestPrime) {
             assertThat(MaglevRule.ofTable(table).table()).isEqualTo(table);
             return;
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MaglevRule.ofTable(table))
                 .withMessage("maglev table size must be a prime from 2 to 4194301 (was " + table + "): the nearest is "
-                        + nearest);
-        assertThat(MaglevRule.ofTable(nearest).table()).isEqualTo(nearest);
+                        + nearestPrime);
+        assertThat(MaglevRule.ofTable(nearestPrime).table()).isEqualTo(nearestPrime);
     }
 
     @Test
     void maxTableSizeIsLargestPrimeBelow2To22() {
+        // 2,048 is the square root of 2^22.
         assertThat(IntStream.range(2, 2_048).noneMatch(divisor -> MaglevRule.MAX_TABLE % divisor == 0))
                 .isTrue();
         for (int table = MaglevRule.MAX_TABLE + 1; table < 1 << 22; table++) {
@@ -129,26 +130,28 @@ class MaglevRuleTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> topology.rule().footprint(topology))
                 .withMessage(message);
-        Placement full = Placement.of(topology.with(Node.of("n5").withWeight(0)));
-        assertThat(IntStream.range(0, 5).mapToObj(full::ownerAt)).containsExactlyInAnyOrderElementsOf(nodes(5));
+        Placement fullTable = Placement.of(topology.with(Node.of("n5").withWeight(0)));
+        assertThat(IntStream.range(0, 5).mapToObj(fullTable::ownerAt)).containsExactlyInAnyOrderElementsOf(nodes(5));
     }
 
     @Test
     void usesTwoBytesPerEntryOrThreeWithManyNodes() {
+        // Two bytes per entry plus a 16-byte array header, rounded up to a multiple of 8.
         assertThat(Placement.of(Topology.of(MaglevRule.NATIVE, nodes(10))).footprint())
                 .isEqualTo(new Footprint(65_537, 131_096));
-        Topology many = Topology.of(MaglevRule.ofTable(65_539), nodes(65_538));
-        Placement maglev = Placement.of(many);
+        Topology largeTopology = Topology.of(MaglevRule.ofTable(65_539), nodes(65_538));
+        Placement maglev = Placement.of(largeTopology);
         assertThat(maglev.footprint()).isEqualTo(new Footprint(65_539, 131_096 + 65_560));
         ResidueTable table = (ResidueTable) maglev.ownership();
         int[] entries = new int[65_538];
         for (int cell = 0; cell < 65_539; cell++) {
             entries[table.ownerNumber(cell)]++;
         }
+        // The table has one entry more than there are nodes, and the first node gets it.
         assertThat(entries[0]).isEqualTo(2);
         entries[0] = 1;
         assertThat(entries).containsOnly(1);
-        assertThat(Placement.of(many.minus("n1").minus("n2")).footprint()).isEqualTo(new Footprint(65_539, 131_096));
+        assertThat(Placement.of(largeTopology.minus("n1").minus("n2")).footprint()).isEqualTo(new Footprint(65_539, 131_096));
     }
 
     /** The heaviest node has a turn in every round, while the lightest would have its first in round 10^9. */
@@ -177,13 +180,14 @@ class MaglevRuleTest {
     void anExplanationWalksAlongTheTable() {
         Placement maglev = maglev(7, Node.of("a"), Node.of("b"), Node.of("c").withWeight("0.000000001"));
         ResidueTable table = (ResidueTable) maglev.ownership();
+        // Find two consecutive entries of one node that are followed by an entry of the other node.
         int entry = IntStream.range(0, 7)
                 .filter(at -> table.ownerNumber(at) == table.ownerNumber((at + 1) % 7)
                         && table.ownerNumber(at) != table.ownerNumber((at + 2) % 7))
                 .findFirst()
                 .orElseThrow();
         String owner = table.owner(entry).id();
-        String other = owner.equals("a") ? "b" : "a";
+        String otherId = owner.equals("a") ? "b" : "a";
         Explanation explanation = maglev.explainAt(Position.of(7 * 1_000L + entry), 3);
         assertThat(explanation.rule()).isEqualTo("the node of its entry, which is its position modulo 7");
         assertThat(explanation.walk())
@@ -192,7 +196,7 @@ class MaglevRuleTest {
                 .containsExactly(
                         "entry " + entry + ": " + owner + " OWNER null",
                         "entry " + (entry + 1) % 7 + ": " + owner + " SAME_NODE null",
-                        "entry " + (entry + 2) % 7 + ": " + other + " COPY null",
+                        "entry " + (entry + 2) % 7 + ": " + otherId + " COPY null",
                         "without an entry: c COPY null");
     }
 

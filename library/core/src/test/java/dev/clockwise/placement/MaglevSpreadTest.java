@@ -49,7 +49,7 @@ class MaglevSpreadTest {
     private static final List<Placement> PLACEMENTS =
             TEN_NODE_SAMPLES.stream().map(Sample::placement).toList();
 
-    private static int[] entries(Placement placement) {
+    private static int[] entriesPerNode(Placement placement) {
         ResidueTable table = (ResidueTable) placement.ownership();
         int[] entries = new int[table.nodes().size()];
         for (int cell = 0; cell < table.cells(); cell++) {
@@ -69,9 +69,9 @@ class MaglevSpreadTest {
 
     private static void assertEven(Placement placement) {
         int count = placement.ownership().nodes().size();
-        assertThat(entries(placement)).containsOnly(65_537 / count, 65_537 / count + 1);
-        double most = (65_537 / count + 1) * count / 65_537.0;
-        assertThat(Balance.of(placement).maxOverMean().toDouble()).isBetween(most - 1e-9, most + 1e-9);
+        assertThat(entriesPerNode(placement)).containsOnly(65_537 / count, 65_537 / count + 1);
+        double expectedMaxOverMean = (65_537 / count + 1) * count / 65_537.0;
+        assertThat(Balance.of(placement).maxOverMean().toDouble()).isBetween(expectedMaxOverMean - 1e-9, expectedMaxOverMean + 1e-9);
     }
 
     /**
@@ -88,30 +88,30 @@ class MaglevSpreadTest {
             }
             nodes.add(Node.of("heaviest").withWeight(1_000));
             Placement placement = Placement.of(Topology.of(MaglevRule.NATIVE, nodes));
-            int[] entries = entries(placement);
+            int[] entries = entriesPerNode(placement);
             long sum = placement.ownership().nodes().stream()
                     .mapToLong(node -> node.weight().longValueExact())
                     .sum();
             for (int i = 0; i < entries.length; i++) {
                 long weight = placement.ownership().nodes().get(i).weight().longValueExact();
-                double asked = 65_537.0 * weight / sum;
-                assertThat((double) entries[i]).isBetween(asked - 2, asked + 1 + entries.length * 1_000.0 / sum);
+                double idealEntries = 65_537.0 * weight / sum;
+                assertThat((double) entries[i]).isBetween(idealEntries - 2, idealEntries + 1 + entries.length * 1_000.0 / sum);
             }
         }
     }
 
     /** Returns the needlessly moved share for each seed, sorted. */
-    private static double[] needless(Function<Sample, Topology> change) {
+    private static double[] needlessMovement(Function<Sample, Topology> change) {
         return IntStream.range(0, SEEDS)
-                .mapToDouble(seed -> needless(PLACEMENTS.get(seed), change.apply(TEN_NODE_SAMPLES.get(seed))))
+                .mapToDouble(seed -> needlessMovement(PLACEMENTS.get(seed), change.apply(TEN_NODE_SAMPLES.get(seed))))
                 .sorted()
                 .toArray();
     }
 
-    private static double needless(Placement before, Topology after) {
+    private static double needlessMovement(Placement before, Topology after) {
         Movement movement = Movement.between(before, Placement.of(after));
-        Share asked = movement.moved().minusOrZero(movement.needless());
-        assertThat(asked.toDouble())
+        Share requiredMovement = movement.moved().minusOrZero(movement.needless());
+        assertThat(requiredMovement.toDouble())
                 .as("what moves to or from the node that changes")
                 .isBetween(movement.ideal().toDouble() - 1e-4, movement.ideal().toDouble() + 1e-4);
         return movement.needless().toDouble();
@@ -124,24 +124,24 @@ class MaglevSpreadTest {
      * @param mean the reference mean
      * @param deviation the reference standard deviation for a single seed
      */
-    private static void assertMean(double[] needless, double mean, double deviation) {
+    private static void assertMean(double[] needlessShares, double mean, double deviation) {
         double error = deviation / Math.sqrt(SEEDS);
-        assertThat(needless[0]).as("every change moves some keys needlessly").isPositive();
-        assertThat(Arrays.stream(needless).average().orElseThrow()).isBetween(mean - 4 * error, mean + 4 * error);
+        assertThat(needlessShares[0]).as("every change moves some keys needlessly").isPositive();
+        assertThat(Arrays.stream(needlessShares).average().orElseThrow()).isBetween(mean - 4 * error, mean + 4 * error);
     }
 
     @Test
     void aLeaveMovesSomeKeysBetweenOthers() {
-        assertMean(needless(sample -> sample.topology().minus(sample.changing().id())), 0.002422, 0.000930);
+        assertMean(needlessMovement(sample -> sample.topology().minus(sample.changing().id())), 0.002422, 0.000930);
     }
 
     @Test
     void aJoinMovesSomeKeysBetweenOthers() {
-        assertMean(needless(sample -> sample.topology().plus(Node.of("node-new"))), 0.002595, 0.000792);
+        assertMean(needlessMovement(sample -> sample.topology().plus(Node.of("node-new"))), 0.002595, 0.000792);
     }
 
     @Test
     void aDoubledWeightMovesSomeKeysBetweenOthers() {
-        assertMean(needless(sample -> sample.topology().with(sample.changing().withWeight(2))), 0.002001, 0.000701);
+        assertMean(needlessMovement(sample -> sample.topology().with(sample.changing().withWeight(2))), 0.002001, 0.000701);
     }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class MaglevTableTest {
 
+    /** Fills a table of seven entries, as in the Maglev paper, and returns the node index of each entry. */
     private static int[] table(int[] offsets, int[] skips, long... weights) {
         return MaglevTable.populate(offsets, skips, weights, 7);
     }
@@ -75,20 +76,20 @@ class MaglevTableTest {
             int nodes = 1 + random.nextInt(Math.min(entries, 40));
             int[] offsets = random.ints(nodes, 0, entries).toArray();
             int[] skips = random.ints(nodes, 1, entries).toArray();
-            long[] weights = weights(random, nodes);
+            long[] weights = randomWeights(random, nodes);
             int[][] permutation = IntStream.range(0, nodes)
                     .mapToObj(i -> IntStream.range(0, entries)
                             .map(j -> (offsets[i] + j * skips[i]) % entries)
                             .toArray())
                     .toArray(int[][]::new);
-            List<BigInteger> exact =
+            List<BigInteger> bigWeights =
                     Arrays.stream(weights).mapToObj(BigInteger::valueOf).toList();
             assertThat(MaglevTable.populate(offsets, skips, weights, entries))
-                    .isEqualTo(ReferenceMaglevTable.draft(permutation, exact));
+                    .isEqualTo(ReferenceMaglevTable.draft(permutation, bigWeights));
         });
     }
 
-    private static long[] weights(SplittableRandom random, int nodes) {
+    private static long[] randomWeights(SplittableRandom random, int nodes) {
         int kind = random.nextInt(4);
         return random.ints(nodes, 0, 10)
                 .mapToLong(draw -> switch (kind) {
@@ -100,23 +101,23 @@ class MaglevTableTest {
                 .toArray();
     }
 
-    /** After t rounds, a node of weight w has had ⌊t·w/greatest⌋ turns. */
+    /** After t rounds, a node of weight w has had ⌊t·w/maxWeight⌋ turns. */
     @Test
     void turnCountsFollowWeights() {
         Property.check("turns are as many as weights allow", 100, random -> {
             int nodes = 1 + random.nextInt(12);
-            long[] weights = weights(random, nodes);
-            BigInteger greatest =
+            long[] weights = randomWeights(random, nodes);
+            BigInteger maxWeight =
                     BigInteger.valueOf(Arrays.stream(weights).max().orElseThrow());
             WeightedRoundRobin turns = new WeightedRoundRobin(weights, 200);
             int turnsTaken = 0;
             for (int round = 1; turnsTaken < 200; round++) {
                 for (int node = 0; node < nodes && turnsTaken < 200; node++) {
                     BigInteger weight = BigInteger.valueOf(weights[node]);
-                    BigInteger due = weight.multiply(BigInteger.valueOf(round)).divide(greatest);
-                    BigInteger had =
-                            weight.multiply(BigInteger.valueOf(round - 1L)).divide(greatest);
-                    for (long turn = due.subtract(had).longValueExact(); turn > 0; turn--) {
+                    BigInteger turnsAfterRound = weight.multiply(BigInteger.valueOf(round)).divide(maxWeight);
+                    BigInteger turnsBeforeRound =
+                            weight.multiply(BigInteger.valueOf(round - 1L)).divide(maxWeight);
+                    for (long turn = turnsAfterRound.subtract(turnsBeforeRound).longValueExact(); turn > 0; turn--) {
                         assertThat(turns.next()).isEqualTo(node);
                         turnsTaken++;
                     }

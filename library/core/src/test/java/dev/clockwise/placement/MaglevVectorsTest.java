@@ -68,11 +68,11 @@ class MaglevVectorsTest {
         List<String> owners = IntStream.range(0, table)
                 .mapToObj(entry -> placement.ownerAt(entry).id())
                 .toList();
-        boolean none = placement.ownership().nodes().isEmpty();
-        if (!none) {
-            List<?> first = Json.list(vector, table < 100 ? "entries" : "firstEntries");
-            assertThat(first).hasSize(Math.min(table, table < 100 ? 100 : 40));
-            assertThat(owners.subList(0, first.size())).isEqualTo(first);
+        boolean hasNoActiveNodes = placement.ownership().nodes().isEmpty();
+        if (!hasNoActiveNodes) {
+            List<?> expectedEntries = Json.list(vector, table < 100 ? "entries" : "firstEntries");
+            assertThat(expectedEntries).hasSize(Math.min(table, table < 100 ? 100 : 40));
+            assertThat(owners.subList(0, expectedEntries.size())).isEqualTo(expectedEntries);
             for (Object count : Json.list(vector, "counts")) {
                 assertThat(owners.stream().filter(Json.text(count, "id")::equals))
                         .hasSize(number(count, "entries"));
@@ -83,8 +83,8 @@ class MaglevVectorsTest {
             List<?> list = Json.list(lookup, "list");
             assertThat(ids(placement.ownersAt(position, number(lookup, "copies"))))
                     .isEqualTo(list);
-            assertThat(placement.ownerAt(position).id()).isEqualTo(none ? "" : list.get(0));
-            assertThat(owners.get(number(lookup, "entry"))).isEqualTo(none ? "" : list.get(0));
+            assertThat(placement.ownerAt(position).id()).isEqualTo(hasNoActiveNodes ? "" : list.get(0));
+            assertThat(owners.get(number(lookup, "entry"))).isEqualTo(hasNoActiveNodes ? "" : list.get(0));
             if (has(lookup, "keyHex")) {
                 byte[] key = bytes(lookup, "keyHex");
                 assertThat(placement.keyHash().position(key, 0, key.length)).isEqualTo(position);

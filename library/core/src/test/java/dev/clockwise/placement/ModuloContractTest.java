@@ -45,7 +45,7 @@ class ModuloContractTest {
         }
     }
 
-    /** Hash tags, and a hash of as many bits as it takes. */
+    /** Uses hash tags and a space of only 16,384 positions. */
     @Nested
     class RedisCluster extends Contract {
         RedisCluster() {

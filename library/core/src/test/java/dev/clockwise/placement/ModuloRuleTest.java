@@ -97,14 +97,15 @@ class ModuloRuleTest {
             assertThat(residues.owner(cell)).isEqualTo(residues.nodes().get(cell));
             assertThat(residues.first(cell)).isEqualTo(2L * cell);
         }
-        Partition none = (Partition) modulo().ownership();
-        assertThat(none.cells()).isEqualTo(1);
-        assertThat(none.owner(0)).isSameAs(Node.NONE);
-        assertThat(none.ownerNumber(0)).isEqualTo(none.nodes().size());
+        Partition emptyPartition = (Partition) modulo().ownership();
+        assertThat(emptyPartition.cells()).isEqualTo(1);
+        assertThat(emptyPartition.owner(0)).isSameAs(Node.NONE);
+        assertThat(emptyPartition.ownerNumber(0)).isEqualTo(emptyPartition.nodes().size());
     }
 
     @Test
     void usesEightBytesPerNode() {
+        // A 16-byte array header and four longs: the bounds of the three nodes' residue ranges.
         assertThat(Placement.modulo("a", "b", "c").footprint()).isEqualTo(new Footprint(3, 16 + 4 * 8));
     }
 
@@ -122,11 +123,11 @@ class ModuloRuleTest {
                 .isThrownBy(() -> modulo(nodes))
                 .withMessage("modulo weights, scaled to integers, must sum to at most 2^63 - 1 (was " + sum
                         + " or more): use weights with simpler proportions; nothing was built");
-        Node[] alike = nodes.clone();
-        for (int i = 0; i < alike.length; i++) {
-            alike[i] = Node.of("n" + i).withWeight("999999999.999999999");
+        Node[] equalWeightNodes = nodes.clone();
+        for (int i = 0; i < equalWeightNodes.length; i++) {
+            equalWeightNodes[i] = Node.of("n" + i).withWeight("999999999.999999999");
         }
-        assertThat(((ResidueRuns) modulo(alike).ownership()).modulus()).isEqualTo(11);
+        assertThat(((ResidueRuns) modulo(equalWeightNodes).ownership()).modulus()).isEqualTo(11);
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests nodes whose weight is so low that other systems' rounding gives them no points. */
 class NodesWithoutPointsTest {
 
-    private static final Node LIGHT = Node.of("a").withWeight("0.01");
+    private static final Node LIGHT_NODE = Node.of("a").withWeight("0.01");
 
     @ParameterizedTest
     @EnumSource
@@ -22,16 +22,16 @@ class NodesWithoutPointsTest {
         Placement placement = Placement.of(Topology.of(
                 rule(boundary),
                 List.of(
-                        LIGHT,
+                        LIGHT_NODE,
                         Node.of("b"),
                         Node.of("c").withZone("z"),
                         Node.of("d").withZone("z"))));
         for (int i = 0; i < 100; i++) {
             String key = "key-" + i;
-            assertThat(placement.owner(key)).isNotEqualTo(LIGHT);
-            assertThat(placement.owners(key, 4)).hasSize(4).contains(LIGHT).doesNotHaveDuplicates();
+            assertThat(placement.owner(key)).isNotEqualTo(LIGHT_NODE);
+            assertThat(placement.owners(key, 4)).hasSize(4).contains(LIGHT_NODE).doesNotHaveDuplicates();
             List<Step> walk = placement.explain(key, 4).walk();
-            assertThat(walk.stream().filter(step -> step.node().equals(LIGHT)).map(Step::name))
+            assertThat(walk.stream().filter(step -> step.node().equals(LIGHT_NODE)).map(Step::name))
                     .containsExactly("without a point");
         }
     }
@@ -39,14 +39,14 @@ class NodesWithoutPointsTest {
     @ParameterizedTest
     @EnumSource
     void rejectsRingWithoutAnyPoints(Boundary boundary) {
-        List<Node> nodes = List.of(LIGHT, Node.of("b").withWeight("0.01"));
+        List<Node> nodes = List.of(LIGHT_NODE, Node.of("b").withWeight("0.01"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(Topology.of(rule(boundary), nodes)))
                 .withMessageContaining("a ring must have at least one point")
                 .withMessageEndingWith("nothing was built");
-        Placement one = Placement.of(Topology.of(rule(boundary), List.of(LIGHT)));
-        assertThat(one.owners("key", 2)).containsExactly(LIGHT);
-        assertThat(one.explain("key", 2).owners()).containsExactly(LIGHT);
+        Placement singleNodeRing = Placement.of(Topology.of(rule(boundary), List.of(LIGHT_NODE)));
+        assertThat(singleNodeRing.owners("key", 2)).containsExactly(LIGHT_NODE);
+        assertThat(singleNodeRing.explain("key", 2).owners()).containsExactly(LIGHT_NODE);
     }
 
     private static RingRule rule(Boundary boundary) {

@@ -43,32 +43,33 @@ class PrecomputedListsTest {
     @ParameterizedTest
     @MethodSource("rules")
     void precomputedListsEqualComputedLists(PlacementRule rule) {
-        Placement plain = Placement.of(Topology.of(rule, NODES));
-        Placement precomputed = plain.withLists(COPIES);
-        int cells = ((Partition) plain.ownership()).cells();
-        assertThat(precomputed.footprint().bytes())
-                .isEqualTo(plain.footprint().bytes() + Footprint.array(2L * COPIES * cells, 1));
-        assertSameLists(plain, precomputed);
-        assertSameLists(plain.minus("n3"), precomputed.minus("n3"));
-        assertSameLists(plain, precomputed.withLists(2).withLists(COPIES));
+        Placement onDemandPlacement = Placement.of(Topology.of(rule, NODES));
+        Placement precomputedPlacement = onDemandPlacement.withLists(COPIES);
+        int cells = ((Partition) onDemandPlacement.ownership()).cells();
+        // Each entry of each cell's list takes two bytes.
+        assertThat(precomputedPlacement.footprint().bytes())
+                .isEqualTo(onDemandPlacement.footprint().bytes() + Footprint.array(2L * COPIES * cells, 1));
+        assertSameLists(onDemandPlacement, precomputedPlacement);
+        assertSameLists(onDemandPlacement.minus("n3"), precomputedPlacement.minus("n3"));
+        assertSameLists(onDemandPlacement, precomputedPlacement.withLists(2).withLists(COPIES));
     }
 
-    private static void assertSameLists(Placement plain, Placement precomputed) {
+    private static void assertSameLists(Placement onDemandPlacement, Placement precomputedPlacement) {
         for (int i = 0; i < 2_000; i++) {
             String key = "user:" + i;
             long hash = i * 0x9e3779b97f4a7c15L;
-            assertThat(precomputed.owner(key)).isEqualTo(plain.owner(key));
-            assertThat(precomputed.ownerAt(hash)).isEqualTo(plain.ownerAt(hash));
+            assertThat(precomputedPlacement.owner(key)).isEqualTo(onDemandPlacement.owner(key));
+            assertThat(precomputedPlacement.ownerAt(hash)).isEqualTo(onDemandPlacement.ownerAt(hash));
             for (int copies = 1; copies <= COPIES + 1; copies++) {
                 Node[] expected = new Node[copies];
-                Node[] into = new Node[copies];
-                assertThat(precomputed.owners(key, copies)).isEqualTo(plain.owners(key, copies));
-                assertThat(precomputed.owners(key, into)).isEqualTo(plain.owners(key, expected));
-                assertThat(into).isEqualTo(expected);
-                assertThat(precomputed.ownersAt(hash, into)).isEqualTo(plain.ownersAt(hash, expected));
-                assertThat(into).isEqualTo(expected);
+                Node[] actual = new Node[copies];
+                assertThat(precomputedPlacement.owners(key, copies)).isEqualTo(onDemandPlacement.owners(key, copies));
+                assertThat(precomputedPlacement.owners(key, actual)).isEqualTo(onDemandPlacement.owners(key, expected));
+                assertThat(actual).isEqualTo(expected);
+                assertThat(precomputedPlacement.ownersAt(hash, actual)).isEqualTo(onDemandPlacement.ownersAt(hash, expected));
+                assertThat(actual).isEqualTo(expected);
                 Position position = Position.of(i * 7L);
-                assertThat(precomputed.ownersAt(position, copies)).isEqualTo(plain.ownersAt(position, copies));
+                assertThat(precomputedPlacement.ownersAt(position, copies)).isEqualTo(onDemandPlacement.ownersAt(position, copies));
             }
         }
     }

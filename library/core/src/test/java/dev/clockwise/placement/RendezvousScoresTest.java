@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the node ranking with the reference implementation, {@link PlainRanking}. */
 class RendezvousScoresTest {
 
-    private static ActiveNodes members(SplittableRandom random, boolean weighted) {
+    private static ActiveNodes randomMembers(SplittableRandom random, boolean weighted) {
         List<Node> nodes = new ArrayList<>();
         for (String id : Ids.distinct(random, 1 + random.nextInt(30))) {
             BigDecimal weight = random.nextInt(5) == 0
@@ -31,7 +31,7 @@ class RendezvousScoresTest {
     @Test
     void rankingMatchesSpecification() {
         Property.check("the ranking is that of the rule", 60, random -> {
-            ActiveNodes members = members(random, random.nextInt(4) > 0);
+            ActiveNodes members = randomMembers(random, random.nextInt(4) > 0);
             RendezvousScores scores = new RendezvousScores(members);
             for (int i = 0; i < 20; i++) {
                 long number = random.nextBoolean() ? random.nextLong() : random.nextInt(70_000);
@@ -57,7 +57,7 @@ class RendezvousScoresTest {
     @Test
     void aPromotedNodeComesFirstAndTheOthersKeepTheirOrder() {
         Property.check("a promoted node comes first", 40, random -> {
-            ActiveNodes members = members(random, true);
+            ActiveNodes members = randomMembers(random, true);
             RendezvousScores scores = new RendezvousScores(members);
             long number = random.nextLong();
             int owner = random.nextInt(members.count());
@@ -76,13 +76,14 @@ class RendezvousScoresTest {
             assertThat(BigInteger.valueOf(log)).isEqualTo(PlainRanking.negatedLog(PlainRanking.unsigned(x)));
             assertThat(log)
                     .isBetween(Log2.negativeLogLowerBound(x), Log2.negativeLogLowerBound(x) + Log2.MAX_BOUND_ERROR);
-            double exact = 64 - Math.log(PlainRanking.unsigned(x).doubleValue()) / Math.log(2);
-            assertThat(log * 0x1.0p-48 - exact).isBetween(-1e-13, 1e-13 + 0x1.0p-47);
+            double expectedLog = 64 - Math.log(PlainRanking.unsigned(x).doubleValue()) / Math.log(2);
+            assertThat(log * 0x1.0p-48 - expectedLog).isBetween(-1e-13, 1e-13 + 0x1.0p-47);
         });
     }
 
     @Test
     void logarithmsAreCorrectAtExtremes() {
+        // The result is 64 - log2(x) for an unsigned x, in fixed point with 48 fraction bits.
         assertThat(Log2.negativeLog(1)).isEqualTo(64L << 48);
         assertThat(Log2.negativeLog(2)).isEqualTo(63L << 48);
         assertThat(Log2.negativeLog(Long.MIN_VALUE)).isEqualTo(1L << 48);

@@ -43,7 +43,7 @@ class RendezvousSpreadTest {
                 .toList();
     }
 
-    private static List<Node> weighted(int seed) {
+    private static List<Node> weightedNodes(int seed) {
         List<Node> nodes = nodes(seed, WEIGHTS.size());
         return IntStream.range(0, nodes.size())
                 .mapToObj(i -> nodes.get(i).withWeight(WEIGHTS.get(i)))
@@ -88,7 +88,7 @@ class RendezvousSpreadTest {
     @Test
     void slotsFollowWeights() {
         assertUniform(IntStream.range(0, SEEDS)
-                .mapToObj(seed -> slots(14, weighted(seed)))
+                .mapToObj(seed -> slots(14, weightedNodes(seed)))
                 .mapToDouble(each -> gTest(each, slotCounts(each)))
                 .toArray());
     }
@@ -102,9 +102,9 @@ class RendezvousSpreadTest {
                     for (int slot = 0; slot < slots.cells(); slot += 2) {
                         pairs[4 * slots.ownerNumber(slot) + slots.ownerNumber(slot + 1)]++;
                     }
-                    double[] even = new double[16];
-                    Arrays.fill(even, 1);
-                    return new GTest().gTest(even, pairs);
+                    double[] uniformWeights = new double[16];
+                    Arrays.fill(uniformWeights, 1);
+                    return new GTest().gTest(uniformWeights, pairs);
                 })
                 .toArray());
     }
@@ -117,13 +117,13 @@ class RendezvousSpreadTest {
                     long[] successors = new long[5];
                     for (int slot = 0; slot < slots.cells(); slot++) {
                         if (slots.ownerNumber(slot) == 0) {
-                            Node second = slots.owners(slot, 2).get(1);
-                            successors[slots.nodes().indexOf(second) - 1]++;
+                            Node successor = slots.owners(slot, 2).get(1);
+                            successors[slots.nodes().indexOf(successor) - 1]++;
                         }
                     }
-                    double[] even = new double[5];
-                    Arrays.fill(even, 1);
-                    return new GTest().gTest(even, successors);
+                    double[] uniformWeights = new double[5];
+                    Arrays.fill(uniformWeights, 1);
+                    return new GTest().gTest(uniformWeights, successors);
                 })
                 .toArray());
     }
@@ -131,7 +131,7 @@ class RendezvousSpreadTest {
     @Test
     void positionsFollowWeights() {
         assertUniform(IntStream.range(0, SEEDS)
-                .mapToObj(seed -> Placement.of(Topology.of(RendezvousRule.NATIVE, weighted(seed))))
+                .mapToObj(seed -> Placement.of(Topology.of(RendezvousRule.NATIVE, weightedNodes(seed))))
                 .mapToDouble(each -> gTest(each, keyCounts(each, 4_000)))
                 .toArray());
     }
@@ -143,10 +143,10 @@ class RendezvousSpreadTest {
         nodes.replaceAll(node -> node.withWeight(1_000_000));
         nodes.add(Node.of("heavy").withWeight(1_000_000_000));
         Placement placement = Placement.of(Topology.of(RendezvousRule.NATIVE, nodes));
-        long heavy = IntStream.range(0, 10_000)
+        long heavyNodeKeys = IntStream.range(0, 10_000)
                 .filter(i -> placement.owner("key-" + i).id().equals("heavy"))
                 .count();
-        assertNotSignificant(new GTest().gTest(new double[] {1, 1}, new long[] {heavy, 10_000 - heavy}));
+        assertNotSignificant(new GTest().gTest(new double[] {1, 1}, new long[] {heavyNodeKeys, 10_000 - heavyNodeKeys}));
     }
 
     private static long[] keyCounts(Placement placement, int keys) {
@@ -162,14 +162,14 @@ class RendezvousSpreadTest {
     @Test
     @Tag("exhaustive")
     void tenNodesAreBalancedOver65536Slots() {
-        double[] most = new double[SEEDS];
+        double[] maxOverMeanBySeed = new double[SEEDS];
         for (int seed = 0; seed < SEEDS; seed++) {
             Placement placement = slots(16, nodes(seed, 10));
-            most[seed] = Balance.of(placement).maxOverMean().toDouble();
+            maxOverMeanBySeed[seed] = Balance.of(placement).maxOverMean().toDouble();
             assertThat(placement.footprint().bytes()).isLessThan(132_000);
         }
-        assertThat(Arrays.stream(most).average().orElseThrow()).isLessThan(1.02);
-        assertThat(Arrays.stream(most).max().orElseThrow()).isLessThan(1.06);
+        assertThat(Arrays.stream(maxOverMeanBySeed).average().orElseThrow()).isLessThan(1.02);
+        assertThat(Arrays.stream(maxOverMeanBySeed).max().orElseThrow()).isLessThan(1.06);
     }
 
     /** The capacity is rounded up to a whole slot. */
@@ -186,12 +186,12 @@ class RendezvousSpreadTest {
                 assertThat(Arrays.stream(slotCounts(each)).max().orElseThrow()).isLessThanOrEqualTo(limit);
             }
             Movement movement = Movement.between(before, after);
-            Share least = Balance.of(after).nodes().stream()
+            Share newNodeShare = Balance.of(after).nodes().stream()
                     .filter(each -> each.node().id().endsWith("joiner"))
                     .map(Balance.NodeShare::share)
                     .findFirst()
                     .orElseThrow();
-            excess += movement.moved().toDouble() / least.toDouble() - 1;
+            excess += movement.moved().toDouble() / newNodeShare.toDouble() - 1;
         }
         assertThat(excess / 20).isBetween(0.0, 0.15);
     }

@@ -27,7 +27,7 @@ class RingOracleTest {
     @EnumSource
     void ownersAndListsMatchLinearScan(SampleRing ring) {
         Property.check("owners and lists are those of a scan: " + ring, 8, random -> {
-            Topology topology = topology(ring, random);
+            Topology topology = randomTopology(ring, random);
             Placement placement = Placement.of(topology);
             ScannedRing oracle = new ScannedRing(ring.sketch, topology.nodes());
             for (byte[] key : Keys.random(random, 12)) {
@@ -65,7 +65,7 @@ class RingOracleTest {
             })
     void matchesOracleAtEveryPositionOfSmallSpace(SampleRing ring) {
         Property.check("every position of a small space: " + ring, 6, random -> {
-            Topology topology = topology(ring, random);
+            Topology topology = randomTopology(ring, random);
             Placement placement = Placement.of(topology);
             ScannedRing oracle = new ScannedRing(ring.sketch, topology.nodes());
             int size = ring.sketch.size().intValueExact();
@@ -87,13 +87,14 @@ class RingOracleTest {
                 Node.of("e").withWeight("0.000000001"),
                 Node.of("f").withWeight(0));
         Topology topology = Topology.of(RingRule.NATIVE, nodes);
+        // Each active node has 160 * weight points, rounded, and at least one.
         int points = 160 + 400 + 1 + 2 + 1;
         assertThat(new ScannedRing(SampleRing.NATIVE.sketch, nodes).count()).isEqualTo(points);
         assertThat(Placement.of(topology).footprint().points()).isEqualTo(points);
     }
 
     /** Returns a topology that is small enough to scan repeatedly. One in twelve may be larger. */
-    private static Topology topology(SampleRing ring, SplittableRandom random) {
+    private static Topology randomTopology(SampleRing ring, SplittableRandom random) {
         int maxPoints = random.nextInt(12) == 0 ? 4_000 : 700;
         while (true) {
             Topology topology = ring.topologies().next(random);
@@ -109,12 +110,12 @@ class RingOracleTest {
             RingRule rule = RingRule.of(PositionHash.of(dev.clockwise.hash.HashFunction.MD5, Space.bits(128)))
                     .withGivenPoints()
                     .withBoundary(boundary);
-            BigInteger half = BigInteger.ONE.shiftLeft(64);
+            BigInteger twoToThe64 = BigInteger.ONE.shiftLeft(64);
             List<Node> nodes = List.of(
-                    Node.of("a").withPoints(List.of(Position.of(0), Position.of(half))),
-                    Node.of("b").withPoints(List.of(Position.of(half.subtract(BigInteger.ONE)))),
+                    Node.of("a").withPoints(List.of(Position.of(0), Position.of(twoToThe64))),
+                    Node.of("b").withPoints(List.of(Position.of(twoToThe64.subtract(BigInteger.ONE)))),
                     Node.of("c").withPoints(List.of(rule.keyHash().space().last(), Position.of(-1L))),
-                    Node.of("d").withPoints(List.of(Position.of(half.add(BigInteger.ONE)), Position.of(1))));
+                    Node.of("d").withPoints(List.of(Position.of(twoToThe64.add(BigInteger.ONE)), Position.of(1))));
             ScannedRing oracle = new ScannedRing(
                     new ScannedRing.Sketch(
                             BigInteger.ONE.shiftLeft(128),

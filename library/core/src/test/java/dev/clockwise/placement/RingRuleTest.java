@@ -38,11 +38,11 @@ class RingRuleTest {
 
     @Test
     void ringStaysNativeWithCustomPointCountOrLimit() {
-        RingRule capped = RingRule.NATIVE.withMaxPoints(10);
-        assertThat(capped.type()).isEqualTo("ring");
+        RingRule cappedRule = RingRule.NATIVE.withMaxPoints(10);
+        assertThat(cappedRule.type()).isEqualTo("ring");
         assertThat(RingRule.ofPoints(40).type()).isEqualTo("ring");
-        assertThat(capped.canonical()).isEqualTo(RingRule.NATIVE.canonical());
-        assertThat(capped).isNotEqualTo(RingRule.NATIVE);
+        assertThat(cappedRule.canonical()).isEqualTo(RingRule.NATIVE.canonical());
+        assertThat(cappedRule).isNotEqualTo(RingRule.NATIVE);
         assertThat(RingRule.ofPoints(160)).isEqualTo(RingRule.NATIVE).hasSameHashCodeAs(RingRule.NATIVE);
         assertThat(RingRule.ofPoints(40)).isNotEqualTo(RingRule.NATIVE);
     }
@@ -55,10 +55,10 @@ class RingRuleTest {
                         "key-hash=xxh3_64[0:8:big] mod 2^64", "points=given", "boundary=at-or-after", "tie=lowest-id");
         assertThat(RingRule.TOKENS.isNative()).isFalse();
         assertThat(RingRule.NATIVE.isTokens()).isFalse();
-        RingRule capped = RingRule.NATIVE.withPoints(161).withGivenPoints().withMaxPoints(10);
-        assertThat(capped.isTokens()).isTrue();
-        assertThat(capped.canonical()).isEqualTo(RingRule.TOKENS.canonical());
-        assertThat(capped).isNotEqualTo(RingRule.TOKENS);
+        RingRule cappedRule = RingRule.NATIVE.withPoints(161).withGivenPoints().withMaxPoints(10);
+        assertThat(cappedRule.isTokens()).isTrue();
+        assertThat(cappedRule.canonical()).isEqualTo(RingRule.TOKENS.canonical());
+        assertThat(cappedRule).isNotEqualTo(RingRule.TOKENS);
     }
 
     @Test
@@ -105,19 +105,19 @@ class RingRuleTest {
     @Test
     void eachRangeExtendsUpwardFromItsStart() {
         RingRule rule = RingRule.TOKENS.withSpace(Space.modulus(100)).withBoundary(Boundary.AT_OR_BEFORE);
-        Placement slices = Placement.of(Topology.of(
+        Placement ranges = Placement.of(Topology.of(
                 rule,
                 List.of(
                         Node.of("a").withPoints(List.of(Position.of(10))),
                         Node.of("b").withPoints(List.of(Position.of(40))),
                         Node.of("c").withPoints(List.of(Position.of(70))))));
         assertThat(List.of(0L, 9L, 10L, 39L, 40L, 69L, 70L, 99L))
-                .extracting(at -> slices.ownerAt(at).id())
+                .extracting(at -> ranges.ownerAt(at).id())
                 .containsExactly("c", "c", "a", "a", "b", "b", "c", "c");
-        assertThat(slices.ownersAt(Position.of(50), 3)).extracting(Node::id).containsExactly("b", "a", "c");
-        Placement left = slices.minus("b");
+        assertThat(ranges.ownersAt(Position.of(50), 3)).extracting(Node::id).containsExactly("b", "a", "c");
+        Placement rangesWithoutB = ranges.minus("b");
         assertThat(List.of(39L, 40L, 69L, 70L))
-                .extracting(at -> left.ownerAt(at).id())
+                .extracting(at -> rangesWithoutB.ownerAt(at).id())
                 .containsExactly("a", "a", "a", "c");
     }
 
@@ -167,10 +167,10 @@ class RingRuleTest {
         if (!rule.hasGivenPoints()) {
             assertThat(rule.withPoints(7).withPoints(rule.points())).isEqualTo(rule);
         }
-        RingRule more = rule.withPoints(320);
-        assertThat(more.points()).isEqualTo(320);
-        assertThat(more.hasGivenPoints()).isFalse();
-        assertThat(more.keyHash()).isEqualTo(rule.keyHash());
+        RingRule ruleWith320Points = rule.withPoints(320);
+        assertThat(ruleWith320Points.points()).isEqualTo(320);
+        assertThat(ruleWith320Points.hasGivenPoints()).isFalse();
+        assertThat(ruleWith320Points.keyHash()).isEqualTo(rule.keyHash());
         assertThat(RingRule.NATIVE.withMaxPoints(999).withPoints(7))
                 .isEqualTo(RingRule.NATIVE.withMaxPoints(999).withPoints(7));
     }
@@ -232,11 +232,12 @@ class RingRuleTest {
 
         @Test
         void theDefaultIsAMillionPoints() {
-            Topology most = Topology.of(
+            // The weights total 6553.6, which gives exactly 2^20 points at 160 points per unit of weight.
+            Topology topologyAtLimit = Topology.of(
                     Node.of("a").withWeight("6552.59375"), Node.of("b").withWeight("1.00625"));
-            assertThat(Placement.of(most).footprint().points()).isEqualTo(1 << 20);
+            assertThat(Placement.of(topologyAtLimit).footprint().points()).isEqualTo(1 << 20);
             assertRefused(
-                    most.with(Node.of("b").withWeight("1.0125")),
+                    topologyAtLimit.with(Node.of("b").withWeight("1.0125")),
                     "a ring may have at most 1048576 points (1048577 were requested, about 35651618" + REMEDY);
         }
 
@@ -294,11 +295,11 @@ class RingRuleTest {
 
     @Test
     void handlesHugeAndTinyWeightTogether() {
-        Node tiny = Node.of("tiny").withWeight("0.000000001");
-        Placement ring = Placement.ring(Node.of("huge").withWeight(1_000), tiny);
+        Node tinyNode = Node.of("tiny").withWeight("0.000000001");
+        Placement ring = Placement.ring(Node.of("huge").withWeight(1_000), tinyNode);
         assertThat(ring.footprint().points()).isEqualTo(160_001);
         assertThat(ring.owners("user:42", 2)).hasSize(2);
-        assertThat(ring.ownersAt(Position.of(0), 2)).contains(tiny);
+        assertThat(ring.ownersAt(Position.of(0), 2)).contains(tinyNode);
         assertThat(Placement.ring(Node.of("huge").withWeight(6_000)).footprint())
                 .isEqualTo(new Footprint(
                         0, arrayFootprint(8) + arrayFootprint(4) + arrayFootprint(4) + arrayFootprint(2 * 4)));

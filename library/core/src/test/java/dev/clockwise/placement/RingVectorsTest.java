@@ -100,27 +100,27 @@ class RingVectorsTest {
         Topology topology = Topology.of(rule, nodes(vector));
         List<String> points = points(rule, topology);
         assertThat(points).hasSize(number(vector, "pointCount"));
-        boolean all = has(vector, "sortedPoints");
-        List<String> expected = Json.list(vector, all ? "sortedPoints" : "firstAndLastTwoPoints").stream()
+        boolean listsAllPoints = has(vector, "sortedPoints");
+        List<String> expected = Json.list(vector, listsAllPoints ? "sortedPoints" : "firstAndLastTwoPoints").stream()
                 .map(point ->
                         Json.text(point, "position") + " " + Json.text(point, "id") + " " + number(point, "index"))
                 .toList();
-        assertThat(all ? points : ends(points)).isEqualTo(expected);
+        assertThat(listsAllPoints ? points : firstAndLastTwo(points)).isEqualTo(expected);
         assertLookups(vector, Placement.of(topology));
     }
 
     private static List<String> points(RingRule rule, Topology topology) {
-        List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
+        List<Node> activeNodes = topology.nodes().stream().filter(Node::isActive).toList();
         RingPoints points = new RingPoints(rule, topology, new ActiveNodes(topology));
-        List<String> shown = new ArrayList<>();
+        List<String> descriptions = new ArrayList<>();
         for (int rank = 0; rank < points.count(); rank++) {
-            String at = String.format("%016x", points.position(rank).low());
-            shown.add(at + " " + active.get(points.owner(rank)).id() + " " + points.index(rank));
+            String hexPosition = String.format("%016x", points.position(rank).low());
+            descriptions.add(hexPosition + " " + activeNodes.get(points.owner(rank)).id() + " " + points.index(rank));
         }
-        return shown;
+        return descriptions;
     }
 
-    private static List<String> ends(List<String> points) {
+    private static List<String> firstAndLastTwo(List<String> points) {
         int size = points.size();
         return List.of(points.get(0), points.get(1), points.get(size - 2), points.get(size - 1));
     }
@@ -163,7 +163,7 @@ class RingVectorsTest {
             String position = Json.text(point, "position");
             String id = Json.text(point, "id");
             int index = number(point, "index");
-            String label = spaced(ScannedRing.nativeLabel(id, index));
+            String label = spacedHex(ScannedRing.nativeLabel(id, index));
             assertThat(SPECIFICATION)
                     .contains("| `" + position + "` | " + id + " | " + index + " |")
                     .contains("| " + id + " | " + index + " | `" + label + "` | `" + position + "` |");
@@ -175,14 +175,14 @@ class RingVectorsTest {
             String list =
                     String.join(", ", ring.owners(key, 4).stream().map(Node::id).toList());
             assertThat(SPECIFICATION)
-                    .contains("| `" + key + "` | `" + spaced(bytes) + "` | `" + position + "` | ")
+                    .contains("| `" + key + "` | `" + spacedHex(bytes) + "` | `" + position + "` | ")
                     .containsPattern("`" + key + "` .* \\| " + ring.owner(key).id() + " \\| " + list + " \\|");
         }
-        Placement left = ring.minus("c");
-        assertThat(left.owner("user:7").id() + left.owner("user:14").id()).isEqualTo("aa");
+        Placement ringWithoutC = ring.minus("c");
+        assertThat(ringWithoutC.owner("user:7").id() + ringWithoutC.owner("user:14").id()).isEqualTo("aa");
     }
 
-    private static String spaced(byte[] bytes) {
+    private static String spacedHex(byte[] bytes) {
         return HexFormat.ofDelimiter(" ").formatHex(bytes);
     }
 }

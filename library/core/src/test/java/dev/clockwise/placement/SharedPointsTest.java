@@ -60,25 +60,25 @@ class SharedPointsTest {
     }
 
     private static void assertTakeoverOrder(Boundary boundary, Tie tie, List<String> order) {
-        long at = boundary == Boundary.STRICTLY_AFTER ? 49 : 50;
+        long position = boundary == Boundary.STRICTLY_AFTER ? 49 : 50;
         Placement ring = ring(boundary, tie, node("b", 50), node("c", 50), node("a", 50), node("d", 10, 90));
-        for (int left = 0; left < order.size(); left++) {
-            assertThat(ring.ownerAt(at).id()).isEqualTo(order.get(left));
-            assertThat(ring.ownersAt(Position.of(at), 4))
+        for (int removedCount = 0; removedCount < order.size(); removedCount++) {
+            assertThat(ring.ownerAt(position).id()).isEqualTo(order.get(removedCount));
+            assertThat(ring.ownersAt(Position.of(position), 4))
                     .extracting(Node::id)
-                    .startsWith(order.subList(left, 3).toArray(String[]::new))
+                    .startsWith(order.subList(removedCount, 3).toArray(String[]::new))
                     .endsWith("d");
-            Placement without = ring.minus(order.get(left));
+            Placement ringWithoutOwner = ring.minus(order.get(removedCount));
             assertThat(Movement.between(
                                     ring,
-                                    without.plus(ring.topology()
-                                            .node(order.get(left))
+                                    ringWithoutOwner.plus(ring.topology()
+                                            .node(order.get(removedCount))
                                             .orElseThrow()))
                             .moved())
                     .isEqualTo(Share.ZERO);
-            ring = without;
+            ring = ringWithoutOwner;
         }
-        assertThat(ring.ownerAt(at).id()).isEqualTo("d");
+        assertThat(ring.ownerAt(position).id()).isEqualTo("d");
     }
 
     @Test
@@ -92,6 +92,7 @@ class SharedPointsTest {
                     node("c", 50, 60, 90),
                     node("d", 0, 99));
             RingArcs arcs = (RingArcs) ring.ownership();
+            // Nodes b and c lose the tie at 50, and c also loses at 60.
             assertThat(arcs.losers()).isEqualTo(3);
             assertThat(IntStream.range(0, 3).mapToObj(arcs::loser))
                     .extracting(Node::id)
@@ -105,8 +106,8 @@ class SharedPointsTest {
     @Test
     void aNodeThatLosesEveryTieIsInEveryList() {
         for (Boundary boundary : SINGLE_OWNER_BOUNDARIES) {
-            for (long shared : new long[] {0, 1, 50, 98, 99}) {
-                Placement ring = ring(boundary, Tie.LOWEST_ID, node("a", shared), node("b", shared));
+            for (long sharedPoint : new long[] {0, 1, 50, 98, 99}) {
+                Placement ring = ring(boundary, Tie.LOWEST_ID, node("a", sharedPoint), node("b", sharedPoint));
                 assertThat(Balance.of(ring).nodes())
                         .extracting(Balance.NodeShare::share)
                         .containsExactly(Share.of(1, 1), Share.ZERO);
@@ -173,21 +174,21 @@ class SharedPointsTest {
     void fullWalkVisitsEveryPoint(Boundary boundary) {
         Property.check("a whole walk meets every point: " + boundary, 60, random -> {
             Tie tie = random.nextBoolean() ? Tie.LOWEST_ID : Tie.HIGHEST_ID;
-            Placement ring = ring(boundary, tie, crowd(random));
+            Placement ring = ring(boundary, tie, nodesWithCollidingPoints(random));
             Position position = Position.of(random.nextInt(100));
-            List<Node> visited = ring.ownersAt(position, 50);
-            assertThat(visited)
+            List<Node> visitedNodes = ring.ownersAt(position, 50);
+            assertThat(visitedNodes)
                     .containsExactlyInAnyOrderElementsOf(ring.topology().nodes());
             Explanation explanation = ring.explainAt(position, 50);
             assertThat(explanation.walk())
                     .extracting(step -> step.position() + " " + step.node().id())
                     .doesNotHaveDuplicates();
             assertThat(explanation.walk().stream().map(Explanation.Step::node).distinct())
-                    .containsExactlyElementsOf(visited);
+                    .containsExactlyElementsOf(visitedNodes);
         });
     }
 
-    private static Node[] crowd(SplittableRandom random) {
+    private static Node[] nodesWithCollidingPoints(SplittableRandom random) {
         Node[] nodes = new Node[2 + random.nextInt(12)];
         for (int i = 0; i < nodes.length; i++) {
             nodes[i] = node(

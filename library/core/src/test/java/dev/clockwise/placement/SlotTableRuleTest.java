@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class SlotTableRuleTest {
 
-    private static Node claiming(String id, long... slots) {
+    private static Node nodeWithSlots(String id, long... slots) {
         return Node.of(id)
                 .withPoints(LongStream.of(slots).mapToObj(Position::of).toList());
     }
@@ -44,11 +44,11 @@ class SlotTableRuleTest {
                 order.add(0, node);
             }
         }
-        Map<String, Integer> inZone = new HashMap<>();
+        Map<String, Integer> nodesPerZone = new HashMap<>();
         Map<Node, Integer> ranks = new HashMap<>();
         for (Node node : order) {
             String zone = node.zone();
-            ranks.put(node, zone == null ? 1 : inZone.merge(zone, 1, Integer::sum));
+            ranks.put(node, zone == null ? 1 : nodesPerZone.merge(zone, 1, Integer::sum));
         }
         return order.stream().sorted(Comparator.comparing(ranks::get)).toList();
     }
@@ -98,21 +98,21 @@ class SlotTableRuleTest {
     @Test
     void slotOfRemovedOwnerGoesToSecondNodeInList() {
         Placement placement = Placement.of(table(
-                16, claiming("a", 0, 1, 2, 3, 4, 5), claiming("b", 6, 7, 8, 9, 10), claiming("c", 11, 12, 13, 14, 15)));
-        Placement left = placement.minus("a");
-        Placement drained =
+                16, nodeWithSlots("a", 0, 1, 2, 3, 4, 5), nodeWithSlots("b", 6, 7, 8, 9, 10), nodeWithSlots("c", 11, 12, 13, 14, 15)));
+        Placement placementWithoutA = placement.minus("a");
+        Placement placementWithDrainedA =
                 placement.with(placement.topology().node("a").orElseThrow().withWeight(0));
         for (int slot = 0; slot < 16; slot++) {
             List<Node> list = placement.ownersAt(Position.of(slot), 2);
             Node successor = list.get(0).id().equals("a") ? list.get(1) : list.get(0);
-            assertThat(left.ownerAt(slot)).isEqualTo(successor);
-            assertThat(drained.ownerAt(slot)).isEqualTo(successor);
+            assertThat(placementWithoutA.ownerAt(slot)).isEqualTo(successor);
+            assertThat(placementWithDrainedA.ownerAt(slot)).isEqualTo(successor);
         }
     }
 
     @Test
     void twoClaimsOfOneSlotAreRefused() {
-        Topology topology = table(8, claiming("a", 1, 2, 3), claiming("b", 4, 5), claiming("c", 5, 3));
+        Topology topology = table(8, nodeWithSlots("a", 1, 2, 3), nodeWithSlots("b", 4, 5), nodeWithSlots("c", 5, 3));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology))
                 .withMessage("slot 3 must belong to one node (was claimed by \"a\" and \"c\"): remove it from"
@@ -120,8 +120,8 @@ class SlotTableRuleTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> topology.rule().footprint(topology))
                 .withMessageStartingWith("slot 3 must belong to one node");
-        Topology drained = topology.with(claiming("c", 5, 3).withWeight(0));
-        assertThat(Placement.of(drained).ownerAt(3).id()).isEqualTo("a");
+        Topology topologyWithDrainedC = topology.with(nodeWithSlots("c", 5, 3).withWeight(0));
+        assertThat(Placement.of(topologyWithDrainedC).ownerAt(3).id()).isEqualTo("a");
     }
 
     @Test
@@ -129,16 +129,16 @@ class SlotTableRuleTest {
         String message = "slots of node \"a\" must be below 8 (was %s): remove that slot from the node, or choose a"
                 + " larger table; nothing was built";
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(table(8, claiming("a", 7, 8))))
+                .isThrownBy(() -> Placement.of(table(8, nodeWithSlots("a", 7, 8))))
                 .withMessage(message, 8);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(table(8, claiming("b"), claiming("a", 1, -1))))
+                .isThrownBy(() -> Placement.of(table(8, nodeWithSlots("b"), nodeWithSlots("a", 1, -1))))
                 .withMessage(message, "18446744073709551615");
-        Node wide = Node.of("a").withPoints(List.of(new Position(1, 0)));
+        Node nodeWith65BitSlot = Node.of("a").withPoints(List.of(new Position(1, 0)));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(table(8, wide)))
+                .isThrownBy(() -> Placement.of(table(8, nodeWith65BitSlot)))
                 .withMessage(message, "18446744073709551616");
-        assertThat(Placement.of(table(8, wide.withWeight(0))).owner("key")).isSameAs(Node.NONE);
+        assertThat(Placement.of(table(8, nodeWith65BitSlot.withWeight(0))).owner("key")).isSameAs(Node.NONE);
     }
 
     @Test
@@ -163,7 +163,7 @@ class SlotTableRuleTest {
 
     @Test
     void aTableOfOneSlotHasOneOwner() {
-        Placement placement = Placement.of(table(1, Node.of("a"), claiming("b", 0), Node.of("c")));
+        Placement placement = Placement.of(table(1, Node.of("a"), nodeWithSlots("b", 0), Node.of("c")));
         assertThat(Keys.users(20))
                 .extracting(placement::owner)
                 .extracting(Node::id)

@@ -29,7 +29,7 @@ class SlotsRuleTest {
                 .toList();
     }
 
-    private static Topology changed(SplittableRandom random, Topologies topologies, Topology topology) {
+    private static Topology applyRandomChanges(SplittableRandom random, Topologies topologies, Topology topology) {
         Topology next = topology;
         for (int changes = random.nextInt(4); changes >= 0; changes--) {
             int draw = next.nodes().isEmpty() ? 0 : random.nextInt(4);
@@ -53,15 +53,15 @@ class SlotsRuleTest {
                     ? SlotsRule.ofBits(7).withCapacity(new BigDecimal("1.1"))
                     : SlotsRule.ofBits(7);
             Topologies topologies = Topologies.of(rule);
-            Placement patched = Placement.of(topologies.next(random));
+            Placement patchedTable = Placement.of(topologies.next(random));
             for (int step = 0; step < 5; step++) {
-                Topology next = changed(random, topologies, patched.topology());
-                patched = patched.changedTo(next);
-                Placement rebuilt = Placement.of(next);
-                assertThat(patched.topology()).isSameAs(next);
-                assertThat(owners(patched)).isEqualTo(owners(rebuilt));
-                assertThat(patched.footprint()).isEqualTo(rebuilt.footprint());
-                assertThat(patched.owners("user:42", 3)).isEqualTo(rebuilt.owners("user:42", 3));
+                Topology next = applyRandomChanges(random, topologies, patchedTable.topology());
+                patchedTable = patchedTable.changedTo(next);
+                Placement rebuiltTable = Placement.of(next);
+                assertThat(patchedTable.topology()).isSameAs(next);
+                assertThat(owners(patchedTable)).isEqualTo(owners(rebuiltTable));
+                assertThat(patchedTable.footprint()).isEqualTo(rebuiltTable.footprint());
+                assertThat(patchedTable.owners("user:42", 3)).isEqualTo(rebuiltTable.owners("user:42", 3));
             }
         });
     }
@@ -70,8 +70,8 @@ class SlotsRuleTest {
     void aTableOfAnotherRuleIsNotPatched() {
         Placement slots =
                 Placement.of(Topology.of(SlotsRule.ofBits(6), List.of(Node.of("a"), Node.of("b"), Node.of("c"))));
-        Topology more = slots.topology().withRule(SlotsRule.ofBits(8));
-        assertThat(owners(slots.changedTo(more))).hasSize(256).isEqualTo(owners(Placement.of(more)));
+        Topology topologyWithMoreSlots = slots.topology().withRule(SlotsRule.ofBits(8));
+        assertThat(owners(slots.changedTo(topologyWithMoreSlots))).hasSize(256).isEqualTo(owners(Placement.of(topologyWithMoreSlots)));
     }
 
     @Test
@@ -119,7 +119,7 @@ class SlotsRuleTest {
             for (int slot = 0; slot < slots.cells(); slot++) {
                 for (int node = 0; node < nodes; node++) {
                     boolean slotPrefersNode = scores.ranksBefore(slot, node, slots.ownerNumber(slot));
-                    boolean nodePrefersSlot = loads[node] < limit(rule, slots, node)
+                    boolean nodePrefersSlot = loads[node] < slotLimit(rule, slots, node)
                             || Long.compareUnsigned(scores.draw(slot, node), leastDraw[node]) > 0;
                     if (slotPrefersNode && nodePrefersSlot) {
                         blockingPairs.add(
@@ -129,12 +129,12 @@ class SlotsRuleTest {
             }
             assertThat(blockingPairs).isEmpty();
             for (int node = 0; node < nodes; node++) {
-                assertThat(loads[node]).isLessThanOrEqualTo((int) limit(rule, slots, node));
+                assertThat(loads[node]).isLessThanOrEqualTo((int) slotLimit(rule, slots, node));
             }
         });
     }
 
-    private static long limit(SlotsRule rule, Partition slots, int node) {
+    private static long slotLimit(SlotsRule rule, Partition slots, int node) {
         BigDecimal sum = slots.nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         BigDecimal part = rule.capacity()
                 .orElseThrow()
@@ -190,13 +190,13 @@ class SlotsRuleTest {
 
     @Test
     void equalityCoversAllOptions() {
-        SlotsRule capped = SlotsRule.NATIVE.withCapacity(new BigDecimal("1.020"));
-        assertThat(capped)
+        SlotsRule cappedRule = SlotsRule.NATIVE.withCapacity(new BigDecimal("1.020"));
+        assertThat(cappedRule)
                 .isEqualTo(SlotsRule.NATIVE.withCapacity(new BigDecimal("1.02")))
                 .hasSameHashCodeAs(SlotsRule.NATIVE.withCapacity(new BigDecimal("1.02")))
                 .isNotEqualTo(SlotsRule.NATIVE)
                 .hasToString("slots [key-hash=xxh3_64[0:8:big] mod 2^64, bits=16, capacity=1.02]");
-        assertThat(capped.capacity()).contains(new BigDecimal("1.02"));
+        assertThat(cappedRule.capacity()).contains(new BigDecimal("1.02"));
         assertThat(SlotsRule.NATIVE.capacity()).isEmpty();
     }
 }

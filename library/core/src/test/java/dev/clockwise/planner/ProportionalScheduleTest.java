@@ -9,29 +9,29 @@ import org.junit.jupiter.api.Test;
 
 class ProportionalScheduleTest {
 
-    private static int[] counts(SplittableRandom random) {
+    private static int[] randomCounts(SplittableRandom random) {
         int[] counts = new int[1 + random.nextInt(random.nextBoolean() ? 4 : 40)];
-        int most = random.nextBoolean() ? 3 : 60;
-        return IntStream.of(counts).map(none -> random.nextInt(most)).toArray();
+        int countBound = random.nextBoolean() ? 3 : 60;
+        return IntStream.of(counts).map(ignored -> random.nextInt(countBound)).toArray();
     }
 
     @Test
     void everyTargetStaysWithinOneTurnOfItsShare() {
         Property.check("turns are spread evenly", 400, random -> {
-            int[] counts = counts(random);
+            int[] counts = randomCounts(random);
             long total = IntStream.of(counts).sum();
-            int[] had = new int[counts.length];
+            int[] turnsTaken = new int[counts.length];
             ProportionalSchedule turns = new ProportionalSchedule(counts);
             for (long turn = 1; turn <= total; turn++) {
-                had[turns.next()]++;
-                for (int taker = 0; taker < counts.length; taker++) {
-                    long off = had[taker] * total - turn * counts[taker];
-                    if (Math.abs(off) >= total) {
-                        throw new AssertionError(taker + " had " + had[taker] + " of " + turn + " turns");
+                turnsTaken[turns.next()]++;
+                for (int target = 0; target < counts.length; target++) {
+                    long scaledError = turnsTaken[target] * total - turn * counts[target];
+                    if (Math.abs(scaledError) >= total) {
+                        throw new AssertionError(target + " had " + turnsTaken[target] + " of " + turn + " turns");
                     }
                 }
             }
-            assertThat(had).isEqualTo(counts);
+            assertThat(turnsTaken).isEqualTo(counts);
         });
     }
 

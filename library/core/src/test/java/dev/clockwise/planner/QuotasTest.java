@@ -18,9 +18,9 @@ class QuotasTest {
     private static List<Node> nodes(SplittableRandom random, int maxNodes) {
         List<Node> nodes = new ArrayList<>();
         int zones = 1 + random.nextInt(4);
-        boolean alike = random.nextInt(3) == 0;
+        boolean equalWeights = random.nextInt(3) == 0;
         for (int i = 1 + random.nextInt(maxNodes); i > 0; i--) {
-            Node node = Node.of("n" + i).withWeight(alike ? BigDecimal.ONE : weight(random));
+            Node node = Node.of("n" + i).withWeight(equalWeights ? BigDecimal.ONE : weight(random));
             nodes.add(random.nextInt(4) == 0 ? node : node.withZone("z" + random.nextInt(zones)));
         }
         return nodes;
@@ -36,17 +36,17 @@ class QuotasTest {
     }
 
     /** Returns the current piece counts: all zero, random, or close to the ideal shares. */
-    private static int[] held(SplittableRandom random, List<Node> nodes, int pieces) {
-        LeastMoves parts = new LeastMoves(nodes, Map.of(), pieces);
-        int[] held = new int[nodes.size()];
-        int left = pieces;
-        int way = random.nextInt(3);
-        for (int i = 0; i < held.length && way > 0; i++) {
-            int about = parts.floor(List.of(nodes.get(i))) + random.nextInt(4) - 1;
-            held[i] = Math.max(0, Math.min(left, way == 1 ? random.nextInt(left + 1) : about));
-            left -= held[i];
+    private static int[] randomCurrentCounts(SplittableRandom random, List<Node> nodes, int pieces) {
+        LeastMoves oracle = new LeastMoves(nodes, Map.of(), pieces);
+        int[] currentCounts = new int[nodes.size()];
+        int remainingPieces = pieces;
+        int mode = random.nextInt(3);
+        for (int i = 0; i < currentCounts.length && mode > 0; i++) {
+            int nearIdealCount = oracle.floor(List.of(nodes.get(i))) + random.nextInt(4) - 1;
+            currentCounts[i] = Math.max(0, Math.min(remainingPieces, mode == 1 ? random.nextInt(remainingPieces + 1) : nearIdealCount));
+            remainingPieces -= currentCounts[i];
         }
-        return held;
+        return currentCounts;
     }
 
     private static Map<String, Integer> byId(List<Node> nodes, int[] numbers) {
@@ -60,20 +60,20 @@ class QuotasTest {
         Property.check("nodes and zones have their parts rounded and the fewest pieces move", 500, random -> {
             List<Node> nodes = nodes(random, random.nextBoolean() ? 5 : 30);
             int pieces = 1 + random.nextInt(random.nextBoolean() ? 12 : 400);
-            int[] held = held(random, nodes, pieces);
-            int[] quotas = Quotas.of(nodes, pieces, held);
-            LeastMoves oracle = new LeastMoves(nodes, byId(nodes, held), pieces);
-            Map<String, Integer> has = byId(nodes, quotas);
+            int[] currentCounts = randomCurrentCounts(random, nodes, pieces);
+            int[] quotas = Quotas.of(nodes, pieces, currentCounts);
+            LeastMoves oracle = new LeastMoves(nodes, byId(nodes, currentCounts), pieces);
+            Map<String, Integer> quotasById = byId(nodes, quotas);
             assertThat(IntStream.of(quotas).sum()).isEqualTo(pieces);
-            nodes.forEach(node -> assertThat(has.get(node.id()))
+            nodes.forEach(node -> assertThat(quotasById.get(node.id()))
                     .isBetween(oracle.floor(List.of(node)), oracle.ceiling(List.of(node))));
             oracle.zones()
                     .forEach(zone -> assertThat(zone.stream()
-                                    .mapToInt(node -> has.getOrDefault(node.id(), 0))
+                                    .mapToInt(node -> quotasById.getOrDefault(node.id(), 0))
                                     .sum())
                             .isBetween(oracle.floor(zone), oracle.ceiling(zone)));
-            int moved = IntStream.range(0, held.length)
-                    .map(i -> Math.max(0, quotas[i] - held[i]))
+            int moved = IntStream.range(0, currentCounts.length)
+                    .map(i -> Math.max(0, quotas[i] - currentCounts[i]))
                     .sum();
             assertThat(moved).isEqualTo(oracle.count());
         });
@@ -88,9 +88,9 @@ class QuotasTest {
             List<String> owners = IntStream.range(0, pieces)
                     .mapToObj(i -> "n" + random.nextInt(6))
                     .toList();
-            Map<String, Integer> held = new HashMap<>();
-            owners.forEach(owner -> held.merge(owner, 1, Integer::sum));
-            LeastMoves oracle = new LeastMoves(nodes, held, pieces);
+            Map<String, Integer> currentCounts = new HashMap<>();
+            owners.forEach(owner -> currentCounts.merge(owner, 1, Integer::sum));
+            LeastMoves oracle = new LeastMoves(nodes, currentCounts, pieces);
             assertThat(oracle.count()).isEqualTo(oracle.bruteForceCount(owners));
         });
     }

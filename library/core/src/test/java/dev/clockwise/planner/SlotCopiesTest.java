@@ -22,11 +22,11 @@ class SlotCopiesTest {
     private static final SlotTableRule RULE = SlotTableRule.ofSlots(4_096);
     private static final SlotTablePlanner PLANNER = new SlotTablePlanner(RULE);
 
-    private static Topology planned(int nodes, int zones, int copies) {
-        List<Node> all = IntStream.range(0, nodes)
+    private static Topology plannedTopology(int nodes, int zones, int copies) {
+        List<Node> members = IntStream.range(0, nodes)
                 .mapToObj(i -> zones == 0 ? Node.of("n" + i) : Node.of("n" + i).withZone("z" + i % zones))
                 .toList();
-        return PLANNER.plan(Topology.of(RULE, List.of()), Topology.of(RULE, all).withReplicas(copies));
+        return PLANNER.plan(Topology.of(RULE, List.of()), Topology.of(RULE, members).withReplicas(copies));
     }
 
     private static Topology addNode(Topology topology, String id) {
@@ -57,15 +57,15 @@ class SlotCopiesTest {
     @Test
     void copiesStayEvenThroughJoinsAndLeaves() {
         Property.check("copies stay even through joins and leaves", 4, random -> {
-            Topology topology = planned(20, 0, 2 + random.nextInt(2));
+            Topology topology = plannedTopology(20, 0, 2 + random.nextInt(2));
             for (int change = 0; change < 60; change++) {
                 int nodes = topology.nodes().size();
                 boolean joins = nodes < 16 || (nodes < 24 && random.nextBoolean());
                 topology = joins ? addNode(topology, "new-" + change) : removeRandomNode(topology, random);
             }
-            int each = RULE.slots() * topology.replicas() / topology.nodes().size();
+            int fairShare = RULE.slots() * topology.replicas() / topology.nodes().size();
             assertThat(loads(topology)).hasSameSizeAs(topology.nodes());
-            assertThat(loads(topology).values()).allMatch(load -> load > each * 3 / 4 && load < each * 5 / 4);
+            assertThat(loads(topology).values()).allMatch(load -> load > fairShare * 3 / 4 && load < fairShare * 5 / 4);
         });
     }
 
@@ -78,31 +78,32 @@ class SlotCopiesTest {
     void removedNodesSlotsGoToTheirReplicas() {
         Property.check("a leaver's slots go to their copies", 6, random -> {
             int copies = 2 + random.nextInt(2);
-            Topology topology = planned(12, random.nextBoolean() ? 0 : 3, copies);
+            Topology topology = plannedTopology(12, random.nextBoolean() ? 0 : 3, copies);
             Topology after = removeRandomNode(topology, random);
-            Placement was = Placement.of(topology);
-            Placement is = Placement.of(after);
-            Map<String, Integer> taken = new HashMap<>();
-            Map<String, Integer> offered = new HashMap<>();
+            Placement oldPlacement = Placement.of(topology);
+            Placement newPlacement = Placement.of(after);
+            Map<String, Integer> slotsReceived = new HashMap<>();
+            Map<String, Integer> movedSlotsByReplica = new HashMap<>();
             int moved = 0;
             int movedToReplica = 0;
             for (int slot = 0; slot < RULE.slots(); slot++) {
-                Node owner = was.ownerAt(slot);
-                String newOwner = is.ownerAt(slot).id();
+                Node owner = oldPlacement.ownerAt(slot);
+                String newOwner = newPlacement.ownerAt(slot).id();
                 if (!owner.id().equals(newOwner)) {
-                    List<String> list = was.ownersAt(Position.of(slot), copies).stream()
+                    List<String> replicaIds = oldPlacement.ownersAt(Position.of(slot), copies).stream()
                             .skip(1)
                             .map(Node::id)
                             .toList();
-                    list.forEach(id -> offered.merge(id, 1, Integer::sum));
-                    taken.merge(newOwner, 1, Integer::sum);
-                    movedToReplica += list.contains(newOwner) ? 1 : 0;
+                    replicaIds.forEach(id -> movedSlotsByReplica.merge(id, 1, Integer::sum));
+                    slotsReceived.merge(newOwner, 1, Integer::sum);
+                    movedToReplica += replicaIds.contains(newOwner) ? 1 : 0;
                     moved++;
                 }
             }
-            int maxPossible = taken.entrySet().stream()
-                    .mapToInt(each -> Math.min(each.getValue(), offered.getOrDefault(each.getKey(), 0)))
+            int maxPossible = slotsReceived.entrySet().stream()
+                    .mapToInt(each -> Math.min(each.getValue(), movedSlotsByReplica.getOrDefault(each.getKey(), 0)))
                     .sum();
+            // The removed node owned about 4,096 / 12 = 341 slots.
             assertThat(moved).isGreaterThan(300);
             assertThat(maxPossible).isGreaterThan(moved * 6 / 10);
             assertThat(movedToReplica).isBetween(copies == 2 ? maxPossible : maxPossible * 9 / 10, maxPossible);
@@ -115,7 +116,7 @@ class SlotCopiesTest {
         Property.check("a join creates little more than the joiner's part", 4, random -> {
             int copies = 2 + random.nextInt(2);
             int nodes = 10 + random.nextInt(10);
-            Topology topology = planned(nodes, 0, copies);
+            Topology topology = plannedTopology(nodes, 0, copies);
             Topology after = addNode(topology, "new");
             double created = Movement.between(Placement.of(topology), Placement.of(after))
                     .copies(copies)

@@ -20,17 +20,17 @@ class SlotEvennessTest {
 
     @ParameterizedTest
     @CsvSource({"16384, 10, 1.0004", "16384, 100, 1.0010", "65536, 10, 1.0001", "65536, 100, 1.0010"})
-    void equalNodesDifferByAtMostOneSlot(int slots, int nodes, double most) {
+    void equalNodesDifferByAtMostOneSlot(int slots, int nodes, double maxRatio) {
         double[] ratios = ratios(slots, nodes, false);
         assertThat(ratios[0]).isEqualTo(ratios[SEEDS - 1]);
-        assertThat(ratios[0]).isBetween(most - 0.0001, most);
+        assertThat(ratios[0]).isBetween(maxRatio - 0.0001, maxRatio);
     }
 
     @ParameterizedTest
     @CsvSource({"16384, 1000, 1.0376", "65536, 1000, 1.0071"})
     @Tag("exhaustive")
-    void thousandEqualNodesAreBalanced(int slots, int nodes, double most) {
-        equalNodesDifferByAtMostOneSlot(slots, nodes, most);
+    void thousandEqualNodesAreBalanced(int slots, int nodes, double maxRatio) {
+        equalNodesDifferByAtMostOneSlot(slots, nodes, maxRatio);
     }
 
     @ParameterizedTest
@@ -40,18 +40,18 @@ class SlotEvennessTest {
         "65536, 10, 1.0003, 1.0005, 1.0006",
         "65536, 100, 1.004, 1.007, 1.010"
     })
-    void weightsFromHalfToFourAreBalanced(int slots, int nodes, double mean, double p95, double worst) {
+    void weightsFromHalfToFourAreBalanced(int slots, int nodes, double mean, double p95, double maxRatio) {
         double[] ratios = ratios(slots, nodes, true);
         assertThat(Arrays.stream(ratios).average().orElseThrow()).isBetween(1.0, mean);
         assertThat(ratios[SEEDS * 95 / 100]).isLessThan(p95);
-        assertThat(ratios[SEEDS - 1]).isLessThan(worst);
+        assertThat(ratios[SEEDS - 1]).isLessThan(maxRatio);
     }
 
     @ParameterizedTest
     @CsvSource({"16384, 1000, 1.12, 1.17, 1.25", "65536, 1000, 1.031, 1.042, 1.060"})
     @Tag("exhaustive")
-    void thousandWeightedNodesAreBalanced(int slots, int nodes, double mean, double p95, double worst) {
-        weightsFromHalfToFourAreBalanced(slots, nodes, mean, p95, worst);
+    void thousandWeightedNodesAreBalanced(int slots, int nodes, double mean, double p95, double maxRatio) {
+        weightsFromHalfToFourAreBalanced(slots, nodes, mean, p95, maxRatio);
     }
 
     /** Returns the largest ratio of quota to ideal share for each seed, in ascending order. */
@@ -72,21 +72,21 @@ class SlotEvennessTest {
         }
         int[] quotas = Quotas.of(nodes, slots, new int[count]);
         for (int change = 0; change < 3; change++) {
-            int changed = random.nextInt(count);
+            int changedIndex = random.nextInt(count);
             boolean joins = random.nextBoolean();
-            Node before = joins ? Node.of("new-" + change) : nodes.get(changed);
-            nodes.set(changed, before.withWeight(weight(random, weighted)));
-            quotas[changed] = joins ? 0 : quotas[changed];
+            Node before = joins ? Node.of("new-" + change) : nodes.get(changedIndex);
+            nodes.set(changedIndex, before.withWeight(weight(random, weighted)));
+            quotas[changedIndex] = joins ? 0 : quotas[changedIndex];
             quotas = Quotas.of(nodes, slots, quotas);
         }
         double sum =
                 nodes.stream().mapToDouble(node -> node.weight().doubleValue()).sum();
-        double most = 0;
+        double maxRatio = 0;
         for (int i = 0; i < count; i++) {
-            double part = slots * nodes.get(i).weight().doubleValue() / sum;
-            most = Math.max(most, quotas[i] / part);
+            double idealSlots = slots * nodes.get(i).weight().doubleValue() / sum;
+            maxRatio = Math.max(maxRatio, quotas[i] / idealSlots);
         }
-        return most;
+        return maxRatio;
     }
 
     private static BigDecimal weight(SplittableRandom random, boolean weighted) {

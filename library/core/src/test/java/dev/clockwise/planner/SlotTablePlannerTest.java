@@ -30,31 +30,31 @@ import org.junit.jupiter.api.Test;
 
 class SlotTablePlannerTest {
 
-    private static Topology none(int slots) {
+    private static Topology emptyTable(int slots) {
         return Topology.of(SlotTableRule.ofSlots(slots), List.of());
     }
 
-    private static Topology plan(Topology before, Topology wanted) {
-        return Planner.of(wanted.rule()).orElseThrow().plan(before, wanted);
+    private static Topology plan(Topology before, Topology desiredTopology) {
+        return Planner.of(desiredTopology.rule()).orElseThrow().plan(before, desiredTopology);
     }
 
     /** A planned table over nodes of weight 1. */
-    private static Topology planned(int slots, String... ids) {
-        Topology wanted = Topology.of(
+    private static Topology plannedTable(int slots, String... ids) {
+        Topology desiredTopology = Topology.of(
                 SlotTableRule.ofSlots(slots),
                 List.of(ids).stream().map(Node::of).toList());
-        return plan(none(slots), wanted);
+        return plan(emptyTable(slots), desiredTopology);
     }
 
     private static int slots(Topology topology) {
         return ((SlotTableRule) topology.rule()).slots();
     }
 
-    private static List<Node> active(Topology topology) {
+    private static List<Node> activeNodes(Topology topology) {
         return topology.nodes().stream().filter(Node::isActive).toList();
     }
 
-    private static String numbers(Topology topology, String id) {
+    private static String slotNumbers(Topology topology, String id) {
         return topology.node(id).orElseThrow().points().stream()
                 .map(point -> Long.toString(point.low()))
                 .reduce("", (a, b) -> a.isEmpty() ? b : a + " " + b);
@@ -75,27 +75,27 @@ class SlotTablePlannerTest {
 
         /** Returns the next desired topology, before planning. */
         Topology wanted() {
-            Topology wanted = topology;
-            for (int left = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 1; left > 0; left--) {
-                wanted = changed(wanted);
+            Topology desiredTopology = topology;
+            for (int remainingChanges = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 1; remainingChanges > 0; remainingChanges--) {
+                desiredTopology = applyRandomChange(desiredTopology);
             }
-            return wanted;
+            return desiredTopology;
         }
 
-        private Topology changed(Topology wanted) {
-            int nodes = wanted.nodes().size();
+        private Topology applyRandomChange(Topology desiredTopology) {
+            int nodes = desiredTopology.nodes().size();
             int draw = random.nextInt(10);
             if (nodes == 0 || (draw < 3 && nodes < 40)) {
                 Node joiner = Node.of("node-" + next++).withWeight(weight());
-                return wanted.plus(random.nextBoolean() ? joiner : joiner.withZone(zone()));
+                return desiredTopology.plus(random.nextBoolean() ? joiner : joiner.withZone(zone()));
             }
-            Node node = wanted.nodes().get(random.nextInt(nodes));
+            Node node = desiredTopology.nodes().get(random.nextInt(nodes));
             return switch (draw) {
-                case 0, 1, 2, 3, 4 -> wanted.minus(node.id());
-                case 5 -> wanted.with(node.withWeight(0));
-                case 6, 7 -> wanted.with(node.withWeight(weight()));
-                case 8 -> wanted.with(node.withZone(random.nextBoolean() ? zone() : null));
-                default -> wanted.withReplicas(1 + random.nextInt(3));
+                case 0, 1, 2, 3, 4 -> desiredTopology.minus(node.id());
+                case 5 -> desiredTopology.with(node.withWeight(0));
+                case 6, 7 -> desiredTopology.with(node.withWeight(weight()));
+                case 8 -> desiredTopology.with(node.withZone(random.nextBoolean() ? zone() : null));
+                default -> desiredTopology.withReplicas(1 + random.nextInt(3));
             };
         }
 
@@ -113,19 +113,19 @@ class SlotTablePlannerTest {
     void invariantsHoldThroughAThousandRandomOperations() {
         Property.check("random operations on planned tables", 20, random -> {
             int slots = random.nextInt(8) == 0 ? 2_048 : 1 + random.nextInt(200);
-            Fleet fleet = new Fleet(random, none(slots));
-            boolean lost = false;
+            Fleet fleet = new Fleet(random, emptyTable(slots));
+            boolean hadUnplannedRemoval = false;
             for (int operation = 0; operation < 50; operation++) {
-                Topology wanted = fleet.wanted();
-                Topology after = plan(fleet.topology, wanted);
-                assertPlanned(fleet.topology, wanted, after);
-                if (!lost) {
+                Topology desiredTopology = fleet.wanted();
+                Topology after = plan(fleet.topology, desiredTopology);
+                assertPlanned(fleet.topology, desiredTopology, after);
+                if (!hadUnplannedRemoval) {
                     assertOnlyRoundingIsNeedless(fleet.topology, after);
                 }
                 // Occasionally remove a node without planning, so that its slots use fallback owners until the next
                 // plan.
-                lost = random.nextInt(6) == 0 && !after.nodes().isEmpty();
-                fleet.topology = lost
+                hadUnplannedRemoval = random.nextInt(6) == 0 && !after.nodes().isEmpty();
+                fleet.topology = hadUnplannedRemoval
                         ? after.minus(after.nodes()
                                 .get(random.nextInt(after.nodes().size()))
                                 .id())
@@ -134,23 +134,23 @@ class SlotTablePlannerTest {
         });
     }
 
-    private static void assertPlanned(Topology before, Topology wanted, Topology after) {
-        assertAsWanted(wanted, after);
+    private static void assertPlanned(Topology before, Topology desiredTopology, Topology after) {
+        assertAsWanted(desiredTopology, after);
         int slots = slots(after);
-        Placement was = Placement.of(before);
-        Placement is = Placement.of(after);
-        Set<Position> assigned = new HashSet<>();
+        Placement oldPlacement = Placement.of(before);
+        Placement newPlacement = Placement.of(after);
+        Set<Position> assignedSlots = new HashSet<>();
         after.nodes()
                 .forEach(node -> node.points()
-                        .forEach(slot -> assertThat(assigned.add(slot)).isTrue()));
-        assertThat(assigned).hasSize(active(after).isEmpty() ? 0 : slots);
-        if (active(after).isEmpty()) {
+                        .forEach(slot -> assertThat(assignedSlots.add(slot)).isTrue()));
+        assertThat(assignedSlots).hasSize(activeNodes(after).isEmpty() ? 0 : slots);
+        if (activeNodes(after).isEmpty()) {
             return;
         }
-        Map<String, Integer> held = new HashMap<>();
-        IntStream.range(0, slots).forEach(slot -> held.merge(was.ownerAt(slot).id(), 1, Integer::sum));
-        LeastMoves oracle = new LeastMoves(active(after), held, slots);
-        active(after)
+        Map<String, Integer> oldSlotCounts = new HashMap<>();
+        IntStream.range(0, slots).forEach(slot -> oldSlotCounts.merge(oldPlacement.ownerAt(slot).id(), 1, Integer::sum));
+        LeastMoves oracle = new LeastMoves(activeNodes(after), oldSlotCounts, slots);
+        activeNodes(after)
                 .forEach(node -> assertThat(node.points().size())
                         .isBetween(oracle.floor(List.of(node)), oracle.ceiling(List.of(node))));
         oracle.zones()
@@ -158,14 +158,14 @@ class SlotTablePlannerTest {
                                 .mapToInt(node -> node.points().size())
                                 .sum())
                         .isBetween(oracle.floor(zone), oracle.ceiling(zone)));
-        assertMinimalMovement(was, is, oracle.count());
+        assertMinimalMovement(oldPlacement, newPlacement, oracle.count());
     }
 
-    private static void assertAsWanted(Topology wanted, Topology after) {
-        assertThat(after.epoch()).isEqualTo(wanted.epoch());
-        assertThat(after.replicas()).isEqualTo(wanted.replicas());
-        assertThat(after.rule()).isEqualTo(wanted.rule());
-        assertThat(withoutPoints(after)).isEqualTo(withoutPoints(wanted));
+    private static void assertAsWanted(Topology desiredTopology, Topology after) {
+        assertThat(after.epoch()).isEqualTo(desiredTopology.epoch());
+        assertThat(after.replicas()).isEqualTo(desiredTopology.replicas());
+        assertThat(after.rule()).isEqualTo(desiredTopology.rule());
+        assertThat(withoutPoints(after)).isEqualTo(withoutPoints(desiredTopology));
         assertThat(after.nodes())
                 .filteredOn(node -> !node.isActive())
                 .allMatch(node -> node.points().isEmpty());
@@ -175,17 +175,17 @@ class SlotTablePlannerTest {
         return topology.nodes().stream().map(node -> node.withPoints(List.of())).toList();
     }
 
-    private static void assertMinimalMovement(Placement was, Placement is, int least) {
-        int slots = slots(is.topology());
+    private static void assertMinimalMovement(Placement oldPlacement, Placement newPlacement, int minimumMoves) {
+        int slots = slots(newPlacement.topology());
         long moved = IntStream.range(0, slots)
-                .filter(slot -> !was.ownerAt(slot).id().equals(is.ownerAt(slot).id()))
+                .filter(slot -> !oldPlacement.ownerAt(slot).id().equals(newPlacement.ownerAt(slot).id()))
                 .count();
-        assertThat(moved).isEqualTo(least);
-        Movement movement = Movement.between(was, is);
-        long inArcs = movement.movedArcs().stream()
+        assertThat(moved).isEqualTo(minimumMoves);
+        Movement movement = Movement.between(oldPlacement, newPlacement);
+        long slotsInMovedArcs = movement.movedArcs().stream()
                 .mapToLong(arc -> Math.floorMod(arc.to().low() - arc.from().low(), (long) slots) + 1)
                 .sum();
-        assertThat(inArcs).isEqualTo(moved);
+        assertThat(slotsInMovedArcs).isEqualTo(moved);
         if (Integer.bitCount(slots) == 1) {
             assertThat(movement.moved()).isEqualTo(Share.of(moved, slots));
         }
@@ -204,19 +204,19 @@ class SlotTablePlannerTest {
      * The shares of unchanged nodes all grow or all shrink, so only rounding moves slots between them: one per node.
      */
     private static void assertOnlyRoundingIsNeedless(Topology before, Topology after) {
-        Placement was = Placement.of(before);
-        Placement is = Placement.of(after);
-        Movement movement = Movement.between(was, is);
-        long needless = IntStream.range(0, slots(after))
-                .filter(slot -> !was.ownerAt(slot).id().equals(is.ownerAt(slot).id()))
-                .filter(slot -> movement.isUnchanged(was.ownerAt(slot).id()))
-                .filter(slot -> movement.isUnchanged(is.ownerAt(slot).id()))
+        Placement oldPlacement = Placement.of(before);
+        Placement newPlacement = Placement.of(after);
+        Movement movement = Movement.between(oldPlacement, newPlacement);
+        long needlessMoves = IntStream.range(0, slots(after))
+                .filter(slot -> !oldPlacement.ownerAt(slot).id().equals(newPlacement.ownerAt(slot).id()))
+                .filter(slot -> movement.isUnchanged(oldPlacement.ownerAt(slot).id()))
+                .filter(slot -> movement.isUnchanged(newPlacement.ownerAt(slot).id()))
                 .count();
-        assertThat(needless)
-                .isLessThanOrEqualTo(active(after).stream()
+        assertThat(needlessMoves)
+                .isLessThanOrEqualTo(activeNodes(after).stream()
                         .filter(node -> movement.isUnchanged(node.id()))
                         .count());
-        assertThat(movement.needless().isZero()).isEqualTo(needless == 0);
+        assertThat(movement.needless().isZero()).isEqualTo(needlessMoves == 0);
     }
 
     /** With equal weights and no zones, rounding never moves a slot between two unchanged nodes. */
@@ -225,35 +225,35 @@ class SlotTablePlannerTest {
         Property.check("of equal nodes only joiners take and only leavers give", 60, random -> {
             int slots = 1 + random.nextInt(400);
             int nodes = 1 + random.nextInt(20);
-            Topology topology = planned(
+            Topology topology = plannedTable(
                     slots, IntStream.range(0, nodes).mapToObj(i -> "n" + i).toArray(String[]::new));
             for (int change = 0; change < 6; change++) {
-                Topology joined = topology;
-                for (int left = 1 + random.nextInt(4); left > 0; left--) {
-                    joined = joined.plus(Node.of("new-" + change + "-" + left));
+                Topology desiredTopology = topology;
+                for (int remainingChanges = 1 + random.nextInt(4); remainingChanges > 0; remainingChanges--) {
+                    desiredTopology = desiredTopology.plus(Node.of("new-" + change + "-" + remainingChanges));
                 }
-                Topology more = plan(topology, joined);
-                assertThat(Movement.between(Placement.of(topology), Placement.of(more))
+                Topology grownTable = plan(topology, desiredTopology);
+                assertThat(Movement.between(Placement.of(topology), Placement.of(grownTable))
                                 .flows())
                         .allMatch(flow -> flow.to().id().startsWith("new-"));
                 String leaver =
-                        more.nodes().get(random.nextInt(more.nodes().size())).id();
-                Topology fewer = plan(more, more.minus(leaver));
-                assertThat(Movement.between(Placement.of(more), Placement.of(fewer))
+                        grownTable.nodes().get(random.nextInt(grownTable.nodes().size())).id();
+                Topology shrunkTable = plan(grownTable, grownTable.minus(leaver));
+                assertThat(Movement.between(Placement.of(grownTable), Placement.of(shrunkTable))
                                 .flows())
                         .allMatch(flow -> flow.from().id().equals(leaver));
-                topology = plan(fewer, renamed(fewer));
+                topology = plan(shrunkTable, renameNewNodes(shrunkTable));
             }
         });
     }
 
     /** Renames the "new-" nodes to "old-", so that they no longer count as newly added. */
-    private static Topology renamed(Topology topology) {
+    private static Topology renameNewNodes(Topology topology) {
         Topology renamed = topology;
         for (Node node : topology.nodes()) {
             if (node.id().startsWith("new-")) {
-                Node other = Node.of("old" + node.id().substring(3)).withPoints(node.points());
-                renamed = renamed.minus(node.id()).plus(other);
+                Node renamedNode = Node.of("old" + node.id().substring(3)).withPoints(node.points());
+                renamed = renamed.minus(node.id()).plus(renamedNode);
             }
         }
         return renamed;
@@ -261,7 +261,7 @@ class SlotTablePlannerTest {
 
     @Test
     void firstPlanGivesEachNodeAContiguousRange() {
-        Topology topology = planned(16_384, "a", "b", "c");
+        Topology topology = plannedTable(16_384, "a", "b", "c");
         assertThat(topology.node("a").orElseThrow().points())
                 .isEqualTo(LongStream.range(0, 5_462).mapToObj(Position::of).toList());
         assertThat(topology.node("b").orElseThrow().points())
@@ -274,51 +274,51 @@ class SlotTablePlannerTest {
 
     @Test
     void newNodeTakesLastSlotsOfEachNode() {
-        Topology topology = planned(12, "a", "b");
-        assertThat(numbers(topology, "a")).isEqualTo("0 1 2 3 4 5");
-        Topology joined = plan(topology, topology.plus(Node.of("c")));
-        assertThat(numbers(joined, "a")).isEqualTo("0 1 2 3");
-        assertThat(numbers(joined, "b")).isEqualTo("6 7 8 9");
-        assertThat(numbers(joined, "c")).isEqualTo("4 5 10 11");
-        Topology left = plan(joined, joined.minus("a"));
-        assertThat(numbers(left, "b")).isEqualTo("0 1 6 7 8 9");
-        assertThat(numbers(left, "c")).isEqualTo("2 3 4 5 10 11");
+        Topology topology = plannedTable(12, "a", "b");
+        assertThat(slotNumbers(topology, "a")).isEqualTo("0 1 2 3 4 5");
+        Topology tableWithC = plan(topology, topology.plus(Node.of("c")));
+        assertThat(slotNumbers(tableWithC, "a")).isEqualTo("0 1 2 3");
+        assertThat(slotNumbers(tableWithC, "b")).isEqualTo("6 7 8 9");
+        assertThat(slotNumbers(tableWithC, "c")).isEqualTo("4 5 10 11");
+        Topology tableWithoutA = plan(tableWithC, tableWithC.minus("a"));
+        assertThat(slotNumbers(tableWithoutA, "b")).isEqualTo("0 1 6 7 8 9");
+        assertThat(slotNumbers(tableWithoutA, "c")).isEqualTo("2 3 4 5 10 11");
     }
 
     @Test
     void transfersAreProportionalWithinTwoSlots() {
         Property.check("each giver gives each taker its part within two slots", 40, random -> {
-            Topology before = planned(
+            Topology before = plannedTable(
                     1 + random.nextInt(3_000),
                     IntStream.range(0, 1 + random.nextInt(12))
                             .mapToObj(i -> "n" + i)
                             .toArray(String[]::new));
-            Topology wanted = before;
+            Topology desiredTopology = before;
             for (int i = 1 + random.nextInt(8); i > 0; i--) {
-                wanted = wanted.plus(Node.of("new-" + i).withWeight(BigDecimal.valueOf(1 + random.nextInt(30), 1)));
+                desiredTopology = desiredTopology.plus(Node.of("new-" + i).withWeight(BigDecimal.valueOf(1 + random.nextInt(30), 1)));
             }
-            Topology after = plan(before, wanted.minus("n0"));
-            Map<String, Integer> gives = new HashMap<>();
-            Map<String, Integer> takes = new HashMap<>();
+            Topology after = plan(before, desiredTopology.minus("n0"));
+            Map<String, Integer> slotsBySource = new HashMap<>();
+            Map<String, Integer> slotsByTarget = new HashMap<>();
             Map<List<String>, Integer> flows = new HashMap<>();
-            Placement was = Placement.of(before);
-            Placement is = Placement.of(after);
+            Placement oldPlacement = Placement.of(before);
+            Placement newPlacement = Placement.of(after);
             int moved = 0;
             for (int slot = 0; slot < slots(before); slot++) {
-                String from = was.ownerAt(slot).id();
-                String to = is.ownerAt(slot).id();
+                String from = oldPlacement.ownerAt(slot).id();
+                String to = newPlacement.ownerAt(slot).id();
                 if (!from.equals(to)) {
-                    gives.merge(from, 1, Integer::sum);
-                    takes.merge(to, 1, Integer::sum);
+                    slotsBySource.merge(from, 1, Integer::sum);
+                    slotsByTarget.merge(to, 1, Integer::sum);
                     flows.merge(List.of(from, to), 1, Integer::sum);
                     moved++;
                 }
             }
-            for (String from : gives.keySet()) {
-                for (String to : takes.keySet()) {
-                    long off = (long) flows.getOrDefault(List.of(from, to), 0) * moved
-                            - (long) gives.get(from) * takes.get(to);
-                    assertThat(Math.abs(off)).isLessThan(2L * moved);
+            for (String from : slotsBySource.keySet()) {
+                for (String to : slotsByTarget.keySet()) {
+                    long scaledError = (long) flows.getOrDefault(List.of(from, to), 0) * moved
+                            - (long) slotsBySource.get(from) * slotsByTarget.get(to);
+                    assertThat(Math.abs(scaledError)).isLessThan(2L * moved);
                 }
             }
         });
@@ -327,24 +327,24 @@ class SlotTablePlannerTest {
     @Test
     void planIgnoresNodeOrderAndWantedPoints() {
         Property.check("the order of nodes and their points decide nothing", 20, random -> {
-            Fleet fleet = new Fleet(random, none(1 + random.nextInt(300)));
+            Fleet fleet = new Fleet(random, emptyTable(1 + random.nextInt(300)));
             for (int i = 0; i < 8; i++) {
                 fleet.topology = plan(fleet.topology, fleet.wanted());
             }
-            Topology wanted = fleet.wanted();
-            List<Node> nodes = new ArrayList<>(withoutPoints(wanted));
+            Topology desiredTopology = fleet.wanted();
+            List<Node> nodes = new ArrayList<>(withoutPoints(desiredTopology));
             Collections.shuffle(nodes, new Random(random.nextLong()));
-            Topology other = Topology.of(wanted.rule(), nodes)
-                    .withReplicas(wanted.replicas())
-                    .withEpoch(wanted.epoch());
-            assertThat(plan(fleet.topology, other)).isEqualTo(plan(fleet.topology, wanted));
+            Topology shuffledTopology = Topology.of(desiredTopology.rule(), nodes)
+                    .withReplicas(desiredTopology.replicas())
+                    .withEpoch(desiredTopology.epoch());
+            assertThat(plan(fleet.topology, shuffledTopology)).isEqualTo(plan(fleet.topology, desiredTopology));
         });
     }
 
     @Test
     void replanningLeavesTableUnchanged() {
         Property.check("a planned table stays as it is", 30, random -> {
-            Fleet fleet = new Fleet(random, none(1 + random.nextInt(300)));
+            Fleet fleet = new Fleet(random, emptyTable(1 + random.nextInt(300)));
             for (int i = 0; i < 6; i++) {
                 fleet.topology = plan(fleet.topology, fleet.wanted());
             }
@@ -355,33 +355,33 @@ class SlotTablePlannerTest {
     @Test
     void unclaimedSlotsStayWithFallbackOwner() {
         SlotTableRule rule = SlotTableRule.ofSlots(600);
-        Topology unplanned = Topology.of(rule, List.of(Node.of("a"), Node.of("b"), Node.of("c")));
-        Placement before = Placement.of(unplanned);
-        Topology after = plan(unplanned, unplanned);
+        Topology unplannedTable = Topology.of(rule, List.of(Node.of("a"), Node.of("b"), Node.of("c")));
+        Placement before = Placement.of(unplannedTable);
+        Topology after = plan(unplannedTable, unplannedTable);
         long moved = IntStream.range(0, 600)
                 .filter(slot -> !before.ownerAt(slot)
                         .id()
                         .equals(Placement.of(after).ownerAt(slot).id()))
                 .count();
-        assertThat(active(after)).allMatch(node -> node.points().size() == 200);
+        assertThat(activeNodes(after)).allMatch(node -> node.points().size() == 200);
         assertThat(moved).isLessThan(60);
     }
 
     @Test
     void assignsNoSlotsWithoutActiveNodes() {
-        Topology topology = planned(10, "a", "b");
+        Topology topology = plannedTable(10, "a", "b");
         Topology drained =
                 topology.with(Node.of("a").withWeight(0)).with(Node.of("b").withWeight(0));
         Topology after = plan(topology, drained);
         assertThat(after.nodes()).allMatch(node -> node.points().isEmpty());
-        assertThat(plan(after, none(10)).nodes()).isEmpty();
-        assertThat(numbers(plan(after, after.with(Node.of("b"))), "b")).isEqualTo("0 1 2 3 4 5 6 7 8 9");
+        assertThat(plan(after, emptyTable(10)).nodes()).isEmpty();
+        assertThat(slotNumbers(plan(after, after.with(Node.of("b"))), "b")).isEqualTo("0 1 2 3 4 5 6 7 8 9");
     }
 
     @Test
     void someNodesGetNoSlotIfNodesOutnumberSlots() {
-        Topology topology = planned(2, "a", "b", "c");
-        assertThat(numbers(topology, "a") + "/" + numbers(topology, "b") + "/" + numbers(topology, "c"))
+        Topology topology = plannedTable(2, "a", "b", "c");
+        assertThat(slotNumbers(topology, "a") + "/" + slotNumbers(topology, "b") + "/" + slotNumbers(topology, "c"))
                 .isEqualTo("0/1/");
     }
 
@@ -391,19 +391,19 @@ class SlotTablePlannerTest {
         String rule = "slot-table [key-hash=xxh3_64[0:8:big] mod 10]";
         String remedy = ": plan between tables with the same rule, or start from a topology without nodes";
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> planner.plan(none(11), none(10)))
+                .isThrownBy(() -> planner.plan(emptyTable(11), emptyTable(10)))
                 .withMessage("the topology \"before\" must use the rule " + rule
                         + " (was slot-table [key-hash=xxh3_64[0:8:big] mod 11])" + remedy);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> planner.plan(none(10), none(11)))
+                .isThrownBy(() -> planner.plan(emptyTable(10), emptyTable(11)))
                 .withMessageStartingWith("the topology \"desired\" must use the rule " + rule + " (was slot-table ");
-        Topology twice = Topology.of(
+        Topology tableWithDuplicateClaim = Topology.of(
                 SlotTableRule.ofSlots(10),
                 List.of(
                         Node.of("a").withPoints(List.of(Position.of(3))),
                         Node.of("b").withPoints(List.of(Position.of(3)))));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> planner.plan(twice, none(10)))
+                .isThrownBy(() -> planner.plan(tableWithDuplicateClaim, emptyTable(10)))
                 .withMessageStartingWith("slot 3 must belong to one node (was claimed by \"a\" and \"b\")");
     }
 

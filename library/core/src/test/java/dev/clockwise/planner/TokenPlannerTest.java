@@ -32,34 +32,34 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TokenPlannerTest {
 
     private static final TokenPlanner PLANNER = TokenPlanner.DEFAULT;
-    private static final int TOLERANCE = 20;
+    private static final int TOLERANCE_THOUSANDTHS = 20;
     private static final int MAX_TOKENS = 64;
     private static final Topology EMPTY = Topology.of(RingRule.TOKENS, List.of());
 
-    private static Topology wanted(Node... nodes) {
+    private static Topology unplannedTopology(Node... nodes) {
         return Topology.of(RingRule.TOKENS, List.of(nodes));
     }
 
-    private static Topology planned(int nodes) {
-        List<Node> all =
+    private static Topology plannedTopology(int nodes) {
+        List<Node> members =
                 IntStream.range(0, nodes).mapToObj(i -> Node.of("n" + i)).toList();
-        return PLANNER.plan(EMPTY, Topology.of(RingRule.TOKENS, all));
+        return PLANNER.plan(EMPTY, Topology.of(RingRule.TOKENS, members));
     }
 
     /** Plans a change to an already planned topology, and checks the invariants. */
-    private static Topology change(Topology before, Topology wanted) {
-        Topology after = PLANNER.plan(before, wanted);
-        assertEqualExceptForPoints(wanted, after);
-        TokenOracle is = new TokenOracle(after);
-        if (is.active() == 0) {
-            assertThat(is.tokens()).isZero();
+    private static Topology planAndVerify(Topology before, Topology desiredTopology) {
+        Topology after = PLANNER.plan(before, desiredTopology);
+        assertEqualExceptForPoints(desiredTopology, after);
+        TokenOracle newRing = new TokenOracle(after);
+        if (newRing.active() == 0) {
+            assertThat(newRing.tokens()).isZero();
             return after;
         }
-        assertThat(is.outside(TOLERANCE)).isEmpty();
-        TokenOracle was = new TokenOracle(before);
-        if (was.active() > 0) {
-            assertThat(was.needless(is, was.flows(is))).isEmpty();
-            assertMinimalMovement(was, is, after, TOLERANCE);
+        assertThat(newRing.outside(TOLERANCE_THOUSANDTHS)).isEmpty();
+        TokenOracle oldRing = new TokenOracle(before);
+        if (oldRing.active() > 0) {
+            assertThat(oldRing.needless(newRing, oldRing.flows(newRing))).isEmpty();
+            assertMinimalMovement(oldRing, newRing, after, TOLERANCE_THOUSANDTHS);
         }
         return after;
     }
@@ -68,11 +68,11 @@ class TokenPlannerTest {
      * Asserts that no node both gains and loses positions, and that movement is the minimum for the tolerance, apart
      * from rounding to whole positions.
      */
-    private static void assertMinimalMovement(TokenOracle was, TokenOracle is, Topology after, int tolerance) {
-        BigInteger moved = TokenOracle.moved(was.flows(is));
-        assertThat(moved).isEqualTo(was.gained(is));
-        assertThat(moved.subtract(was.least(after, tolerance)))
-                .isBetween(BigInteger.valueOf(-1L - is.active()), BigInteger.valueOf(1L + is.active()));
+    private static void assertMinimalMovement(TokenOracle oldRing, TokenOracle newRing, Topology after, int tolerance) {
+        BigInteger moved = TokenOracle.moved(oldRing.flows(newRing));
+        assertThat(moved).isEqualTo(oldRing.gained(newRing));
+        assertThat(moved.subtract(oldRing.least(after, tolerance)))
+                .isBetween(BigInteger.valueOf(-1L - newRing.active()), BigInteger.valueOf(1L + newRing.active()));
     }
 
     /** Asserts that the library reports the same shares as the reference implementation. */
@@ -83,14 +83,14 @@ class TokenPlannerTest {
                         .isEqualTo(shares.getOrDefault(each.node().id(), BigInteger.ZERO)));
     }
 
-    private static void assertEqualExceptForPoints(Topology wanted, Topology after) {
-        assertThat(after.rule()).isEqualTo(wanted.rule());
-        assertThat(after.replicas()).isEqualTo(wanted.replicas());
-        assertThat(after.epoch()).isEqualTo(wanted.epoch());
-        assertThat(after.nodes()).hasSameSizeAs(wanted.nodes());
+    private static void assertEqualExceptForPoints(Topology desiredTopology, Topology after) {
+        assertThat(after.rule()).isEqualTo(desiredTopology.rule());
+        assertThat(after.replicas()).isEqualTo(desiredTopology.replicas());
+        assertThat(after.epoch()).isEqualTo(desiredTopology.epoch());
+        assertThat(after.nodes()).hasSameSizeAs(desiredTopology.nodes());
         for (int i = 0; i < after.nodes().size(); i++) {
             Node node = after.nodes().get(i);
-            assertThat(node).isEqualTo(wanted.nodes().get(i).withPoints(node.points()));
+            assertThat(node).isEqualTo(desiredTopology.nodes().get(i).withPoints(node.points()));
             assertThat(node.points().isEmpty()).isNotEqualTo(node.isActive());
         }
     }
@@ -105,9 +105,9 @@ class TokenPlannerTest {
     @ValueSource(ints = 12)
     void thousandRandomChangesStayBalancedWithMinimalMovement(int size) {
         Property.check("1,000 changes of " + size + " nodes", 1, random -> {
-            Topology topology = planned(size);
+            Topology topology = plannedTopology(size);
             for (int i = 0; i < 1000; i++) {
-                topology = change(topology, changed(topology, random, size, i));
+                topology = planAndVerify(topology, applyRandomChanges(topology, random, size, i));
                 assertFewTokens(topology);
             }
             assertBalanceAgrees(topology);
@@ -126,7 +126,7 @@ class TokenPlannerTest {
         Property.check("changes of 0 to 6 nodes", 60, random -> {
             Topology topology = EMPTY;
             for (int i = 0; i < 30; i++) {
-                topology = change(topology, wild(topology, random, i));
+                topology = planAndVerify(topology, applyExtremeChanges(topology, random, i));
             }
         });
     }
@@ -134,26 +134,26 @@ class TokenPlannerTest {
     /**
      * Applies one or more joins, leaves, drains, or weight or zone changes. The node count stays within 20% of size.
      */
-    private static Topology changed(Topology topology, SplittableRandom random, int size, int number) {
-        Topology wanted = topology;
-        int several = random.nextInt(8) == 0 ? 1 + random.nextInt(size / 4) : 1;
-        for (int i = 0; i < several; i++) {
-            int count = wanted.nodes().size();
+    private static Topology applyRandomChanges(Topology topology, SplittableRandom random, int size, int number) {
+        Topology desiredTopology = topology;
+        int changeCount = random.nextInt(8) == 0 ? 1 + random.nextInt(size / 4) : 1;
+        for (int i = 0; i < changeCount; i++) {
+            int count = desiredTopology.nodes().size();
             int kind = count <= size - size / 5 ? 0 : count >= size + size / 5 ? 1 : random.nextInt(5);
-            Node some = wanted.nodes().get(random.nextInt(count));
+            Node randomNode = desiredTopology.nodes().get(random.nextInt(count));
             int weight = 1 + random.nextInt(4);
-            wanted = switch (kind) {
-                case 0 -> wanted.plus(Node.of("j" + number + "-" + i).withWeight(weight));
-                case 1 -> wanted.minus(some.id());
-                case 2 -> wanted.with(some.withWeight(weight));
-                case 3 -> wanted.with(some.withWeight(some.isActive() ? 0 : weight));
-                default -> wanted.with(some.withZone("z" + random.nextInt(3)));
+            desiredTopology = switch (kind) {
+                case 0 -> desiredTopology.plus(Node.of("j" + number + "-" + i).withWeight(weight));
+                case 1 -> desiredTopology.minus(randomNode.id());
+                case 2 -> desiredTopology.with(randomNode.withWeight(weight));
+                case 3 -> desiredTopology.with(randomNode.withWeight(randomNode.isActive() ? 0 : weight));
+                default -> desiredTopology.with(randomNode.withZone("z" + random.nextInt(3)));
             };
         }
-        return wanted;
+        return desiredTopology;
     }
 
-    private static Topology wild(Topology topology, SplittableRandom random, int number) {
+    private static Topology applyExtremeChanges(Topology topology, SplittableRandom random, int number) {
         List<Node> nodes = new ArrayList<>();
         for (Node node : topology.nodes()) {
             int draw = random.nextInt(6);
@@ -177,7 +177,7 @@ class TokenPlannerTest {
     void growsNodeByNodeAndShrinksAgain() {
         Topology topology = EMPTY;
         for (int i = 0; i < 150; i++) {
-            topology = change(topology, topology.plus(Node.of("n" + i)));
+            topology = planAndVerify(topology, topology.plus(Node.of("n" + i)));
             assertFewTokens(topology);
         }
         SplittableRandom random = new SplittableRandom(1);
@@ -185,7 +185,7 @@ class TokenPlannerTest {
             String leaver = topology.nodes()
                     .get(random.nextInt(topology.nodes().size()))
                     .id();
-            topology = change(topology, topology.minus(leaver));
+            topology = planAndVerify(topology, topology.minus(leaver));
             assertFewTokens(topology);
         }
     }
@@ -193,7 +193,7 @@ class TokenPlannerTest {
     @Test
     void theFirstNodesOwnTheirIdealSharesExactly() {
         Topology topology = PLANNER.plan(
-                EMPTY, wanted(Node.of("a"), Node.of("b"), Node.of("c").withWeight(2)));
+                EMPTY, unplannedTopology(Node.of("a"), Node.of("b"), Node.of("c").withWeight(2)));
         assertThat(Balance.of(Placement.of(topology)).maxOverMean()).isEqualTo(Share.of(1, 1));
         // The nodes get 30, 30 and 60 cells, and adjacent cells of one node are merged.
         assertThat(topology.nodes()).extracting(node -> node.points().size()).containsExactly(28, 30, 39);
@@ -201,31 +201,31 @@ class TokenPlannerTest {
 
     @Test
     void singleNodeGetsOneTokenAndEmptyRingGetsNone() {
-        assertThat(change(EMPTY, EMPTY).nodes()).isEmpty();
-        Topology one = change(EMPTY, wanted(Node.of("a"), Node.of("idle").withWeight(0)));
-        assertThat(one.nodes()).extracting(node -> node.points().size()).containsExactly(1, 0);
-        Topology two = change(one, one.plus(Node.of("b")));
-        Topology again = change(two, two.minus("b"));
-        assertThat(again.nodes().get(0).points()).hasSize(1);
-        Topology none = change(again, again.with(again.nodes().get(0).withWeight(0)));
-        assertThat(Placement.of(none).owner("key")).isSameAs(Node.NONE);
-        change(none, none.with(Node.of("a")).plus(Node.of("b")));
+        assertThat(planAndVerify(EMPTY, EMPTY).nodes()).isEmpty();
+        Topology singleNodeRing = planAndVerify(EMPTY, unplannedTopology(Node.of("a"), Node.of("idle").withWeight(0)));
+        assertThat(singleNodeRing.nodes()).extracting(node -> node.points().size()).containsExactly(1, 0);
+        Topology twoNodeRing = planAndVerify(singleNodeRing, singleNodeRing.plus(Node.of("b")));
+        Topology ringAfterLeave = planAndVerify(twoNodeRing, twoNodeRing.minus("b"));
+        assertThat(ringAfterLeave.nodes().get(0).points()).hasSize(1);
+        Topology drainedRing = planAndVerify(ringAfterLeave, ringAfterLeave.with(ringAfterLeave.nodes().get(0).withWeight(0)));
+        assertThat(Placement.of(drainedRing).owner("key")).isSameAs(Node.NONE);
+        planAndVerify(drainedRing, drainedRing.with(Node.of("a")).plus(Node.of("b")));
     }
 
     @Test
     void allNodesCanBeReplacedAtOnce() {
-        Topology before = planned(10);
-        Topology others = Topology.of(
+        Topology before = plannedTopology(10);
+        Topology replacementTopology = Topology.of(
                 RingRule.TOKENS,
                 IntStream.range(0, 7).mapToObj(i -> Node.of("o" + i)).toList());
-        Topology after = change(before, others);
+        Topology after = planAndVerify(before, replacementTopology);
         assertThat(Balance.of(Placement.of(after)).maxOverMean().toDouble()).isLessThan(1.000001);
     }
 
     @Test
     void aReplacementTakesOverTheTokensOfTheNodeItReplaces() {
-        Topology before = planned(10);
-        Topology after = change(before, before.minus("n3").plus(Node.of("o")));
+        Topology before = plannedTopology(10);
+        Topology after = planAndVerify(before, before.minus("n3").plus(Node.of("o")));
         assertThat(after.node("o").orElseThrow().points())
                 .isEqualTo(before.node("n3").orElseThrow().points());
         after.nodes().stream()
@@ -236,8 +236,8 @@ class TokenPlannerTest {
 
     @Test
     void aSmallChangeOfWeightMovesNothing() {
-        Topology before = planned(10);
-        Topology after = change(before, before.with(before.nodes().get(0).withWeight("1.01")));
+        Topology before = plannedTopology(10);
+        Topology after = planAndVerify(before, before.with(before.nodes().get(0).withWeight("1.01")));
         assertThat(after.nodes())
                 .extracting(Node::points)
                 .isEqualTo(before.nodes().stream().map(Node::points).toList());
@@ -257,12 +257,12 @@ class TokenPlannerTest {
             }
             for (int i = 0; i < 30; i++) {
                 Topology before = topology;
-                topology = PLANNER.plan(before, changed(before, random, 12, i));
+                topology = PLANNER.plan(before, applyRandomChanges(before, random, 12, i));
                 Set<String> unchanged = new HashSet<>();
                 for (Node node : topology.nodes()) {
                     before.node(node.id())
-                            .filter(was -> was.scaledWeight() == node.scaledWeight())
-                            .ifPresent(was -> unchanged.add(was.id()));
+                            .filter(oldNode -> oldNode.scaledWeight() == node.scaledWeight())
+                            .ifPresent(oldNode -> unchanged.add(oldNode.id()));
                 }
                 assertThat(Movement.between(Placement.of(before), Placement.of(topology))
                                 .flows())
@@ -284,25 +284,25 @@ class TokenPlannerTest {
                 }
                 before = before.plus(Node.of("h" + i).withPoints(points));
             }
-            Topology wanted = random.nextBoolean() ? before : before.plus(Node.of("new"));
-            Topology after = PLANNER.plan(before, wanted);
-            TokenOracle was = new TokenOracle(withoutSharedPoints(before));
-            TokenOracle is = new TokenOracle(after);
-            assertThat(is.outside(TOLERANCE)).isEmpty();
-            assertMinimalMovement(was, is, after, TOLERANCE);
+            Topology desiredTopology = random.nextBoolean() ? before : before.plus(Node.of("new"));
+            Topology after = PLANNER.plan(before, desiredTopology);
+            TokenOracle oldRing = new TokenOracle(withoutSharedPoints(before));
+            TokenOracle newRing = new TokenOracle(after);
+            assertThat(newRing.outside(TOLERANCE_THOUSANDTHS)).isEmpty();
+            assertMinimalMovement(oldRing, newRing, after, TOLERANCE_THOUSANDTHS);
         });
     }
 
     /** Keeps each shared point only on its owner, the node with the lowest ID. */
     private static Topology withoutSharedPoints(Topology topology) {
-        List<Position> taken = new ArrayList<>();
+        List<Position> claimedPoints = new ArrayList<>();
         List<Node> nodes = new ArrayList<>();
         for (Node node : topology.nodes()) {
-            List<Position> own = node.points().stream()
-                    .filter(point -> !taken.contains(point))
+            List<Position> ownedPoints = node.points().stream()
+                    .filter(point -> !claimedPoints.contains(point))
                     .toList();
-            taken.addAll(own);
-            nodes.add(node.withPoints(own));
+            claimedPoints.addAll(ownedPoints);
+            nodes.add(node.withPoints(ownedPoints));
         }
         return Topology.of(topology.rule(), nodes);
     }
@@ -311,19 +311,19 @@ class TokenPlannerTest {
     void aPlanDependsOnItsArgumentsAlone() {
         List<Node> nodes = new ArrayList<>();
         IntStream.range(0, 20).forEach(i -> nodes.add(Node.of("n" + i).withWeight(1 + i % 3)));
-        Topology first = PLANNER.plan(EMPTY, Topology.of(RingRule.TOKENS, nodes));
+        Topology firstPlan = PLANNER.plan(EMPTY, Topology.of(RingRule.TOKENS, nodes));
         Collections.shuffle(nodes, new Random(3));
         assertThat(PLANNER.plan(EMPTY, Topology.of(RingRule.TOKENS, nodes)).nodes())
-                .isEqualTo(first.nodes());
-        Topology wanted = first.minus("n4").plus(Node.of("n99").withPoints(List.of(Position.of(5))));
-        List<Node> again = PLANNER.plan(first, wanted).nodes();
-        assertThat(PLANNER.plan(first, wanted).nodes()).isEqualTo(again);
+                .isEqualTo(firstPlan.nodes());
+        Topology desiredTopology = firstPlan.minus("n4").plus(Node.of("n99").withPoints(List.of(Position.of(5))));
+        List<Node> plannedNodes = PLANNER.plan(firstPlan, desiredTopology).nodes();
+        assertThat(PLANNER.plan(firstPlan, desiredTopology).nodes()).isEqualTo(plannedNodes);
     }
 
     /** Plans must be stable across machines and versions. Any change to the expected value needs a changelog entry. */
     @Test
     void aPlanIsTheSameOnEveryMachine() {
-        Topology topology = planned(9).withReplicas(3);
+        Topology topology = plannedTopology(9).withReplicas(3);
         for (int i = 0; i < 20; i++) {
             Topology next = topology.plus(Node.of("j" + i).withWeight(1 + i % 3).withZone("z" + i % 4));
             topology = PLANNER.plan(topology, i % 3 == 2 ? next.minus("j" + (i - 1)) : next);
@@ -348,7 +348,7 @@ class TokenPlannerTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PLANNER.plan(EMPTY, Topology.of(RingRule.RANGE, List.of())));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> PLANNER.plan(wanted(Node.of("a")), wanted(Node.of("a"), Node.of("b"))))
+                .isThrownBy(() -> PLANNER.plan(unplannedTopology(Node.of("a")), unplannedTopology(Node.of("a"), Node.of("b"))))
                 .withMessageContaining("has no points");
         assertThat(Planner.of(RingRule.TOKENS)).contains(PLANNER);
         assertThat(Planner.of(RingRule.NATIVE)).isEmpty();

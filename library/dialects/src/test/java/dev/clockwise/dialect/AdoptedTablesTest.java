@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests adopting table and bucket dialects as native placements, and verifying that no owner changes. */
 class AdoptedTablesTest {
 
-    private static Topology listed(String dialect, String... weights) {
-        return listed(dialect, Map.of(), weights);
+    private static Topology dialectTopology(String dialect, String... weights) {
+        return dialectTopology(dialect, Map.of(), weights);
     }
 
-    private static Topology listed(String dialect, Map<String, String> parameters, String... weights) {
+    private static Topology dialectTopology(String dialect, Map<String, String> parameters, String... weights) {
         DialectRule rule = Dialects.named(dialect).orElseThrow().rule(parameters);
         List<Node> nodes = new ArrayList<>();
         for (String weight : weights) {
@@ -41,6 +41,7 @@ class AdoptedTablesTest {
         return Topology.of(rule, nodes);
     }
 
+    /** The expected slot count is the smallest multiple of the total weight that is at least 16,384. */
     @ParameterizedTest
     @CsvSource({
         "libmemcached-modula, 16385, 1 1 1 1 1",
@@ -51,57 +52,57 @@ class AdoptedTablesTest {
         "mcrouter-crc32, 16384, 1 1 1 1"
     })
     void adoptedTableHasVerifiedSameOwners(String dialect, int slots, String weights) {
-        Topology table = listed(dialect, weights.split(" ", -1));
-        Topology adopted = Adoption.of(table);
-        assertThat(((SlotTableRule) adopted.rule()).slots()).isEqualTo(slots);
-        assertThat(Adoption.haveSameOwners(Placement.of(table), Placement.of(adopted)))
+        Topology table = dialectTopology(dialect, weights.split(" ", -1));
+        Topology adoptedTopology = Adoption.of(table);
+        assertThat(((SlotTableRule) adoptedTopology.rule()).slots()).isEqualTo(slots);
+        assertThat(Adoption.haveSameOwners(Placement.of(table), Placement.of(adoptedTopology)))
                 .contains(true);
     }
 
     @Test
     void verificationDetectsMovedSlot() {
-        Topology table = listed("twemproxy-modula", "3", "4");
-        Topology adopted = Adoption.of(table);
-        Node giver = adopted.nodes().get(0);
-        Node taker = adopted.nodes().get(1);
-        List<Position> own = new ArrayList<>(giver.points());
-        List<Position> others = new ArrayList<>(taker.points());
-        others.add(own.remove(own.size() - 1));
-        Topology moved = adopted.with(giver.withPoints(own)).with(taker.withPoints(others));
-        assertThat(Adoption.haveSameOwners(Placement.of(table), Placement.of(moved)))
+        Topology table = dialectTopology("twemproxy-modula", "3", "4");
+        Topology adoptedTopology = Adoption.of(table);
+        Node sourceNode = adoptedTopology.nodes().get(0);
+        Node targetNode = adoptedTopology.nodes().get(1);
+        List<Position> sourceSlots = new ArrayList<>(sourceNode.points());
+        List<Position> targetSlots = new ArrayList<>(targetNode.points());
+        targetSlots.add(sourceSlots.remove(sourceSlots.size() - 1));
+        Topology topologyWithMovedSlot = adoptedTopology.with(sourceNode.withPoints(sourceSlots)).with(targetNode.withPoints(targetSlots));
+        assertThat(Adoption.haveSameOwners(Placement.of(table), Placement.of(topologyWithMovedSlot)))
                 .contains(false);
     }
 
     @Test
     void differentHashesOrSizesAreNotComparable() {
-        Placement table = Placement.of(listed("twemproxy-modula", "3", "4"));
-        Placement ofAnotherHash =
-                Placement.of(Adoption.of(listed("twemproxy-modula", Map.of("hash", "md5"), "3", "4")));
-        Placement ofAnotherSize = Placement.of(Adoption.of(listed("twemproxy-modula", "1", "1")));
-        Placement tagged = Placement.of(Adoption.of(listed("twemproxy-modula", Map.of("hashTag", "{}"), "3", "4")));
-        for (Placement other : List.of(ofAnotherHash, ofAnotherSize, tagged)) {
+        Placement table = Placement.of(dialectTopology("twemproxy-modula", "3", "4"));
+        Placement md5Table =
+                Placement.of(Adoption.of(dialectTopology("twemproxy-modula", Map.of("hash", "md5"), "3", "4")));
+        Placement smallerTable = Placement.of(Adoption.of(dialectTopology("twemproxy-modula", "1", "1")));
+        Placement taggedTable = Placement.of(Adoption.of(dialectTopology("twemproxy-modula", Map.of("hashTag", "{}"), "3", "4")));
+        for (Placement other : List.of(md5Table, smallerTable, taggedTable)) {
             assertThat(Adoption.haveSameOwners(table, other)).isEmpty();
         }
-        assertThat(Adoption.haveSameOwners(ofAnotherHash, table)).isEmpty();
+        assertThat(Adoption.haveSameOwners(md5Table, table)).isEmpty();
     }
 
     /** The hash is already reduced to a space whose size is not a multiple of the server count. */
     @Test
     void rejectsTableThatCannotBecomeSlots() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Adoption.of(listed("mcrouter-crc32", "1", "1", "1")))
+                .isThrownBy(() -> Adoption.of(dialectTopology("mcrouter-crc32", "1", "1", "1")))
                 .withMessageContaining("cannot be divided into 16386 slots")
                 .withMessageEndingWith("nothing was adopted");
     }
 
     @Test
     void adoptsSlotsAssignedByRedisCli() {
-        Topology created = listed("redis-cluster-create", "1", "5", "1");
-        Topology adopted = Adoption.of(created);
-        assertThat(adopted.rule()).isEqualTo(SlotTableRule.REDIS_CLUSTER);
-        assertThat(adopted.nodes()).extracting(Node::weight).containsOnly(BigDecimal.ONE);
-        assertThat(adopted.nodes()).extracting(node -> node.points().size()).containsExactly(5461, 5462, 5461);
-        Movement movement = Movement.of(Placement.of(created), Placement.of(adopted));
+        Topology redisCliTopology = dialectTopology("redis-cluster-create", "1", "5", "1");
+        Topology adoptedTopology = Adoption.of(redisCliTopology);
+        assertThat(adoptedTopology.rule()).isEqualTo(SlotTableRule.REDIS_CLUSTER);
+        assertThat(adoptedTopology.nodes()).extracting(Node::weight).containsOnly(BigDecimal.ONE);
+        assertThat(adoptedTopology.nodes()).extracting(node -> node.points().size()).containsExactly(5461, 5462, 5461);
+        Movement movement = Movement.of(Placement.of(redisCliTopology), Placement.of(adoptedTopology));
         assertThat(movement.flows()).isEmpty();
     }
 
@@ -116,17 +117,17 @@ class AdoptedTablesTest {
         for (String hash : List.of("murmur3_128", "farmHashFingerprint64")) {
             DialectRule rule = Dialects.named("guava").orElseThrow().rule(Map.of("hash", hash));
             Topology guava = Topology.of(rule, nodes);
-            Topology adopted = Adoption.of(guava);
+            Topology adoptedTopology = Adoption.of(guava);
             Placement before = Placement.of(guava);
-            Placement after = Placement.of(adopted);
-            assertThat(adopted.rule()).isInstanceOf(JumpRule.class);
+            Placement after = Placement.of(adoptedTopology);
+            assertThat(adoptedTopology.rule()).isInstanceOf(JumpRule.class);
             assertThat(after.keyHash()).isEqualTo(before.keyHash());
             for (int i = 0; i < 20_000; i++) {
                 assertThat(after.owner("key:" + i).id())
                         .isEqualTo(before.owner("key:" + i).id());
             }
-            Topology grown = adopted.plus(Listing.joining(Node.of("joiner"), adopted));
-            Placement next = Placement.of(grown);
+            Topology grownTopology = adoptedTopology.plus(Listing.joining(Node.of("joiner"), adoptedTopology));
+            Placement next = Placement.of(grownTopology);
             for (int i = 0; i < 20_000; i++) {
                 assertThat(next.owner("key:" + i).id())
                         .isIn("joiner", before.owner("key:" + i).id());

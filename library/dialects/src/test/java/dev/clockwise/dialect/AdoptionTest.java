@@ -26,9 +26,9 @@ class AdoptionTest {
 
     static Stream<Recorded> cases() {
         // One recording for each combination of dialect and parameters is enough.
-        Set<String> seen = new HashSet<>();
+        Set<String> seenConfigurations = new HashSet<>();
         return RecordedOwnersTest.cases()
-                .filter(recorded -> seen.add(recorded.dialect() + recorded.parameters()))
+                .filter(recorded -> seenConfigurations.add(recorded.dialect() + recorded.parameters()))
                 .filter(recorded -> canBeAdopted(recorded.topology()));
     }
 
@@ -50,54 +50,56 @@ class AdoptionTest {
     @Tag("long")
     void adoptionMovesNoKeysAndLaterJoinIsMinimal(Recorded recorded) {
         Topology topology = recorded.topology();
-        Topology adopted = Adoption.of(topology);
-        KeyDifference difference = new KeyDifference(Placement.of(topology), Placement.of(adopted)::owner);
+        Topology adoptedTopology = Adoption.of(topology);
+        KeyDifference difference = new KeyDifference(Placement.of(topology), Placement.of(adoptedTopology)::owner);
         Recorded.KEYS.forEach(key -> difference.add(key, 0, key.length));
         assertThat(difference.different()).isZero();
-        assertThat(adopted.epoch()).isEqualTo(topology.epoch() + 1);
-        assertThat(adopted.nodes())
-                .allMatch(node -> adopted.rule()
+        assertThat(adoptedTopology.epoch()).isEqualTo(topology.epoch() + 1);
+        assertThat(adoptedTopology.nodes())
+                .allMatch(node -> adoptedTopology.rule()
                         .attributes()
                         .containsAll(node.attributes().keySet()));
 
-        Planner planner = Planner.of(adopted.rule()).orElse(null);
-        Balance balance = Balance.of(Placement.of(adopted));
+        Planner planner = Planner.of(adoptedTopology.rule()).orElse(null);
+        Balance balance = Balance.of(Placement.of(adoptedTopology));
         boolean uneven =
                 balance.maxOverMean().toDouble() > 1.5 || balance.minOverMean().toDouble() < 0.5;
         boolean needsRebalancing =
-                adopted.rule() instanceof SlotTableRule && balance.maxOverMean().toDouble() > 1.01;
-        boolean tooFewSlots = adopted.rule() instanceof SlotTableRule table
-                && table.slots() < 100 * adopted.nodes().size();
+                adoptedTopology.rule() instanceof SlotTableRule && balance.maxOverMean().toDouble() > 1.01;
+        boolean tooFewSlots = adoptedTopology.rule() instanceof SlotTableRule table
+                && table.slots() < 100 * adoptedTopology.nodes().size();
         if (planner == null || uneven || needsRebalancing || tooFewSlots) {
             return; // the join cannot be minimal: no planner, too few slots, or an imbalance to correct
         }
-        Topology wanted = adopted.plus(Node.of("joiner"));
-        Topology grown = planner.plan(adopted, wanted);
-        Movement movement = Movement.of(Placement.of(adopted), Placement.of(grown));
+        Topology desiredTopology = adoptedTopology.plus(Node.of("joiner"));
+        Topology grownTopology = planner.plan(adoptedTopology, desiredTopology);
+        Movement movement = Movement.of(Placement.of(adoptedTopology), Placement.of(grownTopology));
         // Allow for one surplus slot: one client maps hash 0 to 1, which affects 1 of 32,768 slots.
         assertThat(movement.flows().stream()
                         .filter(flow -> !flow.to().id().equals("joiner"))
                         .mapToDouble(flow -> flow.share().toDouble())
                         .sum())
-                .isLessThan(adopted.rule() instanceof SlotTableRule ? 0.0001 : 1e-12);
-        double least = Balance.of(Placement.of(grown)).nodes().stream()
+                .isLessThan(adoptedTopology.rule() instanceof SlotTableRule ? 0.0001 : 1e-12);
+        double joinerShareRatio = Balance.of(Placement.of(grownTopology)).nodes().stream()
                 .filter(each -> each.node().id().equals("joiner"))
                 .findFirst()
                 .orElseThrow()
                 .ratio()
                 .toDouble();
-        assertThat(least).as("what the joiner has of its part").isGreaterThan(0.45);
+        // A ratio of 1 is the ideal share, so the new node must get more than 45% of that share.
+        assertThat(joinerShareRatio).as("what the joiner has of its part").isGreaterThan(0.45);
     }
 
     /** The default limit is omitted from documents, so it is raised only for rings that need more points. */
     @Test
     void keepsDefaultPointLimitIfSufficient() {
         DialectRule rule = Dialects.named("twemproxy-ketama").orElseThrow().rule();
-        Topology small = Topology.of(rule, Node.of("10.0.0.1:11211"), Node.of("10.0.0.2:11211"));
-        assertThat(((RingRule) Adoption.of(small).rule()).maxPoints()).isEqualTo(RingRule.DEFAULT_MAX_POINTS);
-        RingRule large = RingRule.NATIVE.withPoints(400_000).withMaxPoints(RingRule.LARGEST_MAX_POINTS);
-        Topology two = Topology.of(large, Node.of("a"), Node.of("b"), Node.of("c"));
-        assertThat(((RingRule) Adoption.of(two).rule()).maxPoints()).isEqualTo(RingRule.LARGEST_MAX_POINTS);
+        Topology smallRing = Topology.of(rule, Node.of("10.0.0.1:11211"), Node.of("10.0.0.2:11211"));
+        assertThat(((RingRule) Adoption.of(smallRing).rule()).maxPoints()).isEqualTo(RingRule.DEFAULT_MAX_POINTS);
+        // Three nodes of 400,000 points exceed the default limit of 2^20 points.
+        RingRule largeRule = RingRule.NATIVE.withPoints(400_000).withMaxPoints(RingRule.LARGEST_MAX_POINTS);
+        Topology largeRing = Topology.of(largeRule, Node.of("a"), Node.of("b"), Node.of("c"));
+        assertThat(((RingRule) Adoption.of(largeRing).rule()).maxPoints()).isEqualTo(RingRule.LARGEST_MAX_POINTS);
     }
 
     @Test

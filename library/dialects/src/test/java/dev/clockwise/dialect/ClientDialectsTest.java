@@ -28,8 +28,8 @@ class ClientDialectsTest {
     private static List<String> lines(String name) throws IOException {
         try (InputStream in =
                         Objects.requireNonNull(ClientDialectsTest.class.getResourceAsStream("/dialects/" + name));
-                InputStream plain = new GZIPInputStream(in)) {
-            return new String(plain.readAllBytes(), StandardCharsets.UTF_8)
+                InputStream gzipStream = new GZIPInputStream(in)) {
+            return new String(gzipStream.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
         }
@@ -45,15 +45,15 @@ class ClientDialectsTest {
         PositionHash hash = ((SlotTableRule) rule.resolve(Topology.of(rule, List.of()))).keyHash();
         List<String> slots = lines("npm-cluster-key-slot.txt.gz");
         assertThat(slots).hasSameSizeAs(Recorded.KEYS);
-        int unlikeRedis = 0;
+        int keysDifferingFromRedis = 0;
         for (int i = 0; i < slots.size(); i++) {
             byte[] key = Recorded.KEYS.get(i);
             assertThat(hash.positionAsLong(key, 0, key.length)).isEqualTo(Long.parseLong(slots.get(i)));
-            unlikeRedis += PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length) == Long.parseLong(slots.get(i))
+            keysDifferingFromRedis += PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length) == Long.parseLong(slots.get(i))
                     ? 0
                     : 1;
         }
-        assertThat(unlikeRedis).isEqualTo(4);
+        assertThat(keysDifferingFromRedis).isEqualTo(4);
     }
 
     /** A hash of 15 bits has no bits 16 to 30. */
@@ -91,12 +91,12 @@ class ClientDialectsTest {
     /** In double precision 0.29 × 50 lies below 14.5. */
     @Test
     void aProductIsRoundedInDoublePrecision() {
-        PointCount.Totals fleet = new PointCount.Totals(50, 1, BigDecimal.ONE, 2);
-        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.29")))
+        PointCount.Totals totals = new PointCount.Totals(50, 1, BigDecimal.ONE, 2);
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(totals, new BigDecimal("0.29")))
                 .isEqualTo(14);
-        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.31")))
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(totals, new BigDecimal("0.31")))
                 .isEqualTo(16);
-        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(fleet, new BigDecimal("0.001")))
+        assertThat(RoundedPointCount.PRODUCT_ROUNDED.of(totals, new BigDecimal("0.001")))
                 .isZero();
     }
 }

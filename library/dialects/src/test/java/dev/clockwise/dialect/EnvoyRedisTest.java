@@ -31,16 +31,16 @@ class EnvoyRedisTest {
     @ParameterizedTest
     @ValueSource(strings = {"ring-hash", "maglev"})
     void redisKeysArePlacedByMurmurHash(String policy) {
-        Placement http = place("envoy-" + policy, Map.of());
-        Placement redis = place("envoy-redis-" + policy, Map.of());
-        Placement tagged = place("envoy-redis-" + policy, Map.of("hashTagging", "yes"));
+        Placement httpPlacement = place("envoy-" + policy, Map.of());
+        Placement redisPlacement = place("envoy-redis-" + policy, Map.of());
+        Placement taggedPlacement = place("envoy-redis-" + policy, Map.of("hashTagging", "yes"));
         HASHES.forEach((key, hash) -> {
-            Node owner = http.ownerAt(Long.parseUnsignedLong(hash));
-            assertThat(redis.owner(key)).isEqualTo(owner);
-            assertThat(tagged.owner("a{" + key + "}b")).isEqualTo(owner);
-            assertThat(tagged.owner("{}{" + key + "}")).isEqualTo(redis.owner("{}{" + key + "}"));
+            Node owner = httpPlacement.ownerAt(Long.parseUnsignedLong(hash));
+            assertThat(redisPlacement.owner(key)).isEqualTo(owner);
+            assertThat(taggedPlacement.owner("a{" + key + "}b")).isEqualTo(owner);
+            assertThat(taggedPlacement.owner("{}{" + key + "}")).isEqualTo(redisPlacement.owner("{}{" + key + "}"));
         });
         assertThat(HASHES.keySet())
-                .anyMatch(key -> !redis.owner("a{" + key + "}b").equals(redis.owner(key)));
+                .anyMatch(key -> !redisPlacement.owner("a{" + key + "}b").equals(redisPlacement.owner(key)));
     }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the Envoy dialects against the expected values in Envoy's own unit tests. */
 class EnvoyTest {
 
+    /** Each row has the name of Envoy's test, the kind of value, a position or count, and the expected host. */
     private static final List<String[]> FACTS = Recorded.resource("envoy-facts.tsv")
             .lines()
             .filter(line -> !line.startsWith("#"))
@@ -33,29 +34,29 @@ class EnvoyTest {
 
     private static Map<String, Topology> cases() {
         Map<String, Topology> cases = new TreeMap<>();
-        List<Node> six = hosts(90, 1, 1, 1, 1, 1, 1);
-        cases.put("Basic", ring(12, 8_388_608, six));
+        List<Node> sixHosts = hosts(90, 1, 1, 1, 1, 1, 1);
+        cases.put("Basic", ring(12, 8_388_608, sixHosts));
         cases.put(
                 "BasicWithMurmur2",
                 topology(
                         "envoy-ring-hash",
                         Map.of("minimumRingSize", "12", "hashFunction", "MURMUR_HASH_2"),
                         hosts(80, 1, 1, 1, 1, 1, 1)));
-        cases.put("BasicWithHostname", ring(12, 8_388_608, named(six)));
+        cases.put("BasicWithHostname", ring(12, 8_388_608, withHostnames(sixHosts)));
         cases.put("UnevenHosts-80-81", ring(3, 8_388_608, hosts(80, 1, 1)));
         cases.put("UnevenHosts-81-82", ring(3, 8_388_608, hosts(81, 1, 1)));
         cases.put("HostWeightedTinyRing", ring(6, 6, hosts(90, 1, 2, 3)));
         cases.put("LocalityWeightedTinyRing", ring(6, 6, inLocalities(hosts(90, 1, 1, 1, 0), 1, 2, 3, 0)));
-        List<Node> four = inLocalities(hosts(90, 1, 2, 1, 2), 1, 1, 2, 2);
-        cases.put("HostAndLocalityWeightedTinyRing", ring(9, 9, four));
+        List<Node> hostsInTwoLocalities = inLocalities(hosts(90, 1, 2, 1, 2), 1, 1, 2, 2);
+        cases.put("HostAndLocalityWeightedTinyRing", ring(9, 9, hostsInTwoLocalities));
         cases.put("HostWeightedLargeRing", ring(6144, 8_388_608, hosts(90, 1, 2, 3)));
         cases.put("LargeFractionalScale", ring(1023, 1023, hosts(90, 1, 1)));
-        cases.put("HostAndLocalityWeightedLargeRing", ring(9216, 8_388_608, four));
+        cases.put("HostAndLocalityWeightedLargeRing", ring(9216, 8_388_608, hostsInTwoLocalities));
         long[] ones = new long[1024];
         Arrays.fill(ones, 1);
         cases.put("LopsidedWeightSmallScale", ring(1024, 1024, inTwoLocalities(hosts(0, ones))));
-        cases.put("MaglevBasic", maglev(7, six));
-        cases.put("MaglevBasicWithHostName", maglev(7, named(six)));
+        cases.put("MaglevBasic", maglev(7, sixHosts));
+        cases.put("MaglevBasicWithHostName", maglev(7, withHostnames(sixHosts)));
         cases.put("MaglevWeighted", maglev(17, hosts(90, 1, 2)));
         cases.put(
                 "MaglevLocalityWeightedSameLocalityWeights",
@@ -77,13 +78,13 @@ class EnvoyTest {
         List<String[]> points = facts(name, "ring");
         for (int i = 0; i < points.size(); i++) {
             long point = Long.parseUnsignedLong(points.get(i)[2]);
-            String after = points.get((i + 1) % points.size())[3];
+            String nextHost = points.get((i + 1) % points.size())[3];
             assertThat(host(placement.ownerAt(point)))
                     .as("at %s", points.get(i)[2])
                     .isEqualTo(points.get(i)[3]);
             assertThat(host(placement.ownerAt(point + 1)))
                     .as("after %s", points.get(i)[2])
-                    .isEqualTo(after);
+                    .isEqualTo(nextHost);
         }
         assertThat(points.isEmpty() ? 0 : placement.footprint().points()).isEqualTo(points.size());
         for (String kind : List.of("lookup", "entry")) {
@@ -98,16 +99,16 @@ class EnvoyTest {
     @ParameterizedTest
     @MethodSource("names")
     void sharesMatchEnvoyTestCases(String name) {
-        List<String[]> stated = facts(name, "histogram");
+        List<String[]> histogram = facts(name, "histogram");
         long lookups =
-                stated.stream().mapToLong(fact -> Long.parseLong(fact[2])).sum();
+                histogram.stream().mapToLong(fact -> Long.parseLong(fact[2])).sum();
         Map<String, Long> counts = new TreeMap<>();
         long step = lookups == 0 ? 0 : Long.divideUnsigned(-1, lookups);
         for (long i = 0; i < lookups; i++) {
             counts.merge(host(placement(name).ownerAt(i * step)), 1L, Long::sum);
         }
         Map<String, Long> expected = new TreeMap<>();
-        stated.forEach(fact -> expected.put(fact[3], Long.valueOf(fact[2])));
+        histogram.forEach(fact -> expected.put(fact[3], Long.valueOf(fact[2])));
         assertThat(counts).isEqualTo(expected);
     }
 
@@ -128,15 +129,15 @@ class EnvoyTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> maglev(65_536, hosts))
                 .withMessageContaining("must be a prime number");
-        List<Node> half = new ArrayList<>(inLocalities(hosts, 1, 1));
-        half.set(1, hosts.get(1));
+        List<Node> hostsMissingALocality = new ArrayList<>(inLocalities(hosts, 1, 1));
+        hostsMissingALocality.set(1, hosts.get(1));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(maglev(7, half)))
+                .isThrownBy(() -> Placement.of(maglev(7, hostsMissingALocality)))
                 .withMessageContaining("must have a locality");
-        List<Node> two = new ArrayList<>(inLocalities(hosts, 1, 2));
-        two.replaceAll(node -> node.withAttribute("locality", "one"));
+        List<Node> hostsWithConflictingWeights = new ArrayList<>(inLocalities(hosts, 1, 2));
+        hostsWithConflictingWeights.replaceAll(node -> node.withAttribute("locality", "one"));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(maglev(7, two)))
+                .isThrownBy(() -> Placement.of(maglev(7, hostsWithConflictingWeights)))
                 .withMessageContaining("must be the same throughout its locality");
     }
 
@@ -155,10 +156,10 @@ class EnvoyTest {
         return name == null ? node.id() : name;
     }
 
-    private static Topology ring(int least, int most, List<Node> hosts) {
+    private static Topology ring(int minRingSize, int maxRingSize, List<Node> hosts) {
         return topology(
                 "envoy-ring-hash",
-                Map.of("minimumRingSize", Integer.toString(least), "maximumRingSize", Integer.toString(most)),
+                Map.of("minimumRingSize", Integer.toString(minRingSize), "maximumRingSize", Integer.toString(maxRingSize)),
                 hosts);
     }
 
@@ -180,7 +181,7 @@ class EnvoyTest {
     }
 
     /** The hosts with their ports as hostnames. */
-    private static List<Node> named(List<Node> hosts) {
+    private static List<Node> withHostnames(List<Node> hosts) {
         return hosts.stream()
                 .map(node ->
                         node.withAttribute("name", node.id().substring(node.id().indexOf(':') + 1)))

@@ -24,16 +24,16 @@ class GrpcDialectsTest {
     void serverOrderMatchesHashMapIteration() throws UnknownHostException {
         SplittableRandom random = new SplittableRandom(7);
         Map<List<InetSocketAddress>, Node> map = new HashMap<>();
-        List<Node> listed = new ArrayList<>();
+        List<Node> servers = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             InetSocketAddress address = address(random, i);
-            Node node = listed(i, address.toString());
-            listed.add(node);
+            Node node = server(i, address.toString());
+            servers.add(node);
             map.put(List.of(address), node);
         }
-        assertThat(HashMapOrder.of(listed))
+        assertThat(HashMapOrder.of(servers))
                 .isEqualTo(new ArrayList<>(map.values()))
-                .isNotEqualTo(listed);
+                .isNotEqualTo(servers);
     }
 
     private static InetSocketAddress address(SplittableRandom random, int number) throws UnknownHostException {
@@ -49,16 +49,16 @@ class GrpcDialectsTest {
     void pointRoundingFollowsHashMapOrder() {
         // With 10 points and four servers, the cumulative targets are 2.5, 5, 7.5 and 10. The first server in the list
         // is the last in HashMap order.
-        List<Node> listed = IntStream.range(0, 4)
-                .mapToObj(i -> listed(i, "/10.0.0." + i + ":80"))
+        List<Node> servers = IntStream.range(0, 4)
+                .mapToObj(i -> server(i, "/10.0.0." + i + ":80"))
                 .toList();
         DialectRule rule = Dialects.named("grpc-java-ring-hash")
                 .orElseThrow()
                 .rule(Map.of("minRingSize", "10", "maxRingSize", "10"));
         EnvoyPoints points = new EnvoyPoints(KeyHashes.KETAMA_MD5, Envoy.LABEL, EnvoyHosts.Order.HASH_MAP, 10, 10);
-        Topology topology = Topology.of(rule, listed);
-        List<Node> order = HashMapOrder.of(listed);
-        assertThat(order.get(3)).isEqualTo(listed.get(0));
+        Topology topology = Topology.of(rule, servers);
+        List<Node> order = HashMapOrder.of(servers);
+        assertThat(order.get(3)).isEqualTo(servers.get(0));
         assertThat(order.stream().map(node -> points.maker(topology).count(node)))
                 .containsExactly(3L, 2L, 3L, 2L);
         assertThat(Placement.of(topology).footprint().points()).isEqualTo(10);
@@ -66,14 +66,14 @@ class GrpcDialectsTest {
 
     @Test
     void addressesWhoseHashCodeIsNotKnownAreRefused() {
-        List<Node> listed = List.of(listed(0, "/[0:0:0:0:0:0:0:1]:80"), listed(1, "/10.0.0.2:80"));
+        List<Node> servers = List.of(server(0, "/[0:0:0:0:0:0:0:1]:80"), server(1, "/10.0.0.2:80"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(Topology.of(
-                        Dialects.named("grpc-java-ring-hash").orElseThrow().rule(), listed)))
+                        Dialects.named("grpc-java-ring-hash").orElseThrow().rule(), servers)))
                 .withMessageContaining("must be an IPv4 address, or unresolved");
     }
 
-    private static Node listed(int number, String socket) {
+    private static Node server(int number, String socket) {
         return Node.of("n" + number)
                 .withAttribute("order", Integer.toString(number))
                 .withAttribute("socket", socket);

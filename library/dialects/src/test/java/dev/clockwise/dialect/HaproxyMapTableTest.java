@@ -33,13 +33,13 @@ class HaproxyMapTableTest {
             int size = expected.length;
             int[] scores = new int[weights.length];
             for (int entry = 0; entry < size; entry++) {
-                int best = 0;
+                int bestServer = 0;
                 for (int i = 0; i < scores.length; i++) {
                     scores[i] += weights[i];
-                    best = (scores[i] + size) / size > (scores[best] + size) / size ? i : best;
+                    bestServer = (scores[i] + size) / size > (scores[bestServer] + size) / size ? i : bestServer;
                 }
-                scores[best] -= size;
-                expected[entry] = servers.get(best);
+                scores[bestServer] -= size;
+                expected[entry] = servers.get(bestServer);
             }
             assertThat(table(servers)).isEqualTo(expected);
         });

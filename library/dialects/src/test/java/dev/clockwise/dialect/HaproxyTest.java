@@ -19,12 +19,12 @@ class HaproxyTest {
     @Test
     void serverWithoutIdGetsNextFreeId() {
         Node[] nodes = {
-            listed("a", 0),
-            listed("b", 1).withAttribute("serverId", "10"),
-            listed("c", 2),
-            listed("d", 3).withAttribute("serverId", "1"),
-            listed("e", 4).withAttribute("serverId", "2"),
-            listed("f", 5).withAttribute("serverId", "3"),
+            server("a", 0),
+            server("b", 1).withAttribute("serverId", "10"),
+            server("c", 2),
+            server("d", 3).withAttribute("serverId", "1"),
+            server("e", 4).withAttribute("serverId", "2"),
+            server("f", 5).withAttribute("serverId", "3"),
         };
         // "a" gets 4, the first free ID. "b" advances the counter despite its explicit ID, so "c" gets 6, not 5.
         assertThat(HaproxyIds.of(Topology.of(CONSISTENT, List.of(nodes))))
@@ -33,20 +33,20 @@ class HaproxyTest {
 
     @Test
     void drainedServerKeepsItsListPosition() {
-        Placement drained = placement(CONSISTENT, listed("a", 0).withWeight(0), listed("b", 1), listed("c", 2));
-        Placement numbered = placement(
+        Placement placementWithDrainedServer = placement(CONSISTENT, server("a", 0).withWeight(0), server("b", 1), server("c", 2));
+        Placement placementWithExplicitIds = placement(
                 CONSISTENT,
                 Node.of("b").withAttribute("serverId", "2"),
                 Node.of("c").withAttribute("serverId", "3"));
         for (byte[] key : Recorded.KEYS) {
-            assertThat(drained.owner(key).id()).isEqualTo(numbered.owner(key).id());
+            assertThat(placementWithDrainedServer.owner(key).id()).isEqualTo(placementWithExplicitIds.owner(key).id());
         }
     }
 
     @Test
     void weightedServersAreInterleaved() {
         Placement placement =
-                placement(MAP, listed("a", 0).withWeight(4), listed("b", 1).withWeight(2), listed("c", 2));
+                placement(MAP, server("a", 0).withWeight(4), server("b", 1).withWeight(2), server("c", 2));
         StringBuilder turns = new StringBuilder();
         for (long position = 0; position < 14; position++) {
             turns.append(placement.ownerAt(position).id());
@@ -56,25 +56,25 @@ class HaproxyTest {
 
     @Test
     void rejectsNodeWithoutHashKeyAttribute() {
-        refuses(CONSISTENT, Node.of("a"), "must have an \"order\" or \"serverId\" attribute");
-        refuses(CONSISTENT, listed("a", 0).withAttribute("serverId", "0"), "must be an integer from 1");
-        refuses(rule("haproxy-consistent", "hashKey", "guid"), listed("a", 0), "must have a guid attribute");
-        refuses(rule("haproxy-consistent", "hashKey", "addr"), listed("a", 0), "must have an IPv4 address");
-        refuses(rule("haproxy-consistent", "hashKey", "addr-port"), listed("10.0.0.1", 0), "must have a port");
-        refuses(CONSISTENT, listed("a", 0).withWeight("1.5"), "must be a whole number");
-        refuses(MAP, Node.of("a"), "must have the \"order\" attribute");
+        assertRejected(CONSISTENT, Node.of("a"), "must have an \"order\" or \"serverId\" attribute");
+        assertRejected(CONSISTENT, server("a", 0).withAttribute("serverId", "0"), "must be an integer from 1");
+        assertRejected(rule("haproxy-consistent", "hashKey", "guid"), server("a", 0), "must have a guid attribute");
+        assertRejected(rule("haproxy-consistent", "hashKey", "addr"), server("a", 0), "must have an IPv4 address");
+        assertRejected(rule("haproxy-consistent", "hashKey", "addr-port"), server("10.0.0.1", 0), "must have a port");
+        assertRejected(CONSISTENT, server("a", 0).withWeight("1.5"), "must be a whole number");
+        assertRejected(MAP, Node.of("a"), "must have the \"order\" attribute");
     }
 
     @Test
     void twoServersOfOneIdAreRefused() {
-        Node same = listed("a", 0).withAttribute("serverId", "7");
+        Node serverWithId7 = server("a", 0).withAttribute("serverId", "7");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> placement(CONSISTENT, same, listed("b", 1).withAttribute("serverId", "7")))
+                .isThrownBy(() -> placement(CONSISTENT, serverWithId7, server("b", 1).withAttribute("serverId", "7")))
                 .withMessageContaining("which another node has");
     }
 
     @Test
-    void rejectsUnverifiedAvalancheWithFunctionNone() {
+    void rejectsAvalancheWithXxh32() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Dialects.named("haproxy-map")
                         .orElseThrow()
@@ -82,10 +82,10 @@ class HaproxyTest {
                 .withMessageContaining("remove one of the two parameters");
     }
 
-    private static void refuses(DialectRule rule, Node node, String message) {
-        Node other = listed("10.9.9.9:80", 1).withAttribute("guid", "g");
+    private static void assertRejected(DialectRule rule, Node node, String message) {
+        Node validServer = server("10.9.9.9:80", 1).withAttribute("guid", "g");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> placement(rule, node, other))
+                .isThrownBy(() -> placement(rule, node, validServer))
                 .withMessageContaining(message)
                 .withMessageEndingWith("nothing was built");
     }
@@ -102,7 +102,7 @@ class HaproxyTest {
         return Dialects.named(name).orElseThrow().rule(Map.of(parameter, value));
     }
 
-    private static Node listed(String id, int order) {
+    private static Node server(String id, int order) {
         return Node.of(id).withAttribute("order", Integer.toString(order));
     }
 }

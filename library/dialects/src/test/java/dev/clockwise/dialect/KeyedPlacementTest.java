@@ -30,7 +30,7 @@ class KeyedPlacementTest {
         return Placement.of(Topology.of(PYMEMCACHE, List.of(nodes)));
     }
 
-    private static Placement four() {
+    private static Placement fourNodePlacement() {
         return place(
                 Node.of("a:1"), Node.of("b:1").withZone("x"), Node.of("c:1").withZone("x"), Node.of("d:1"));
     }
@@ -43,14 +43,14 @@ class KeyedPlacementTest {
 
     @Test
     void everyKeyHasAnOwnerAndAListThatBeginsWithIt() {
-        Placement placement = four();
+        Placement placement = fourNodePlacement();
         Property.check("a list of a keyed placement begins with the owner", 500, random -> {
             byte[] key = key(random);
             Node owner = placement.owner(key);
-            PreferenceList all = placement.owners(key, 4);
-            assertThat(all.get(0)).isEqualTo(owner);
-            assertThat(all).doesNotHaveDuplicates().hasSize(4);
-            assertThat(placement.owners(key, 2)).isEqualTo(all.subList(0, 2));
+            PreferenceList fullList = placement.owners(key, 4);
+            assertThat(fullList.get(0)).isEqualTo(owner);
+            assertThat(fullList).doesNotHaveDuplicates().hasSize(4);
+            assertThat(placement.owners(key, 2)).isEqualTo(fullList.subList(0, 2));
             assertThat(placement.owners(key, 0)).isEmpty();
             byte[] frame = new byte[key.length + 5];
             System.arraycopy(key, 0, frame, 3, key.length);
@@ -60,13 +60,13 @@ class KeyedPlacementTest {
 
     @Test
     void losingANodeMovesItsKeysOnly() {
-        Placement placement = four();
-        Placement without = placement.minus("d:1");
+        Placement placement = fourNodePlacement();
+        Placement placementWithoutD = placement.minus("d:1");
         Property.check("losing a node moves its keys only", 500, random -> {
             byte[] key = key(random);
             Node owner = placement.owner(key);
             if (!owner.id().equals("d:1")) {
-                assertThat(without.owner(key)).isEqualTo(owner);
+                assertThat(placementWithoutD.owner(key)).isEqualTo(owner);
             }
         });
     }
@@ -81,34 +81,34 @@ class KeyedPlacementTest {
 
     @Test
     void positionLookupIsUnsupported() {
-        Placement placement = four();
+        Placement placement = fourNodePlacement();
         assertThat(placement.hasPositions()).isFalse();
-        String words = "hashes the whole key for each node and does not support positions: look up the key instead";
+        String expectedMessage = "hashes the whole key for each node and does not support positions: look up the key instead";
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> placement.ownerAt(1))
-                .withMessageEndingWith(words);
+                .withMessageEndingWith(expectedMessage);
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> placement.ownerAt(Position.of(1)))
-                .withMessageEndingWith(words);
+                .withMessageEndingWith(expectedMessage);
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> placement.ownersAt(Position.of(1), 2))
-                .withMessageEndingWith(words);
+                .withMessageEndingWith(expectedMessage);
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> placement.explainAt(Position.of(1), 2))
-                .withMessageEndingWith(words);
+                .withMessageEndingWith(expectedMessage);
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> placement.ownership().ownersAt(1, 2))
-                .withMessageEndingWith(words);
+                .withMessageEndingWith(expectedMessage);
     }
 
     @Test
     void anExplanationHasNoPosition() {
         byte[] key = "k".getBytes(StandardCharsets.UTF_8);
-        Explanation explanation = four().explain(key, 3);
+        Explanation explanation = fourNodePlacement().explain(key, 3);
         assertThat(explanation.position()).isNull();
         assertThat(explanation.digest()).isNull();
         assertThat(explanation.key()).isEqualTo(key);
-        assertThat(explanation.owners()).isEqualTo(four().owners(key, 3));
+        assertThat(explanation.owners()).isEqualTo(fourNodePlacement().owners(key, 3));
         assertThat(explanation.walk())
                 .extracting(step -> step.name() + " " + step.verdict())
                 .containsExactly("rank 1 OWNER", "rank 2 COPY", "rank 3 COPY");
@@ -116,7 +116,7 @@ class KeyedPlacementTest {
 
     @Test
     void sharesAndMovementAreExpectedValues() {
-        Placement placement = four();
+        Placement placement = fourNodePlacement();
         assertThat(Balance.of(placement).nodes())
                 .extracting(each -> each.share())
                 .containsOnly(Share.of(1, 4));
@@ -134,10 +134,11 @@ class KeyedPlacementTest {
         assertThat(Balance.of(placement).nodes())
                 .extracting(each -> each.share())
                 .containsExactly(Share.of(3, 4), Share.of(1, 4));
-        int first = 0;
+        int heavyNodeKeys = 0;
         for (int i = 0; i < 4_000; i++) {
-            first += placement.owner("key-" + i).id().equals("10.0.0.1:1") ? 1 : 0;
+            heavyNodeKeys += placement.owner("key-" + i).id().equals("10.0.0.1:1") ? 1 : 0;
         }
-        assertThat(first).isBetween(2_850, 3_150);
+        // The expected count is 3/4 of 4,000 keys.
+        assertThat(heavyNodeKeys).isBetween(2_850, 3_150);
     }
 }

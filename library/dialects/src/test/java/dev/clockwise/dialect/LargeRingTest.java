@@ -26,6 +26,7 @@ class LargeRingTest {
     @ValueSource(strings = {"twemproxy-ketama", "libmemcached-ketama", "nginx-consistent"})
     void tenThousandServersFit(String dialect) {
         Topology pool = pool(dialect, 10_000);
+        // About 160 points per server.
         assertThat(pool.rule().footprint(pool).points()).isBetween(1_500_000L, 1_700_000L);
     }
 

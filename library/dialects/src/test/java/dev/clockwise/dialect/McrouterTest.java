@@ -85,41 +85,41 @@ class McrouterTest {
     @MethodSource("facts")
     @Tag("long")
     void serverIndexesMatchMcrouterTestCases(TestCase testCase) {
-        ToLongFunction<byte[]> number = rule(testCase);
-        String found = switch (testCase.resultKind) {
-            case "one" -> Long.toString(number.applyAsLong(key(testCase.keys)));
+        ToLongFunction<byte[]> serverIndex = rule(testCase);
+        String actual = switch (testCase.resultKind) {
+            case "one" -> Long.toString(serverIndex.applyAsLong(key(testCase.keys)));
             case "checksum" -> {
                 int sum = 0;
                 for (byte[] key : range(testCase.keys)) {
-                    sum = 31 * sum + (int) number.applyAsLong(key);
+                    sum = 31 * sum + (int) serverIndex.applyAsLong(key);
                 }
                 yield Integer.toUnsignedString(sum);
             }
             default -> {
                 long[] counts = new long[(int) testCase.servers];
-                range(testCase.keys).forEach(key -> counts[(int) number.applyAsLong(key)]++);
+                range(testCase.keys).forEach(key -> counts[(int) serverIndex.applyAsLong(key)]++);
                 yield Arrays.stream(counts).mapToObj(Long::toString).collect(Collectors.joining(","));
             }
         };
-        assertThat(found).isEqualTo(testCase.expected);
+        assertThat(actual).isEqualTo(testCase.expected);
     }
 
     /** Maps a key to a server index. Calls the algorithm directly for large cases or if all servers are drained. */
     private static ToLongFunction<byte[]> rule(TestCase testCase) {
-        boolean drained = testCase.weights.stream().allMatch(weight -> Double.parseDouble(weight) == 0);
-        boolean small = testCase.servers <= 1000 && !drained && !testCase.resultKind.equals("checksum");
+        boolean allDrained = testCase.weights.stream().allMatch(weight -> Double.parseDouble(weight) == 0);
+        boolean usesPlacement = testCase.servers <= 1000 && !allDrained && !testCase.resultKind.equals("checksum");
         return switch (testCase.rule) {
             case "furc_hash", "Ch3" ->
-                small
+                usesPlacement
                         ? owners("mcrouter-ch3", testCase)
                         : key -> Ch3.bucket(
                                 DialectHashes.MURMUR64A_SEED_F9F198EF.number(key, 0, key.length), testCase.servers);
             case "Crc32" ->
-                small
+                usesPlacement
                         ? owners("mcrouter-crc32", testCase)
                         : key -> (HashFunction.CRC32.number(key, 0, key.length) & 0x7fffffff) % testCase.servers;
             case "WeightedCh3" -> {
-                if (small) {
+                if (usesPlacement) {
                     yield owners("mcrouter-weighted-ch3", testCase);
                 }
                 long[] bounds = IntStream.range(0, (int) testCase.servers)
@@ -149,10 +149,10 @@ class McrouterTest {
 
     private static byte[] key(String text) {
         if (text.startsWith("<bytes ")) {
-            int first = text.startsWith("<bytes 0x80") ? 0x80 : 0x7f;
+            int firstByte = text.startsWith("<bytes 0x80") ? 0x80 : 0x7f;
             byte[] key = new byte[256];
             for (int i = 0; i < key.length; i++) {
-                key[i] = (byte) (first == 0x80 ? first + i : first - i);
+                key[i] = (byte) (firstByte == 0x80 ? firstByte + i : firstByte - i);
             }
             return key;
         }
@@ -161,9 +161,9 @@ class McrouterTest {
 
     /** Keys such as k0..k99. */
     private static List<byte[]> range(String range) {
-        String last = range.substring(range.indexOf("..") + 2);
+        String lastKey = range.substring(range.indexOf("..") + 2);
         String prefix = range.substring(0, range.indexOf("..") - 1);
-        int count = Integer.parseInt(last.startsWith(prefix) ? last.substring(prefix.length()) : last) + 1;
+        int count = Integer.parseInt(lastKey.startsWith(prefix) ? lastKey.substring(prefix.length()) : lastKey) + 1;
         return IntStream.range(0, count).mapToObj(i -> key(prefix + i)).toList();
     }
 

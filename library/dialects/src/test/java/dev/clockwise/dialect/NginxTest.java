@@ -45,20 +45,20 @@ class NginxTest {
 
     @Test
     void aServerThatIsUpAgainGetsItsKeysBack() {
-        Placement up = placement(HASH, listed("a", 0), listed("b", 1).withWeight(2), listed("c", 2));
-        Placement down = placement(HASH, listed("a", 0), down("b", 1, "2"), listed("c", 2));
+        Placement healthyPlacement = placement(HASH, server("a", 0), server("b", 1).withWeight(2), server("c", 2));
+        Placement placementWithBDown = placement(HASH, server("a", 0), down("b", 1, "2"), server("c", 2));
         for (byte[] key : Recorded.KEYS) {
-            Node owner = up.owner(key);
+            Node owner = healthyPlacement.owner(key);
             if (!owner.id().equals("b")) {
-                assertThat(down.owner(key)).isEqualTo(owner);
+                assertThat(placementWithBDown.owner(key)).isEqualTo(owner);
             }
-            assertThat(down.owners(key, 3)).startsWith(down.owner(key)).hasSize(2);
+            assertThat(placementWithBDown.owners(key, 3)).startsWith(placementWithBDown.owner(key)).hasSize(2);
         }
     }
 
     @Test
     void aFewServersUpAmongManyDownAreStillFound() {
-        Placement placement = placement(HASH, listed("a", 0), down("b", 1, "1000000"), listed("c", 2));
+        Placement placement = placement(HASH, server("a", 0), down("b", 1, "1000000"), server("c", 2));
         assertThat(placement.owner("key").id())
                 .as("the first of the list, after 21 rounds")
                 .isEqualTo("a");
@@ -67,17 +67,17 @@ class NginxTest {
     }
 
     @Test
-    void serversLeftOutOfServiceDoNotCount() {
-        PlacementRule form = HASH.resolve(
-                Topology.of(HASH, List.of(listed("a", 0), listed("b", 1).withWeight(0))));
-        assertThat(form.type()).isEqualTo("table");
+    void drainedServerWithoutDownAttributeStillResolvesToATable() {
+        PlacementRule resolvedRule = HASH.resolve(
+                Topology.of(HASH, List.of(server("a", 0), server("b", 1).withWeight(0))));
+        assertThat(resolvedRule.type()).isEqualTo("table");
     }
 
     @Test
     void downAttributeRequiresWeightZeroAndPositiveValue() {
         Stream.of(down("b", 1, "x"), down("b", 1, "0"), down("b", 1, "2").withWeight(1))
                 .forEach(node -> assertThatIllegalArgumentException()
-                        .isThrownBy(() -> placement(HASH, listed("a", 0), node))
+                        .isThrownBy(() -> placement(HASH, server("a", 0), node))
                         .withMessageContaining("and its \"down\" attribute must be its original weight"));
     }
 
@@ -89,11 +89,11 @@ class NginxTest {
         return Dialects.named(name).orElseThrow().rule();
     }
 
-    private static Node listed(String id, int order) {
+    private static Node server(String id, int order) {
         return Node.of(id).withAttribute("order", Integer.toString(order));
     }
 
     private static Node down(String id, int order, String weight) {
-        return listed(id, order).withWeight(0).withAttribute("down", weight);
+        return server(id, order).withWeight(0).withAttribute("down", weight);
     }
 }

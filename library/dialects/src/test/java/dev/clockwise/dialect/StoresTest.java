@@ -28,36 +28,36 @@ class StoresTest {
         return Topology.of(Dialects.named(dialect).orElseThrow().rule(parameters), List.of(nodes));
     }
 
-    private static Node listed(int order) {
+    private static Node withOrder(int order) {
         return Node.of("n" + order).withAttribute("order", Integer.toString(order));
     }
 
-    private static Node[] listed(int from, int to) {
-        return IntStream.range(from, to).mapToObj(StoresTest::listed).toArray(Node[]::new);
+    private static Node[] withOrder(int from, int to) {
+        return IntStream.range(from, to).mapToObj(StoresTest::withOrder).toArray(Node[]::new);
     }
 
-    private static Node withSlots(String id, long first, long last) {
+    private static Node withSlots(String id, long nodeAa, long last) {
         return Node.of(id)
-                .withPoints(LongStream.rangeClosed(first, last)
+                .withPoints(LongStream.rangeClosed(nodeAa, last)
                         .mapToObj(Position::of)
                         .toList());
     }
 
-    /** Returns {@code share} multiplied by {@code of}, rounded down. */
-    private static int parts(Share share, int of) {
+    /** Returns {@code share} multiplied by {@code total}, rounded down. */
+    private static int scaleShare(Share share, int total) {
         return share.numerator()
-                .multiply(BigInteger.valueOf(of))
+                .multiply(BigInteger.valueOf(total))
                 .divide(share.denominator())
                 .intValueExact();
     }
 
-    private static PositionHash tokens(String dialect) {
+    private static PositionHash tokenHash(String dialect) {
         return ((RingRule) Dialects.named(dialect).orElseThrow().rule().resolve(Topology.of())).keyHash();
     }
 
     @Test
     void cassandraTokenSignednessDependsOnPartitioner() {
-        PositionHash murmur3 = tokens("cassandra-murmur3");
+        PositionHash murmur3 = tokenHash("cassandra-murmur3");
         assertThat(murmur3.position(BigInteger.valueOf(Long.MIN_VALUE))).isEqualTo(Position.of(0));
         assertThat(murmur3.position(BigInteger.valueOf(Long.MAX_VALUE))).isEqualTo(Position.of(-1));
         assertThat(murmur3.number(murmur3.position(BigInteger.valueOf(-12)))).isEqualTo(-12);
@@ -66,7 +66,7 @@ class StoresTest {
                 .isThrownBy(() -> murmur3.position(BigInteger.ONE.shiftLeft(63)))
                 .withMessage(
                         "a hash value must be from -9223372036854775808 to 9223372036854775807 (was 9223372036854775808)");
-        PositionHash random = tokens("cassandra-random");
+        PositionHash random = tokenHash("cassandra-random");
         assertThat(random.position(BigInteger.TEN)).isEqualTo(Position.of(10));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> random.position(BigInteger.valueOf(-1)))
@@ -75,7 +75,7 @@ class StoresTest {
 
     @Test
     void signedAndUnsignedHashesDiffer() {
-        PositionHash murmur3 = tokens("cassandra-murmur3");
+        PositionHash murmur3 = tokenHash("cassandra-murmur3");
         assertThat(murmur3).hasToString("murmur3_64_cassandra[0:8:big] mod 2^64 signed");
         assertThat(murmur3.withSigned(false)).hasToString("murmur3_64_cassandra[0:8:big] mod 2^64");
     }
@@ -86,15 +86,15 @@ class StoresTest {
                 "every master of a new Redis Cluster has slots, as many as another or one less or more", 40, random -> {
                     int masters = 1 + random.nextInt(200);
                     Balance balance =
-                            Balance.of(Placement.of(topology("redis-cluster-create", Map.of(), listed(0, masters))));
+                            Balance.of(Placement.of(topology("redis-cluster-create", Map.of(), withOrder(0, masters))));
                     List<Integer> slots = balance.nodes().stream()
-                            .map(each -> parts(each.share(), 16_384))
+                            .map(each -> scaleShare(each.share(), 16_384))
                             .sorted()
                             .toList();
                     assertThat(slots.get(masters - 1) - slots.get(0)).isLessThanOrEqualTo(2);
                 });
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(topology("redis-cluster-create", Map.of(), listed(0, 16_385))))
+                .isThrownBy(() -> Placement.of(topology("redis-cluster-create", Map.of(), withOrder(0, 16_385))))
                 .withMessageStartingWith("a Redis Cluster may have at most 16384 masters, one per slot (was 16385)");
     }
 
@@ -102,7 +102,7 @@ class StoresTest {
     void bucketsMatchGuava() {
         Property.check("buckets are those of Guava", 40, random -> {
             int buckets = 1 + random.nextInt(300);
-            Placement placement = Placement.of(topology("guava", Map.of(), listed(0, buckets)));
+            Placement placement = Placement.of(topology("guava", Map.of(), withOrder(0, buckets)));
             for (int i = 0; i < 20; i++) {
                 long hash = random.nextLong();
                 String owner = "n" + Hashing.consistentHash(hash, buckets);
@@ -113,18 +113,18 @@ class StoresTest {
 
     @Test
     void guavaPreferenceListFollowsBucketOrder() {
-        Placement placement = Placement.of(topology("guava", Map.of(), listed(0, 3)));
+        Placement placement = Placement.of(topology("guava", Map.of(), withOrder(0, 3)));
         List<Node> owners = placement.owners("a", 3);
-        int first = Integer.parseInt(owners.get(0).id().substring(1));
-        assertThat(owners.get(1).id()).isEqualTo("n" + (first + 1) % 3);
-        assertThat(owners.get(2).id()).isEqualTo("n" + (first + 2) % 3);
+        int ownerBucket = Integer.parseInt(owners.get(0).id().substring(1));
+        assertThat(owners.get(1).id()).isEqualTo("n" + (ownerBucket + 1) % 3);
+        assertThat(owners.get(2).id()).isEqualTo("n" + (ownerBucket + 2) % 3);
         assertThat(placement.explain("a", 2).walk()).hasSize(2);
     }
 
     @Test
     void sharesOfIgniteAreExact() {
         Placement placement = Placement.of(topology("ignite", Map.of("partitions", "8"), Node.of("a"), Node.of("b")));
-        assertThat(Balance.of(placement).nodes().stream().mapToInt(each -> parts(each.share(), 8)))
+        assertThat(Balance.of(placement).nodes().stream().mapToInt(each -> scaleShare(each.share(), 8)))
                 .allMatch(parts -> parts > 0);
         assertThat(placement.explain("key", 2).walk()).hasSize(2);
         assertThat(Placement.of(topology("ignite", Map.of(), Node.of("a")))
@@ -137,21 +137,21 @@ class StoresTest {
     /** "Aa" and "BB" have the same hash code, so their scores always tie. */
     @Test
     void igniteBreaksTiesByUuid() {
-        Node first = Node.of("Aa");
-        Node second = Node.of("BB");
-        assertThat(Placement.of(topology("ignite", Map.of(), first, second)).owner("key"))
-                .isEqualTo(first);
-        Node greater = first.withAttribute("uuid", "00000000-0000-0000-0000-000000000002");
-        Node lesser = second.withAttribute("uuid", "00000000-0000-0000-0000-000000000001");
-        assertThat(Placement.of(topology("ignite", Map.of(), greater, lesser)).owner("key"))
-                .isEqualTo(lesser);
-        Node named = Node.of("x").withAttribute("consistentId", "Aa");
-        Node other = Node.of("a").withAttribute("consistentId", "BB");
-        assertThat(Placement.of(topology("ignite", Map.of(), named, other)).owner("key"))
-                .isEqualTo(other);
+        Node nodeAa = Node.of("Aa");
+        Node nodeBb = Node.of("BB");
+        assertThat(Placement.of(topology("ignite", Map.of(), nodeAa, nodeBb)).owner("key"))
+                .isEqualTo(nodeAa);
+        Node higherUuidNode = nodeAa.withAttribute("uuid", "00000000-0000-0000-0000-000000000002");
+        Node lowerUuidNode = nodeBb.withAttribute("uuid", "00000000-0000-0000-0000-000000000001");
+        assertThat(Placement.of(topology("ignite", Map.of(), higherUuidNode, lowerUuidNode)).owner("key"))
+                .isEqualTo(lowerUuidNode);
+        Node namedNode = Node.of("x").withAttribute("consistentId", "Aa");
+        Node otherNode = Node.of("a").withAttribute("consistentId", "BB");
+        assertThat(Placement.of(topology("ignite", Map.of(), namedNode, otherNode)).owner("key"))
+                .isEqualTo(otherNode);
         assertThatIllegalArgumentException()
                 .isThrownBy(
-                        () -> Placement.of(topology("ignite", Map.of(), greater.withAttribute("uuid", "2"), lesser)))
+                        () -> Placement.of(topology("ignite", Map.of(), higherUuidNode.withAttribute("uuid", "2"), lowerUuidNode)))
                 .withMessage(
                         "uuid of node \"Aa\" must be a UUID, as Ignite prints it (was \"2\"): correct it, or leave it"
                                 + " out; nothing was built");
@@ -159,20 +159,20 @@ class StoresTest {
 
     @Test
     void slotDialectUsesPlannerOfResolvedRule() {
-        Topology none = topology("hazelcast", Map.of("partitions", "10"));
-        Topology wanted = topology("hazelcast", Map.of("partitions", "10"), Node.of("a"), Node.of("b"))
+        Topology emptyTopology = topology("hazelcast", Map.of("partitions", "10"));
+        Topology desiredTopology = topology("hazelcast", Map.of("partitions", "10"), Node.of("a"), Node.of("b"))
                 .withEpoch(7);
-        Planner planner = Planner.of(none.rule()).orElseThrow();
-        Topology planned = planner.plan(none, wanted);
-        assertThat(planned.rule()).isEqualTo(none.rule());
-        assertThat(planned.epoch()).isEqualTo(7);
-        assertThat(planned.nodes()).extracting(node -> node.points().size()).containsExactly(5, 5);
+        Planner planner = Planner.of(emptyTopology.rule()).orElseThrow();
+        Topology plannedTopology = planner.plan(emptyTopology, desiredTopology);
+        assertThat(plannedTopology.rule()).isEqualTo(emptyTopology.rule());
+        assertThat(plannedTopology.epoch()).isEqualTo(7);
+        assertThat(plannedTopology.nodes()).extracting(node -> node.points().size()).containsExactly(5, 5);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> planner.plan(Topology.of(), wanted))
+                .isThrownBy(() -> planner.plan(Topology.of(), desiredTopology))
                 .withMessageStartingWith(
                         "the topology \"before\" must use the rule hazelcast [partitions=10, key-hash=");
-        for (String unplanned : List.of("ignite", "infinispan", "cassandra-murmur3", "kafka")) {
-            assertThat(Planner.of(topology(unplanned, Map.of()).rule())).isEmpty();
+        for (String dialect : List.of("ignite", "infinispan", "cassandra-murmur3", "kafka")) {
+            assertThat(Planner.of(topology(dialect, Map.of()).rule())).isEmpty();
         }
     }
 
@@ -191,47 +191,47 @@ class StoresTest {
 
     @Test
     void eachSegmentHasOneOwner() {
-        Map<String, String> four = Map.of("segments", "4");
-        Node low = withSlots("a", 0, 1);
-        Node high = withSlots("b", 2, 3);
-        Balance balance = Balance.of(Placement.of(topology("infinispan", four, low, high)));
+        Map<String, String> fourSegments = Map.of("segments", "4");
+        Node nodeA = withSlots("a", 0, 1);
+        Node nodeB = withSlots("b", 2, 3);
+        Balance balance = Balance.of(Placement.of(topology("infinispan", fourSegments, nodeA, nodeB)));
         assertThat(balance.nodes()).allSatisfy(each -> assertThat(each.share()).isEqualTo(Share.of(1, 2)));
-        assertThat(Placement.of(topology("infinispan", four, low, high))
+        assertThat(Placement.of(topology("infinispan", fourSegments, nodeA, nodeB))
                         .explain("a", 1)
                         .toString())
                 .contains("segment");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(topology("infinispan", four, low)))
+                .isThrownBy(() -> Placement.of(topology("infinispan", fourSegments, nodeA)))
                 .withMessage("segment 2 must belong to a node (none of the 1 nodes lists it): assign it to one;"
                         + " nothing was built");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(topology("infinispan", four, low, high, withSlots("c", 3, 3))))
+                .isThrownBy(() -> Placement.of(topology("infinispan", fourSegments, nodeA, nodeB, withSlots("c", 3, 3))))
                 .withMessageStartingWith("segment 3 is listed by both \"c\" and an earlier node");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(topology("infinispan", four, low, withSlots("b", 2, 4))))
+                .isThrownBy(() -> Placement.of(topology("infinispan", fourSegments, nodeA, withSlots("b", 2, 4))))
                 .withMessageStartingWith("segments of node \"b\" must be below 4 (was 4)");
-        assertThat(Placement.of(topology("infinispan", four)).owner("a")).isEqualTo(Node.NONE);
+        assertThat(Placement.of(topology("infinispan", fourSegments)).owner("a")).isEqualTo(Node.NONE);
     }
 
     @Test
     void segmentsBeyondTheSpaceHoldNothing() {
-        Topology all = topology(
+        Topology manySegments = topology(
                 "infinispan", Map.of("segments", "65000"), withSlots("a", 0, 64_997), withSlots("b", 64_998, 64_999));
-        assertThat(Placement.of(all).owner("a").id()).isEqualTo("a");
-        List<Balance.NodeShare> shares = Balance.of(Placement.of(all)).nodes();
+        assertThat(Placement.of(manySegments).owner("a").id()).isEqualTo("a");
+        List<Balance.NodeShare> shares = Balance.of(Placement.of(manySegments)).nodes();
         assertThat(shares.get(1).share()).isLessThan(Share.of(2, 65_000));
     }
 
     @Test
-    void virtualNodesOfPekkoAreMadeFromTheText() {
-        Node plain = Node.of("akka://one");
-        Node named = Node.of("1").withAttribute("name", "akka://one");
-        Node other = Node.of("2").withAttribute("name", "akka://two");
-        Placement ring = Placement.of(topology("pekko", Map.of(), named, other));
-        Placement same = Placement.of(topology("pekko", Map.of(), plain, Node.of("akka://two")));
+    void pekkoHashesTheNameAttributeInPlaceOfTheId() {
+        Node unnamedNode = Node.of("akka://one");
+        Node namedNode = Node.of("1").withAttribute("name", "akka://one");
+        Node otherNode = Node.of("2").withAttribute("name", "akka://two");
+        Placement ring = Placement.of(topology("pekko", Map.of(), namedNode, otherNode));
+        Placement ringByIds = Placement.of(topology("pekko", Map.of(), unnamedNode, Node.of("akka://two")));
         for (int i = 0; i < 100; i++) {
-            assertThat(ring.owner("key" + i).equals(named))
-                    .isEqualTo(same.owner("key" + i).equals(plain));
+            assertThat(ring.owner("key" + i).equals(namedNode))
+                    .isEqualTo(ringByIds.owner("key" + i).equals(unnamedNode));
         }
         assertThat(ring.explain("key", 1).toString()).contains("virtual node");
     }

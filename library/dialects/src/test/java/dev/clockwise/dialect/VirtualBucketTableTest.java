@@ -17,6 +17,7 @@ class VirtualBucketTableTest {
 
     @Test
     void bucketsAreBitsOfTheHash() {
+        // The bucket is hash & (count - 1), so some buckets are unreachable unless count is a power of two.
         assertThat(owners(1)).containsExactly("n0");
         assertThat(owners(4)).containsExactly("n0", "n1", "n2", "n3");
         assertThat(owners(5)).containsExactly("n0", "n4");

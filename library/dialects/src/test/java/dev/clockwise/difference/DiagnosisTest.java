@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 class DiagnosisTest {
 
-    private static final List<Node> TWELVE = servers(12);
+    private static final List<Node> SERVERS = servers(12);
 
     private static List<Node> servers(int count) {
         return IntStream.rangeClosed(1, count)
@@ -48,8 +48,8 @@ class DiagnosisTest {
                 .toList();
     }
 
-    private static List<Node> each(UnaryOperator<Node> change) {
-        return TWELVE.stream().map(change).toList();
+    private static List<Node> mapServers(UnaryOperator<Node> change) {
+        return SERVERS.stream().map(change).toList();
     }
 
     private static RingRule ketama() {
@@ -68,7 +68,7 @@ class DiagnosisTest {
     }
 
     private static Topology dialect(String name) {
-        return dialect(name, Map.of(), TWELVE);
+        return dialect(name, Map.of(), SERVERS);
     }
 
     /** Returns the single change that explains the difference, and asserts that it is proven. */
@@ -84,8 +84,8 @@ class DiagnosisTest {
     }
 
     private static void assertCause(RingRule left, RingRule right, Aspect aspect, String onLeft, String onRight) {
-        Topology a = Topology.of(left, TWELVE);
-        Topology b = Topology.of(right, TWELVE);
+        Topology a = Topology.of(left, SERVERS);
+        Topology b = Topology.of(right, SERVERS);
         Change change = cause(a, b);
         assertThat(change.aspect()).isEqualTo(aspect);
         assertThat(change.name()).isEqualTo(aspect.toString());
@@ -108,8 +108,9 @@ class DiagnosisTest {
     @Test
     void detectsBoundaryAffectingFewPositions() {
         Topology spy = dialect("spymemcached-ketama");
-        Topology python = dialect("uhashring", Map.of("hashFn", "ketama"), TWELVE);
+        Topology python = dialect("uhashring", Map.of("hashFn", "ketama"), SERVERS);
         Difference difference = Difference.between(Placement.of(spy), Placement.of(python));
+        // Only a position exactly on a point can differ, and there are 12 * 160 points.
         assertThat(difference.share().numerator().intValueExact()).isBetween(1, 1_920);
         Change change = cause(spy, python);
         assertThat(change.aspect()).isEqualTo(Aspect.BOUNDARY);
@@ -145,10 +146,10 @@ class DiagnosisTest {
 
     @Test
     void detectsDifferentIdFormat() {
-        Topology left = Topology.of(ketama(), TWELVE);
-        List<Node> bare =
-                each(node -> Node.of(node.id().replace(":11211", "")).withAttribute("order", node.attribute("order")));
-        Change change = cause(left, Topology.of(ketama(), bare));
+        Topology left = Topology.of(ketama(), SERVERS);
+        List<Node> serversWithoutPorts =
+                mapServers(node -> Node.of(node.id().replace(":11211", "")).withAttribute("order", node.attribute("order")));
+        Change change = cause(left, Topology.of(ketama(), serversWithoutPorts));
         assertThat(change.aspect()).isEqualTo(Aspect.SPELLING);
         assertThat(change.left()).isEqualTo("labels such as 10.0.0.10:11211-0");
         assertThat(change.right()).isEqualTo("labels such as 10.0.0.10-0");
@@ -170,8 +171,8 @@ class DiagnosisTest {
         RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(2), Space.bits(16)))
                 .withLabel("{id}-{i}")
                 .withPoints(160);
-        Topology low = Topology.of(rule, TWELVE);
-        Change change = cause(low, Topology.of(rule.withTie(Tie.HIGHEST_ID), TWELVE));
+        Topology lowestIdTopology = Topology.of(rule, SERVERS);
+        Change change = cause(lowestIdTopology, Topology.of(rule.withTie(Tie.HIGHEST_ID), SERVERS));
         assertThat(change.aspect()).isEqualTo(Aspect.TIE);
         assertThat(change.right()).isEqualTo("highest-id");
     }
@@ -202,15 +203,15 @@ class DiagnosisTest {
 
     @Test
     void detectsSignednessAndKeyEncoding() {
-        RingRule unsigned = ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32, Space.bits(32)));
+        RingRule unsignedRule = ketama().withKeyHash(PositionHash.of(HashFunction.FNV1A_32, Space.bits(32)));
         assertCause(
-                unsigned,
+                unsignedRule,
                 ketama().withKeyHash(PositionHash.of(DialectHashes.FNV1A_32_SIGNED, Space.bits(32))),
                 Aspect.SIGN,
                 "keys by fnv1a_32",
                 "keys by fnv1a_32_signed");
         assertCause(
-                unsigned,
+                unsignedRule,
                 ketama().withKeyHash(PositionHash.of(DialectHashes.FNV1A_32_UTF16, Space.bits(32))),
                 Aspect.KEY_ENCODING,
                 "keys by fnv1a_32",
@@ -239,75 +240,75 @@ class DiagnosisTest {
 
     @Test
     void detectsDifferentListOrder() {
-        List<Node> reversed = each(node -> node.withAttribute(
+        List<Node> reversedServers = mapServers(node -> node.withAttribute(
                 "order",
                 Integer.toString(11 - Integer.parseInt(node.attributes().get("order")))));
-        Change change = cause(dialect("xmemcached-array"), dialect("xmemcached-array", Map.of(), reversed));
+        Change change = cause(dialect("xmemcached-array"), dialect("xmemcached-array", Map.of(), reversedServers));
         assertThat(change.aspect()).isEqualTo(Aspect.ORDER);
         assertThat(change.left()).isEqualTo("10.0.0.1:11211, 10.0.0.2:11211, 10.0.0.3:11211, 10.0.0.4:11211, …");
         assertThat(change.right()).startsWith("10.0.0.12:11211, 10.0.0.11:11211");
-        Change sorted = cause(
-                dialect("twemproxy-modula", Map.of(), reversed),
-                dialect("libmemcached-modula", Map.of("hash", "fnv1a_64"), reversed));
-        assertThat(sorted.aspect()).isEqualTo(Aspect.ORDER);
+        Change sortOrderChange = cause(
+                dialect("twemproxy-modula", Map.of(), reversedServers),
+                dialect("libmemcached-modula", Map.of("hash", "fnv1a_64"), reversedServers));
+        assertThat(sortOrderChange.aspect()).isEqualTo(Aspect.ORDER);
     }
 
     @Test
     void detectsNodesOnOneSideOnly() {
         for (String name : List.of("twemproxy-ketama", "libmemcached-modula", "haproxy-map")) {
-            List<Node> eleven = new ArrayList<>(TWELVE);
-            eleven.remove(4);
+            List<Node> rightServers = new ArrayList<>(SERVERS);
+            rightServers.remove(4);
             Topology left = dialect(name);
-            Topology right = dialect(name, Map.of(), eleven);
-            Change less = cause(left, right);
-            assertThat(less.aspect()).isEqualTo(Aspect.NODES);
-            assertThat(less.left()).isEqualTo("12 with 10.0.0.5:11211");
-            assertThat(less.right()).isEqualTo("11 without 10.0.0.5:11211");
+            Topology right = dialect(name, Map.of(), rightServers);
+            Change removal = cause(left, right);
+            assertThat(removal.aspect()).isEqualTo(Aspect.NODES);
+            assertThat(removal.left()).isEqualTo("12 with 10.0.0.5:11211");
+            assertThat(removal.right()).isEqualTo("11 without 10.0.0.5:11211");
             assertThat(cause(right, left).aspect()).isEqualTo(Aspect.NODES);
-            eleven.add(Node.of("10.9.9.9:11211").withAttribute("order", "4"));
-            Change other = cause(left, dialect(name, Map.of(), eleven));
-            assertThat(other.left()).isEqualTo("12 with 10.0.0.5:11211 and without 10.9.9.9:11211");
+            rightServers.add(Node.of("10.9.9.9:11211").withAttribute("order", "4"));
+            Change replacement = cause(left, dialect(name, Map.of(), rightServers));
+            assertThat(replacement.left()).isEqualTo("12 with 10.0.0.5:11211 and without 10.9.9.9:11211");
         }
     }
 
     @Test
     void detectsMissingServerInRenumberedList() {
-        List<Node> eleven = IntStream.range(0, 11)
-                .mapToObj(i -> TWELVE.get(i < 4 ? i : i + 1).withAttribute("order", Integer.toString(i)))
+        List<Node> rightServers = IntStream.range(0, 11)
+                .mapToObj(i -> SERVERS.get(i < 4 ? i : i + 1).withAttribute("order", Integer.toString(i)))
                 .toList();
         Topology left = dialect("libmemcached-modula");
-        Topology right = dialect("libmemcached-modula", Map.of(), eleven);
+        Topology right = dialect("libmemcached-modula", Map.of(), rightServers);
         assertThat(cause(left, right).aspect()).isEqualTo(Aspect.NODES);
         assertThat(cause(right, left).aspect()).isEqualTo(Aspect.NODES);
     }
 
     @Test
     void detectsDifferentOrIgnoredWeights() {
-        List<Node> heavy = each(node -> node.id().endsWith("1:11211") ? node.withWeight(3) : node);
-        Change change = cause(dialect("twemproxy-ketama", Map.of(), heavy), dialect("twemproxy-ketama"));
+        List<Node> weightedServers = mapServers(node -> node.id().endsWith("1:11211") ? node.withWeight(3) : node);
+        Change change = cause(dialect("twemproxy-ketama", Map.of(), weightedServers), dialect("twemproxy-ketama"));
         assertThat(change.aspect()).isEqualTo(Aspect.WEIGHTS);
         assertThat(change.left()).isEqualTo("10.0.0.11:11211, 10.0.0.1:11211 weigh 3");
         assertThat(change.right()).isEqualTo("1");
-        Change switched = cause(dialect("libmemcached-ketama"), dialect("libmemcached-ketama", Map.of(), heavy));
-        assertThat(switched.aspect()).isEqualTo(Aspect.WEIGHTS);
-        Change ignored = cause(Topology.of(ketama(), heavy), Topology.of(ketama().withCount(WeightCount.FIXED), heavy));
-        assertThat(ignored.aspect()).isEqualTo(Aspect.WEIGHTS);
-        assertThat(ignored.right()).isEqualTo("ignored");
-        Change table =
-                cause(dialect("xmemcached-array", Map.of(), heavy), dialect("spymemcached-array-mod", Map.of(), heavy));
-        assertThat(table.aspect()).isEqualTo(Aspect.WEIGHTS);
+        Change libmemcachedChange = cause(dialect("libmemcached-ketama"), dialect("libmemcached-ketama", Map.of(), weightedServers));
+        assertThat(libmemcachedChange.aspect()).isEqualTo(Aspect.WEIGHTS);
+        Change ignoredWeightsChange = cause(Topology.of(ketama(), weightedServers), Topology.of(ketama().withCount(WeightCount.FIXED), weightedServers));
+        assertThat(ignoredWeightsChange.aspect()).isEqualTo(Aspect.WEIGHTS);
+        assertThat(ignoredWeightsChange.right()).isEqualTo("ignored");
+        Change tableChange =
+                cause(dialect("xmemcached-array", Map.of(), weightedServers), dialect("spymemcached-array-mod", Map.of(), weightedServers));
+        assertThat(tableChange.aspect()).isEqualTo(Aspect.WEIGHTS);
     }
 
     @Test
     void detectsDifferentAttributes() {
-        List<Node> named = each(node -> node.withAttribute("name", "n" + node.attribute("order")));
-        assertAttribute(dialect("twemproxy-ketama"), dialect("twemproxy-ketama", Map.of(), named), "name");
-        List<Node> numbered = each(node -> node.withAttribute("serverId", "7" + node.attribute("order")));
-        assertAttribute(dialect("haproxy-consistent"), dialect("haproxy-consistent", Map.of(), numbered), "serverId");
+        List<Node> namedServers = mapServers(node -> node.withAttribute("name", "n" + node.attribute("order")));
+        assertAttribute(dialect("twemproxy-ketama"), dialect("twemproxy-ketama", Map.of(), namedServers), "name");
+        List<Node> serversWithIds = mapServers(node -> node.withAttribute("serverId", "7" + node.attribute("order")));
+        assertAttribute(dialect("haproxy-consistent"), dialect("haproxy-consistent", Map.of(), serversWithIds), "serverId");
         List<Node> sockets =
-                each(node -> node.withAttribute("socket", "host" + node.attribute("order") + "/" + node.id()));
+                mapServers(node -> node.withAttribute("socket", "host" + node.attribute("order") + "/" + node.id()));
         assertAttribute(dialect("spymemcached-ketama"), dialect("spymemcached-ketama", Map.of(), sockets), "socket");
-        List<Node> servers = each(node -> node.withAttribute("server", node.id().replace(":11211", "")));
+        List<Node> servers = mapServers(node -> node.withAttribute("server", node.id().replace(":11211", "")));
         assertAttribute(dialect("uhashring"), dialect("uhashring", Map.of(), servers), "server");
     }
 
@@ -320,42 +321,42 @@ class DiagnosisTest {
 
     @Test
     void detectsIdHashedInsteadOfAddress() {
-        List<Node> ids = each(node -> Node.of("c" + node.attribute("order"))
+        List<Node> aliasedServers = mapServers(node -> Node.of("c" + node.attribute("order"))
                 .withAddress(node.id())
                 .withAttribute("order", node.attribute("order")));
-        Topology left = dialect("uhashring", Map.of("hashFn", "ketama"), ids);
-        Topology right = dialect("uhashring", Map.of("hashFn", "ketama"), TWELVE);
+        Topology left = dialect("uhashring", Map.of("hashFn", "ketama"), aliasedServers);
+        Topology right = dialect("uhashring", Map.of("hashFn", "ketama"), SERVERS);
         assertThat(Diagnosis.hashedById(left)).hasSize(12);
         assertThat(Diagnosis.hashedById(right)).isEmpty();
         assertThat(NodeMatch.with(left).pairs(right)).hasSize(12).allMatch(NodeMatch.Pair::isByAddress);
         Change change = cause(left, right);
         assertThat(change.name()).isEqualTo("server");
         assertThat(change.left()).contains("its id is hashed, not its address 10.0.0.");
-        Change other = cause(right, left);
-        assertThat(other.name()).isEqualTo("server");
-        assertThat(other.side()).isEqualTo(Side.RIGHT);
-        assertThat(other.right()).contains("its id is hashed, not its address 10.0.0.");
+        Change reverseChange = cause(right, left);
+        assertThat(reverseChange.name()).isEqualTo("server");
+        assertThat(reverseChange.side()).isEqualTo(Side.RIGHT);
+        assertThat(reverseChange.right()).contains("its id is hashed, not its address 10.0.0.");
         // The boundary rule is the only other difference between the two systems.
-        Diagnosis both = Diagnosis.of(left, dialect("spymemcached-ketama"));
-        assertThat(both.causes().stream().map(cause -> cause.change().name())).containsExactly("server", "boundary");
-        assertThat(both.isWhole()).isTrue();
+        Diagnosis twoCauseDiagnosis = Diagnosis.of(left, dialect("spymemcached-ketama"));
+        assertThat(twoCauseDiagnosis.causes().stream().map(cause -> cause.change().name())).containsExactly("server", "boundary");
+        assertThat(twoCauseDiagnosis.isWhole()).isTrue();
         // A dialect that hashes numbers or names does not hash these ids.
-        assertThat(Diagnosis.hashedById(dialect("haproxy-consistent", Map.of(), ids)))
+        assertThat(Diagnosis.hashedById(dialect("haproxy-consistent", Map.of(), aliasedServers)))
                 .isEmpty();
     }
 
     @Test
     void detectsDifferentExplicitPoints() {
         RingRule rule = ketama().withGivenPoints();
-        Topology left = Topology.of(rule, List.of(at("a", 10), at("b", 40)));
-        Topology right = Topology.of(rule, List.of(at("a", 10), at("b", 50)));
+        Topology left = Topology.of(rule, List.of(nodeAt("a", 10), nodeAt("b", 40)));
+        Topology right = Topology.of(rule, List.of(nodeAt("a", 10), nodeAt("b", 50)));
         Change change = cause(left, right);
         assertThat(change.aspect()).isEqualTo(Aspect.NAMED_POINTS);
         assertThat(change.left()).isEqualTo("b with 1, of which point 0 is 0x00000028");
         assertThat(change.right()).isEqualTo("b with 1, of which point 0 is 0x00000032");
     }
 
-    private static Node at(String id, long point) {
+    private static Node nodeAt(String id, long point) {
         return Node.of(id).withPoints(List.of(Position.of(point)));
     }
 
@@ -373,11 +374,11 @@ class DiagnosisTest {
         assertParameter("xmemcached-libmemcached", "points", "100", "160");
     }
 
-    private static void assertParameter(String dialect, String name, String standard, String value) {
-        Change change = cause(dialect(dialect), dialect(dialect, Map.of(name, value), TWELVE));
+    private static void assertParameter(String dialect, String name, String defaultValue, String value) {
+        Change change = cause(dialect(dialect), dialect(dialect, Map.of(name, value), SERVERS));
         assertThat(change.aspect()).isEqualTo(Aspect.PARAMETER);
         assertThat(change.name()).isEqualTo(name);
-        assertThat(change.left()).isEqualTo(standard);
+        assertThat(change.left()).isEqualTo(defaultValue);
         assertThat(change.right()).isEqualTo(value);
     }
 
@@ -390,28 +391,28 @@ class DiagnosisTest {
                 .isEqualTo("labels such as 10.0.0.10:11211-0 ({socket:bare}-{i})");
         Change setting = diagnosis.setting().orElseThrow();
         assertThat(setting.name() + setting.right() + setting.side()).isEqualTo("formatLIBMEMCACHEDleft");
-        Change mirrored = Diagnosis.of(libmemcached, spy).setting().orElseThrow();
-        assertThat(mirrored.name() + mirrored.left() + mirrored.side()).isEqualTo("formatLIBMEMCACHEDright");
+        Change reverseSetting = Diagnosis.of(libmemcached, spy).setting().orElseThrow();
+        assertThat(reverseSetting.name() + reverseSetting.left() + reverseSetting.side()).isEqualTo("formatLIBMEMCACHEDright");
     }
 
     @Test
     void detectsDifferentNativeOptions() {
-        assertThat(cause(Topology.of(RingRule.NATIVE, bare()), Topology.of(RingRule.ofPoints(100), bare()))
+        assertThat(cause(Topology.of(RingRule.NATIVE, serversWithoutAttributes()), Topology.of(RingRule.ofPoints(100), serversWithoutAttributes()))
                         .aspect())
                 .isEqualTo(Aspect.POINTS);
-        Change change = cause(Topology.of(SlotsRule.NATIVE, bare()), Topology.of(SlotsRule.ofBits(17), bare()));
+        Change change = cause(Topology.of(SlotsRule.NATIVE, serversWithoutAttributes()), Topology.of(SlotsRule.ofBits(17), serversWithoutAttributes()));
         assertThat(change.aspect()).isEqualTo(Aspect.OPTION);
         assertThat(change.right()).isEqualTo("bits=17");
     }
 
-    private static List<Node> bare() {
-        return TWELVE.stream().map(node -> Node.of(node.id())).toList();
+    private static List<Node> serversWithoutAttributes() {
+        return SERVERS.stream().map(node -> Node.of(node.id())).toList();
     }
 
     @Test
     void reportsDifferentAlgorithmFamilies() {
         PlacementRule rendezvous = new RendezvousRule(PositionHash.NATIVE);
-        for (Topology right : List.of(dialect("pymemcache"), dialect("jedis3"), Topology.of(rendezvous, bare()))) {
+        for (Topology right : List.of(dialect("pymemcache"), dialect("jedis3"), Topology.of(rendezvous, serversWithoutAttributes()))) {
             Diagnosis diagnosis = Diagnosis.of(dialect("libmemcached-modula"), right);
             assertThat(diagnosis.causes()).isEmpty();
             assertThat(diagnosis.isWhole()).isFalse();
@@ -442,36 +443,37 @@ class DiagnosisTest {
 
     @Test
     void largeTablesFallBackToComparingKeys() {
-        Topology maglev = Topology.of(new MaglevRule(PositionHash.NATIVE, 65_537), bare());
-        Topology modulo = Topology.of(new ModuloRule(PositionHash.NATIVE), bare());
+        Topology maglev = Topology.of(new MaglevRule(PositionHash.NATIVE, 65_537), serversWithoutAttributes());
+        Topology modulo = Topology.of(new ModuloRule(PositionHash.NATIVE), serversWithoutAttributes());
         assertThat(Diagnosis.of(maglev, modulo).isWhole()).isFalse();
-        List<Node> many =
+        List<Node> manyNodes =
                 IntStream.range(0, 2_100).mapToObj(i -> Node.of("n" + i)).toList();
-        Placement large = Placement.of(Topology.of(new ModuloRule(PositionHash.NATIVE), many));
-        assertThat(Difference.isExact(large, large)).isFalse();
+        Placement largePlacement = Placement.of(Topology.of(new ModuloRule(PositionHash.NATIVE), manyNodes));
+        assertThat(Difference.isExact(largePlacement, largePlacement)).isFalse();
     }
 
     @Test
     void identifiesDialectFromRecordedOwners() {
-        Topology even = dialect("twemproxy-ketama");
-        assertRecorded(even, dialect("twemproxy-ketama", Map.of("hash", "md5"), TWELVE), "hash", "md5");
-        assertRecorded(even, dialect("pymemcache"), "dialect", "pymemcache");
-        assertRecorded(even, dialect("spymemcached-ketama", Map.of("format", "LIBMEMCACHED"), TWELVE), "hash", "md5");
+        Topology defaultTopology = dialect("twemproxy-ketama");
+        assertRecorded(defaultTopology, dialect("twemproxy-ketama", Map.of("hash", "md5"), SERVERS), "hash", "md5");
+        assertRecorded(defaultTopology, dialect("pymemcache"), "dialect", "pymemcache");
+        assertRecorded(defaultTopology, dialect("spymemcached-ketama", Map.of("format", "LIBMEMCACHED"), SERVERS), "hash", "md5");
         assertRecorded(
-                Topology.of(ketama().withBoundary(Boundary.AT_OR_BEFORE), TWELVE),
-                Topology.of(ketama(), TWELVE),
+                Topology.of(ketama().withBoundary(Boundary.AT_OR_BEFORE), SERVERS),
+                Topology.of(ketama(), SERVERS),
                 "dialect",
                 "libketama");
     }
 
-    private static void assertRecorded(Topology left, Topology real, String name, String right) {
+    private static void assertRecorded(Topology left, Topology recordedTopology, String name, String right) {
         List<byte[]> keys = TrialKeys.plain().keys().subList(0, 3_000);
-        Diagnosis diagnosis = Diagnosis.of(left, keys, owners(real, keys));
+        Diagnosis diagnosis = Diagnosis.of(left, keys, owners(recordedTopology, keys));
         assertThat(diagnosis.isWhole()).as(name).isTrue();
         assertThat(diagnosis.causes().get(0).exact()).isFalse();
         assertThat(diagnosis.causes().get(0).change().name()).isEqualTo(name);
         assertThat(diagnosis.causes().get(0).change().right()).isEqualTo(right);
-        assertThat(Diagnosis.of(left, keys.subList(0, 20), owners(real, keys.subList(0, 20)))
+        // Twenty keys are fewer than Diagnosis.LEAST_OWNERS, so no cause is reported.
+        assertThat(Diagnosis.of(left, keys.subList(0, 20), owners(recordedTopology, keys.subList(0, 20)))
                         .causes())
                 .isEmpty();
     }
@@ -485,7 +487,7 @@ class DiagnosisTest {
     void ownersOfNoKnownRuleHaveNoCause() {
         List<byte[]> keys = TrialKeys.plain().keys().subList(0, 2_000);
         List<String> owners = keys.stream()
-                .map(key -> TWELVE.get(new String(key, StandardCharsets.UTF_8).length() % 12)
+                .map(key -> SERVERS.get(new String(key, StandardCharsets.UTF_8).length() % 12)
                         .id())
                 .toList();
         assertThat(Diagnosis.of(dialect("twemproxy-ketama"), keys, owners).causes())

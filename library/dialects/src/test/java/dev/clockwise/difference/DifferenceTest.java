@@ -32,7 +32,7 @@ class DifferenceTest {
             .mapToObj(i -> ("user:" + i).getBytes(StandardCharsets.UTF_8))
             .toList();
 
-    private static final List<Node> EIGHT = servers(8, "10.0.0.%d:11211");
+    private static final List<Node> EIGHT_SERVERS = servers(8, "10.0.0.%d:11211");
 
     private static List<Node> servers(int count, String format) {
         return IntStream.rangeClosed(1, count)
@@ -48,11 +48,11 @@ class DifferenceTest {
                 .withPoints(160);
     }
 
-    private static double differing(Topology left, Topology right) {
-        return differing(left, right, KEYS);
+    private static double differingShare(Topology left, Topology right) {
+        return differingShare(left, right, KEYS);
     }
 
-    private static double differing(Topology left, Topology right, List<byte[]> keys) {
+    private static double differingShare(Topology left, Topology right, List<byte[]> keys) {
         KeyDifference difference = new KeyDifference(Placement.of(left), Placement.of(right)::owner);
         keys.forEach(key -> difference.add(key, 0, key.length));
         return (double) difference.different() / difference.keys();
@@ -68,44 +68,44 @@ class DifferenceTest {
 
     @Test
     void measuresEffectOfUsingTwelveDigestBytes() {
-        Topology all = of(ketama(), EIGHT);
-        Topology some = of(ketama().withPointsPerLabel(3).withPoints(120), EIGHT);
-        assertThat(differing(all, some)).isBetween(0.2175, 0.2185);
-        Cause cause = cause(all, some);
+        Topology fullDigestRing = of(ketama(), EIGHT_SERVERS);
+        Topology partialDigestRing = of(ketama().withPointsPerLabel(3).withPoints(120), EIGHT_SERVERS);
+        assertThat(differingShare(fullDigestRing, partialDigestRing)).isBetween(0.2175, 0.2185);
+        Cause cause = cause(fullDigestRing, partialDigestRing);
         assertThat(cause.change().aspect()).isEqualTo(Aspect.DIGEST_BYTES);
         assertThat(cause.change().right()).isEqualTo("12 bytes of each digest");
         assertThat(cause.isWhole()).isTrue();
-        Difference rest = Difference.between(Placement.of(cause.change().changed()), Placement.of(some));
-        assertThat(rest.share()).isEqualTo(Share.ZERO);
-        assertThat(rest.first()).isEmpty();
+        Difference remainingDifference = Difference.between(Placement.of(cause.change().changed()), Placement.of(partialDigestRing));
+        assertThat(remainingDifference.share()).isEqualTo(Share.ZERO);
+        assertThat(remainingDifference.first()).isEmpty();
     }
 
     @Test
     void measuresEffectOfSinglePrecisionRounding() {
         List<Node> servers = servers(25, "10.0.0.%d:11211");
-        Topology single = of(ketama().withCount(RoundedPointCount.SHARE_SINGLE), servers);
-        Topology twice = of(ketama().withCount(RoundedPointCount.SHARE_DOUBLE), servers);
-        assertThat(Placement.of(single).footprint().points()).isEqualTo(25 * 156);
-        assertThat(Placement.of(twice).footprint().points()).isEqualTo(25 * 160);
-        assertThat(differing(single, twice)).isBetween(0.015, 0.03);
-        Cause cause = cause(single, twice);
+        Topology singlePrecisionRing = of(ketama().withCount(RoundedPointCount.SHARE_SINGLE), servers);
+        Topology doublePrecisionRing = of(ketama().withCount(RoundedPointCount.SHARE_DOUBLE), servers);
+        assertThat(Placement.of(singlePrecisionRing).footprint().points()).isEqualTo(25 * 156);
+        assertThat(Placement.of(doublePrecisionRing).footprint().points()).isEqualTo(25 * 160);
+        assertThat(differingShare(singlePrecisionRing, doublePrecisionRing)).isBetween(0.015, 0.03);
+        Cause cause = cause(singlePrecisionRing, doublePrecisionRing);
         assertThat(cause.change().aspect()).isEqualTo(Aspect.ROUNDING);
         assertThat(cause.isWhole()).isTrue();
     }
 
     @Test
     void measuresEffectOfPortInLabels() {
-        Topology with = of(ketama().withLabel("{server:long}-{i}"), EIGHT);
-        Topology without = of(ketama(), servers(8, "10.0.0.%d"));
-        assertThat(differing(with, without)).isBetween(0.8655, 0.8665);
-        Cause cause = cause(with, without);
+        Topology ringWithPorts = of(ketama().withLabel("{server:long}-{i}"), EIGHT_SERVERS);
+        Topology ringWithoutPorts = of(ketama(), servers(8, "10.0.0.%d"));
+        assertThat(differingShare(ringWithPorts, ringWithoutPorts)).isBetween(0.8655, 0.8665);
+        Cause cause = cause(ringWithPorts, ringWithoutPorts);
         assertThat(cause.change().aspect()).isEqualTo(Aspect.SPELLING);
         assertThat(cause.isWhole()).isTrue();
     }
 
     @Test
     void matchesServerUnderTwoNames() {
-        NodeMatch match = NodeMatch.with(of(ketama(), EIGHT));
+        NodeMatch match = NodeMatch.with(of(ketama(), EIGHT_SERVERS));
         assertThat(match.idOf(Node.of("10.0.0.3"))).contains("10.0.0.3:11211");
         assertThat(match.idOf(Node.of("c").withAddress("redis://10.0.0.3:11211")))
                 .contains("10.0.0.3:11211");
@@ -121,9 +121,10 @@ class DifferenceTest {
         RingRule rule = RingRule.TOKENS
                 .withSpace(Space.modulus(100))
                 .withKeyHash(PositionHash.of(HashFunction.MD5, DigestCut.first(8), Space.modulus(100)));
-        Topology left = of(rule, List.of(at("a", 10), at("b", 40)));
+        Topology left = of(rule, List.of(nodeAt("a", 10), nodeAt("b", 40)));
         Topology right = of(rule.withBoundary(Boundary.STRICTLY_AFTER), left.nodes());
         Difference difference = Difference.between(Placement.of(left), Placement.of(right));
+        // Only the two points themselves change owner, out of 100 positions.
         assertThat(difference.share().toDouble()).isCloseTo(0.02, org.assertj.core.data.Offset.offset(1e-9));
         Difference.FirstPosition first = difference.first().orElseThrow();
         assertThat(first.position()).isEqualTo(dev.clockwise.Position.of(10));
@@ -132,7 +133,7 @@ class DifferenceTest {
                 .isEqualTo(new Difference(Share.ZERO, Optional.empty()));
     }
 
-    private static Node at(String id, long point) {
+    private static Node nodeAt(String id, long point) {
         return Node.of(id).withPoints(List.of(dev.clockwise.Position.of(point)));
     }
 
@@ -141,9 +142,9 @@ class DifferenceTest {
         RingRule rule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(1), Space.bits(8)))
                 .withLabel("{id}-{i}")
                 .withPoints(20);
-        Topology low = of(rule, EIGHT);
-        Topology high = of(rule.withTie(Tie.HIGHEST_ID), EIGHT);
-        assertThat(cause(low, high).change().aspect()).isEqualTo(Aspect.TIE);
+        Topology lowestIdRing = of(rule, EIGHT_SERVERS);
+        Topology highestIdRing = of(rule.withTie(Tie.HIGHEST_ID), EIGHT_SERVERS);
+        assertThat(cause(lowestIdRing, highestIdRing).change().aspect()).isEqualTo(Aspect.TIE);
     }
 
     /** Changing one ring option must be fully explained whenever it moves a key. */
@@ -152,8 +153,8 @@ class DifferenceTest {
         Topology left = of(ketama(), servers(6, "10.0.0.%d:11311"));
         for (RingRule rule : singleChanges()) {
             Diagnosis diagnosis = Diagnosis.of(left, of(rule, left.nodes()));
-            boolean alike = diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
-            assertThat(alike || diagnosis.isWhole()).as("%s", rule).isTrue();
+            boolean hasNoDifference = diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
+            assertThat(hasNoDifference || diagnosis.isWhole()).as("%s", rule).isTrue();
         }
     }
 

@@ -46,18 +46,18 @@ class ClusterOutputTest {
             ::1:7000                                     | [::1]:7000
             2001:db8::5:0@17000,,tls-port=7443           | rediss://[2001:db8::5]:7443
             """)
-    void importsConnectableAddress(String printed, String address) {
-        Pool pool = Samples.pool(master(printed));
+    void importsConnectableAddress(String printedAddress, String address) {
+        Pool pool = Samples.pool(master(printedAddress));
         assertThat(pool.topology().nodes()).extracting(Node::address).containsExactly(address);
         assertThat(Samples.warnings(pool)).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"192.0.2.1:0@17000, port", ":7000@17000, host"})
-    void warnsOfUnusableAddress(String printed, String missing) {
-        Pool pool = Samples.pool(master(printed));
+    void warnsOfUnusableAddress(String printedAddress, String missingPart) {
+        Pool pool = Samples.pool(master(printedAddress));
         assertThat(pool.topology().nodes().get(0).address()).isNull();
-        assertThat(Samples.warnings(pool)).singleElement().asString().startsWith("a master has no " + missing);
+        assertThat(Samples.warnings(pool)).singleElement().asString().startsWith("a master has no " + missingPart);
     }
 
     @ParameterizedTest
@@ -102,29 +102,30 @@ class ClusterOutputTest {
     }
 
     /** Picks replicas like NetworkTopologyStrategy, which repeats racks only if there are more copies than racks. */
-    private static List<String> byRacks(List<Node> clockwise, int copies) {
+    private static List<String> referenceReplicas(List<Node> nodesInRingOrder, int copies) {
+        // RING has two racks: "left" has the addresses below 192.0.2.4, and "right" has the others.
         Set<Boolean> racks = new HashSet<>();
-        List<String> chosen = new ArrayList<>();
+        List<String> replicas = new ArrayList<>();
         int repeats = copies - 2;
-        for (Node node : clockwise) {
-            if (chosen.size() < copies && (racks.add(node.id().compareTo("192.0.2.4") < 0) || repeats-- > 0)) {
-                chosen.add(node.id());
+        for (Node node : nodesInRingOrder) {
+            if (replicas.size() < copies && (racks.add(node.id().compareTo("192.0.2.4") < 0) || repeats-- > 0)) {
+                replicas.add(node.id());
             }
         }
-        return chosen;
+        return replicas;
     }
 
     @Test
     void racksDetermineReplicas() {
         Pool pool = Samples.pool(RING);
-        Placement racked = Placement.of(pool.topology());
+        Placement twoRackPlacement = Placement.of(pool.topology());
         Pool oneRack = Samples.pool(RING.replace("right", "left"));
-        Placement simple = Placement.of(oneRack.topology());
+        Placement oneRackPlacement = Placement.of(oneRack.topology());
         for (int i = 0; i < 300; i++) {
             int copies = 1 + i % 3;
-            assertThat(racked.owners("row" + i, copies).stream().map(Node::id))
+            assertThat(twoRackPlacement.owners("row" + i, copies).stream().map(Node::id))
                     .containsExactlyInAnyOrderElementsOf(
-                            byRacks(simple.owners("row" + i, 5).stream().toList(), copies));
+                            referenceReplicas(oneRackPlacement.owners("row" + i, 5).stream().toList(), copies));
         }
         assertThat(Samples.warnings(pool))
                 .singleElement()
@@ -145,7 +146,7 @@ class ClusterOutputTest {
 
     @Test
     void nodetoolNoteDoesNotHideRows() {
-        String noted = "  Note: Non-system keyspaces differ\n" + RING.replace("192.0.2.4", "  Note: again\n192.0.2.4");
-        assertThat(Samples.pool(noted).topology()).isEqualTo(Samples.pool(RING).topology());
+        String ringWithNotes = "  Note: Non-system keyspaces differ\n" + RING.replace("192.0.2.4", "  Note: again\n192.0.2.4");
+        assertThat(Samples.pool(ringWithNotes).topology()).isEqualTo(Samples.pool(RING).topology());
     }
 }

@@ -28,12 +28,12 @@ class ConfigurationTest {
         assertThat(pool.topology()).isEqualTo(expected);
         assertThat(owner).isEqualTo(Placement.of(expected).owner("user:42"));
         assertThat(remarks).extracting(Remark::isWarning).containsExactly(true, false);
-        String shown = Files.readString(Path.of("../../docs/reference/import.md"))
+        String documentedCode = Files.readString(Path.of("../../docs/reference/import.md"))
                 .split("```java", -1)[1]
                 .split("```", -1)[0]
                 .replaceAll("import .*", "");
         assertThat(Files.readString(Path.of("src/test/java/dev/clockwise/imports/ConfigurationTest.java")))
-                .containsIgnoringWhitespaces(shown);
+                .containsIgnoringWhitespaces(documentedCode);
     }
 
     @Test

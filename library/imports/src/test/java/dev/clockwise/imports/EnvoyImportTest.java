@@ -28,9 +28,9 @@ class EnvoyImportTest {
                   - endpoint: { address: { socket_address: { address: 192.0.2.2, port_value: 7000 } } }
             """;
 
-    private static final String ALL_KEYS = "prefix_routes: { catch_all_route: { cluster: kv } }";
+    private static final String CATCH_ALL_ROUTE = "prefix_routes: { catch_all_route: { cluster: kv } }";
 
-    private static Pool behind(String cluster, String... filters) {
+    private static Pool importWithFilters(String cluster, String... filters) {
         String listeners = Stream.of(filters)
                 .map(filter -> "  - filter_chains: [ { filters: [ { typed_config: { " + filter + " } } ] } ]\n")
                 .collect(Collectors.joining());
@@ -49,7 +49,7 @@ class EnvoyImportTest {
             MAGLEV    | route: { cluster: kv }                                | envoy-maglev
             """)
     void theFilterDecidesTheDialect(String policy, String filter, String rule) {
-        Pool pool = behind(CLUSTER.replace("MAGLEV", policy), filter);
+        Pool pool = importWithFilters(CLUSTER.replace("MAGLEV", policy), filter);
         assertThat(pool.toString()).startsWith(rule + "\n");
         assertThat(pool.topology().nodes()).hasSize(2);
         assertThat(Samples.warnings(pool)).isEmpty();
@@ -66,7 +66,7 @@ class EnvoyImportTest {
             route: { cluster: kv }                                                            | another filter also uses
             """)
     void warnsOfSettingsTheDialectCannotExpress(String filter, String warning) {
-        assertThat(Samples.warnings(behind(CLUSTER, ALL_KEYS, filter)))
+        assertThat(Samples.warnings(importWithFilters(CLUSTER, CATCH_ALL_ROUTE, filter)))
                 .singleElement()
                 .asString()
                 .startsWith(warning);
@@ -90,11 +90,11 @@ class EnvoyImportTest {
 
     @Test
     void importsTlsButNotPassword() {
-        Pool pool = behind(CLUSTER + """
+        Pool pool = importWithFilters(CLUSTER + """
                   transport_socket: { name: envoy.transport_sockets.tls }
                   typed_extension_protocol_options:
                     envoy.filters.network.redis_proxy: { auth_password: { inline_string: s3cret } }
-                """, ALL_KEYS);
+                """, CATCH_ALL_ROUTE);
         assertThat(pool.topology().nodes())
                 .extracting(Node::address)
                 .containsExactly("rediss://192.0.2.1:7000", "rediss://192.0.2.2:7000");
@@ -107,20 +107,20 @@ class EnvoyImportTest {
 
     @Test
     void aDumpAndAListOfResourcesAreReadWithTheirListeners() {
-        Topology expected = behind(CLUSTER, ALL_KEYS).topology();
+        Topology expected = importWithFilters(CLUSTER, CATCH_ALL_ROUTE).topology();
         String dump =
-                "configs:\n- dynamic_listeners: [ { " + ALL_KEYS + " } ]\n- dynamic_active_clusters:\n  - cluster:\n"
+                "configs:\n- dynamic_listeners: [ { " + CATCH_ALL_ROUTE + " } ]\n- dynamic_active_clusters:\n  - cluster:\n"
                         + CLUSTER.replaceFirst("-", " ").indent(4);
         assertThat(Samples.pool(dump).topology()).isEqualTo(expected);
-        String resources = "resources:\n- { '@type': envoy.config.listener.v3.Listener, " + ALL_KEYS + " }\n" + CLUSTER;
+        String resources = "resources:\n- { '@type': envoy.config.listener.v3.Listener, " + CATCH_ALL_ROUTE + " }\n" + CLUSTER;
         assertThat(Samples.pool(resources).topology()).isEqualTo(expected);
     }
 
     @Test
     void aClusterMayMergeAnother() {
-        Configuration read =
+        Configuration configuration =
                 Samples.read(CLUSTER.replace("- name", "- &shared\n  name") + "- <<: *shared\n  name: copy\n");
-        assertThat(read.pool("copy").topology()).isEqualTo(read.pool("kv").topology());
+        assertThat(configuration.pool("copy").topology()).isEqualTo(configuration.pool("kv").topology());
     }
 
     @ParameterizedTest
@@ -141,7 +141,7 @@ class EnvoyImportTest {
         "2001:0db8::1, 1",
         "2001:db8:0:0:0:0:0:1, 1"
     })
-    void aLongIpv6AddressIsAWarning(String address, int warnings) {
+    void nonCanonicalIpv6AddressIsAWarning(String address, int warnings) {
         assertThat(Samples.warnings(Samples.pool(CLUSTER.replace("192.0.2.1", "'" + address + "'"))))
                 .hasSize(warnings);
     }
@@ -178,10 +178,10 @@ class EnvoyImportTest {
     @ParameterizedTest
     @CsvSource({"PREFER_MASTER,primary", "PREFER_REPLICA,replica", "2,replica", "any,any", "LOCAL_ZONE_AFFINITY,zone"})
     void reportsTheMatchingReadPolicy(String envoy, String clockwise) {
-        String filter = ALL_KEYS + ", settings: { read_policy: " + envoy + " }";
-        assertThat(behind(CLUSTER, filter).remarks())
+        String filter = CATCH_ALL_ROUTE + ", settings: { read_policy: " + envoy + " }";
+        assertThat(importWithFilters(CLUSTER, filter).remarks())
                 .anyMatch(remark -> remark.text().contains("--read-from " + clockwise));
-        assertThat(behind(CLUSTER + "  cluster_type: { name: envoy.clusters.redis }\n", filter)
+        assertThat(importWithFilters(CLUSTER + "  cluster_type: { name: envoy.clusters.redis }\n", filter)
                         .refusal()
                         .orElseThrow())
                 .contains("--read-from " + clockwise);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("cpu-bound")
 class ImportFuzzTest {
 
-    private static final String PIECES = "{}[],:;-#&*!|>'\"%@`\\ \t\n\r~?=<.0179aeE_$/";
+    private static final String SYNTAX_CHARACTERS = "{}[],:;-#&*!|>'\"%@`\\ \t\n\r~?=<.0179aeE_$/";
 
     static List<String> all() {
         return Samples.ALL;
@@ -31,7 +31,7 @@ class ImportFuzzTest {
         Property.check("mutated " + name, 100, random -> {
             byte[] bytes = original;
             for (int i = random.nextInt(1, 5); i > 0; i--) {
-                bytes = mutated(bytes, random);
+                bytes = mutate(bytes, random);
             }
             assertParsesOrGivesOneLineError(importer, bytes);
         });
@@ -52,40 +52,40 @@ class ImportFuzzTest {
         }
     }
 
-    private static byte[] mutated(byte[] bytes, SplittableRandom random) {
+    private static byte[] mutate(byte[] bytes, SplittableRandom random) {
         int at = random.nextInt(bytes.length + 1);
         int to = Math.min(bytes.length, at + 1 + random.nextInt(random.nextBoolean() ? 3 : 40));
         return switch (random.nextInt(6)) {
-            case 0 -> spliced(bytes, at, to, new byte[0]);
-            case 1 -> spliced(bytes, at, at, piece(random));
-            case 2 -> spliced(bytes, at, Math.min(bytes.length, at + 1), piece(random));
-            case 3 -> spliced(bytes, at, at, Arrays.copyOfRange(bytes, at, to));
-            case 4 -> spliced(bytes, random.nextInt(20) == 0 ? at : bytes.length, bytes.length, new byte[0]);
-            default -> spliced(bytes, at, at, line(bytes, random));
+            case 0 -> splice(bytes, at, to, new byte[0]);
+            case 1 -> splice(bytes, at, at, randomCharacters(random));
+            case 2 -> splice(bytes, at, Math.min(bytes.length, at + 1), randomCharacters(random));
+            case 3 -> splice(bytes, at, at, Arrays.copyOfRange(bytes, at, to));
+            case 4 -> splice(bytes, random.nextInt(20) == 0 ? at : bytes.length, bytes.length, new byte[0]);
+            default -> splice(bytes, at, at, randomLine(bytes, random));
         };
     }
 
     /** Picks a random line of the configuration to insert elsewhere. */
-    private static byte[] line(byte[] bytes, SplittableRandom random) {
+    private static byte[] randomLine(byte[] bytes, SplittableRandom random) {
         List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
         return lines.isEmpty()
                 ? new byte[0]
                 : ("\n" + lines.get(random.nextInt(lines.size())) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    private static byte[] piece(SplittableRandom random) {
+    private static byte[] randomCharacters(SplittableRandom random) {
         byte[] piece = new byte[random.nextInt(1, 4)];
         for (int i = 0; i < piece.length; i++) {
-            piece[i] = (byte) PIECES.charAt(random.nextInt(PIECES.length()));
+            piece[i] = (byte) SYNTAX_CHARACTERS.charAt(random.nextInt(SYNTAX_CHARACTERS.length()));
         }
         return piece;
     }
 
-    private static byte[] spliced(byte[] bytes, int from, int to, byte[] piece) {
-        byte[] spliced = new byte[bytes.length - (to - from) + piece.length];
-        System.arraycopy(bytes, 0, spliced, 0, from);
-        System.arraycopy(piece, 0, spliced, from, piece.length);
-        System.arraycopy(bytes, to, spliced, from + piece.length, bytes.length - to);
-        return spliced;
+    private static byte[] splice(byte[] bytes, int from, int to, byte[] piece) {
+        byte[] result = new byte[bytes.length - (to - from) + piece.length];
+        System.arraycopy(bytes, 0, result, 0, from);
+        System.arraycopy(piece, 0, result, from, piece.length);
+        System.arraycopy(bytes, to, result, from + piece.length, bytes.length - to);
+        return result;
     }
 }

@@ -28,7 +28,7 @@ class SavedFormsTest {
     }
 
     /** The pools with their topologies and the number of their warnings. */
-    private static List<String> result(Configuration configuration) {
+    private static List<String> summarize(Configuration configuration) {
         return configuration.pools().stream()
                 .map(pool -> pool.name() + " "
                         + pool.refusal()
@@ -37,11 +37,11 @@ class SavedFormsTest {
                 .toList();
     }
 
-    private static List<String> clean(String name) {
-        return result(Samples.read(Samples.bytes(name)));
+    private static List<String> originalSummary(String name) {
+        return summarize(Samples.read(Samples.bytes(name)));
     }
 
-    private static String json(String text) {
+    private static String jsonString(String text) {
         return '"'
                 + text.replace("\\", "\\\\")
                         .replace("\"", "\\\"")
@@ -54,9 +54,9 @@ class SavedFormsTest {
     @MethodSource("all")
     void encodingsAndLineEndsChangeNothing(String name) {
         for (SavedForm form : SavedForm.values()) {
-            assertThat(result(Samples.read(form.encode(Samples.text(name)))))
+            assertThat(summarize(Samples.read(form.encode(Samples.text(name)))))
                     .as("%s", form)
-                    .isEqualTo(clean(name));
+                    .isEqualTo(originalSummary(name));
         }
     }
 
@@ -64,13 +64,14 @@ class SavedFormsTest {
     @MethodSource("all")
     void noBreakSpacesSeparateWords(String name) {
         String text = Samples.text(name);
-        List<String> topologies = clean(name).stream()
+        // Remove the warning count from each summary, because no-break spaces may add a warning.
+        List<String> topologies = originalSummary(name).stream()
                 .map(pool -> pool.replaceFirst(" \\d+$", ""))
                 .toList();
-        for (byte[] saved : List.of(
+        for (byte[] savedBytes : List.of(
                 text.replace(' ', '\u00a0').getBytes(StandardCharsets.UTF_8),
                 text.replace(' ', '\u00a0').getBytes(StandardCharsets.ISO_8859_1))) {
-            assertThat(result(Samples.read(saved)))
+            assertThat(summarize(Samples.read(savedBytes)))
                     .map(pool -> pool.replaceFirst(" \\d+$", ""))
                     .isEqualTo(topologies);
         }
@@ -95,8 +96,8 @@ class SavedFormsTest {
     @MethodSource("all")
     void invalidUtf8InCommentIsIgnored(String name) {
         String text = (name.endsWith(".json") ? "//" : "#") + " größer\n" + Samples.text(name);
-        assertThat(result(Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))))
-                .isEqualTo(clean(name));
+        assertThat(summarize(Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))))
+                .isEqualTo(originalSummary(name));
     }
 
     @ParameterizedTest
@@ -119,7 +120,7 @@ class SavedFormsTest {
     @ParameterizedTest
     @MethodSource("all")
     void promptsAndMessagesOfToolsAreSkipped(String name) {
-        for (String before : List.of(
+        for (String leadingText : List.of(
                 "ana@bastion:~/conf$ cat it",
                 "[root@lb1 etc]# cat it",
                 "(venv) ana@laptop conf % cat it",
@@ -132,10 +133,10 @@ class SavedFormsTest {
                 "Note: Ownership information does not include topology",
                 "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok",
                 "```text")) {
-            String after = before.lines().findFirst().orElseThrow();
-            Configuration read = Samples.read(before + "\n" + Samples.text(name) + after + "\n");
-            assertThat(result(read)).as(before).isEqualTo(clean(name));
-            assertThat(read.pools().get(0).remarks())
+            String trailingText = leadingText.lines().findFirst().orElseThrow();
+            Configuration configuration = Samples.read(leadingText + "\n" + Samples.text(name) + trailingText + "\n");
+            assertThat(summarize(configuration)).as(leadingText).isEqualTo(originalSummary(name));
+            assertThat(configuration.pools().get(0).remarks())
                     .anyMatch(remark ->
                             remark.text().startsWith("skipped text that is not part of the configuration: lines 1"));
         }
@@ -147,10 +148,10 @@ class SavedFormsTest {
         String text = Samples.text(name);
         String block = CONFIG_MAP + "  level: debug\n  main.conf: |\n" + text.indent(4);
         String object =
-                "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"data\": {\"main.conf\": " + json(text) + "}}";
-        for (String wrapped : List.of(
+                "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"data\": {\"main.conf\": " + jsonString(text) + "}}";
+        for (String manifest : List.of(
                 block,
-                CONFIG_MAP + "  main.conf: " + json(text) + "\n",
+                CONFIG_MAP + "  main.conf: " + jsonString(text) + "\n",
                 object,
                 block.replace("ConfigMap", "Secret").replace("\ndata:", "\nstringData:"),
                 block.replace("  name: edge\n", "  annotations:\n    last-applied: |\n      " + object + "\n"),
@@ -158,18 +159,18 @@ class SavedFormsTest {
                 "NAME: edge\nMANIFEST:\n---\napiVersion: v1\nkind: Service\n---\n# Source: edge/map.yaml\n" + block
                         + "\nNOTES:\n1. Get the URL: see: below\n",
                 "replicas: 2\nproxy:\n  config: |-\n" + text.indent(4))) {
-            assertThat(result(Samples.read(wrapped))).as(wrapped).isEqualTo(clean(name));
-            assertThat(Format.guess(wrapped.getBytes(StandardCharsets.UTF_8), "t"))
+            assertThat(summarize(Samples.read(manifest))).as(manifest).isEqualTo(originalSummary(name));
+            assertThat(Format.guess(manifest.getBytes(StandardCharsets.UTF_8), "t"))
                     .contains(Samples.format(Samples.source(name)));
         }
     }
 
     @Test
     void errorInManifestReportsLocation() {
-        String broken = "---\n" + TWEMPROXY.replace("6379", "port");
-        assertThatThrownBy(() -> Samples.read(CONFIG_MAP + "  a.yml: |\n" + broken.indent(4)))
+        String invalidConfig = "---\n" + TWEMPROXY.replace("6379", "port");
+        assertThatThrownBy(() -> Samples.read(CONFIG_MAP + "  a.yml: |\n" + invalidConfig.indent(4)))
                 .hasMessageStartingWith("t:11:21: port must be");
-        assertThatThrownBy(() -> Samples.read(CONFIG_MAP + "  a.yml: " + json(broken)))
+        assertThatThrownBy(() -> Samples.read(CONFIG_MAP + "  a.yml: " + jsonString(invalidConfig)))
                 .hasMessageStartingWith("t (entry edge/a.yml):5:17: port must be");
     }
 
@@ -177,11 +178,11 @@ class SavedFormsTest {
     void allEntriesOfAManifestAreRead() {
         String text = CONFIG_MAP + "  a.yml: |\n" + TWEMPROXY.indent(4) + "  b.yml: |\n" + TWEMPROXY.indent(4)
                 + "  c.conf: |\n    upstream web { hash $uri; server 192.0.2.9; }\n  d.conf: |\n    upstream cut {\n";
-        Configuration all = Samples.read(text);
-        assertThat(all.pools())
+        Configuration configuration = Samples.read(text);
+        assertThat(configuration.pools())
                 .extracting(Pool::name)
                 .containsExactly("edge/a.yml/baskets", "edge/b.yml/baskets", "web", "edge/d.conf");
-        assertThat(all.pool("edge/d.conf").refusal().orElseThrow()).contains("must end with }");
+        assertThat(configuration.pool("edge/d.conf").refusal().orElseThrow()).contains("must end with }");
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         assertThat(Configuration.parse(bytes, "t", Format.TWEMPROXY).pools()).hasSize(2);
         assertThatThrownBy(() -> Configuration.parse(bytes, "t", Format.ENVOY))
@@ -215,15 +216,15 @@ class SavedFormsTest {
     @ParameterizedTest
     @MethodSource("all")
     void ansiColorsAreIgnored(String name) {
-        String coloured = "\u001b[01;32m" + Samples.text(name).replace("\n", "\u001b[0m\u001b[K\n");
-        assertThat(result(Samples.read(coloured))).isEqualTo(clean(name));
+        String coloredText = "\u001b[01;32m" + Samples.text(name).replace("\n", "\u001b[0m\u001b[K\n");
+        assertThat(summarize(Samples.read(coloredText))).isEqualTo(originalSummary(name));
     }
 
     @Test
     void mergeKeysAreRead() {
-        Configuration read = Samples.read(
+        Configuration configuration = Samples.read(
                 TWEMPROXY.replace("baskets:", "baskets: &base\n  hash: md5") + "copy:\n  <<: *base\n  hash: murmur\n");
-        assertThat(read.pool("copy").topology())
+        assertThat(configuration.pool("copy").topology())
                 .isEqualTo(Samples.pool(TWEMPROXY + "  hash: murmur\n").topology());
     }
 

@@ -59,14 +59,14 @@ class TopologyClientTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     /** A plain spymemcached client for each server, by address. */
-    private final Map<String, MemcachedClient> direct = new HashMap<>();
+    private final Map<String, MemcachedClient> directClients = new HashMap<>();
 
     @AfterEach
     void closeAll() throws Exception {
-        for (AutoCloseable each : opened) {
+        for (AutoCloseable each : resources) {
             each.close();
         }
     }
@@ -75,20 +75,20 @@ class TopologyClientTest {
     @EnumSource
     @Tag("long")
     void noOperationFailsWhileTheTopologyChanges(ConnectionFactoryBuilder.Protocol protocol) throws Exception {
-        Node a = server("a");
-        Node b = server("b");
-        Node c = server("c");
-        Node movedB = server("b");
+        Node a = startServer("a");
+        Node b = startServer("b");
+        Node c = startServer("c");
+        Node movedB = startServer("b");
         TopologySource source = source(Topology.of(a, b));
         // In this mode an operation fails if its server is not connected yet.
-        MemcachedClient client = ready(TopologyClient.connect(
+        MemcachedClient client = awaitConnected(TopologyClient.connect(
                 source,
                 new ConnectionFactoryBuilder()
                         .setProtocol(protocol)
                         .setFailureMode(FailureMode.Cancel)
                         .build()));
         AtomicBoolean done = new AtomicBoolean();
-        opened.push(() -> done.set(true));
+        resources.push(() -> done.set(true));
         FutureTask<Integer> traffic = new FutureTask<>(() -> {
             int rounds = 0;
             for (; !done.get(); rounds++) {
@@ -129,52 +129,52 @@ class TopologyClientTest {
     void theStockClientFindsEveryKeyOfItsDialect(String dialect) throws Exception {
         PlacementRule rule =
                 Dialects.named("spymemcached-" + dialect).orElseThrow().rule();
-        ConnectionFactory stock =
+        ConnectionFactory stockFactory =
                 dialect.equals("ketama") ? new KetamaConnectionFactory() : new DefaultConnectionFactory();
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            nodes.add(Node.of(address(server("any"))).withAttribute("order", Integer.toString(i)));
+            nodes.add(Node.of(address(startServer("any"))).withAttribute("order", Integer.toString(i)));
         }
         TopologySource source = source(Topology.of(rule, nodes.get(0)));
-        MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));
-        for (List<Node> now : List.of(nodes, nodes.subList(1, 3))) {
-            publishAndAwait(source, client, Topology.of(rule, now));
+        MemcachedClient client = awaitConnected(TopologyClient.connect(source, new DefaultConnectionFactory()));
+        for (List<Node> currentNodes : List.of(nodes, nodes.subList(1, 3))) {
+            publishAndAwait(source, client, Topology.of(rule, currentNodes));
             String value = writeAllKeys(client, source);
-            MemcachedClient other = ready(new MemcachedClient(
-                    stock, AddrUtil.getAddresses(now.stream().map(Node::id).toList())));
-            assertThat(other.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
+            MemcachedClient stockClient = awaitConnected(new MemcachedClient(
+                    stockFactory, AddrUtil.getAddresses(currentNodes.stream().map(Node::id).toList())));
+            assertThat(stockClient.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
         }
     }
 
     @Test
     void nextNodeServesKeysOfUnreachableNewNode() throws Exception {
-        Topology alive = Topology.of(server("a"), server("b"));
-        TopologySource source = source(alive);
-        MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));
-        publishAndAwait(source, client, alive.plus(Node.of("127.0.0.1:" + FreePorts.take())));
+        Topology reachableTopology = Topology.of(startServer("a"), startServer("b"));
+        TopologySource source = source(reachableTopology);
+        MemcachedClient client = awaitConnected(TopologyClient.connect(source, new DefaultConnectionFactory()));
+        publishAndAwait(source, client, reachableTopology.plus(Node.of("127.0.0.1:" + FreePorts.take())));
         String value = writeAllKeys(client, source);
-        publishAndAwait(source, client, alive);
+        publishAndAwait(source, client, reachableTopology);
         assertThat(client.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
         assertThat(client.getUnavailableServers()).isEmpty();
     }
 
     @Test
     void invalidUpdateKeepsLastValidTopology() throws Exception {
-        Node a = server("a");
+        Node a = startServer("a");
         TopologySource source = source(Topology.of(a));
-        MemcachedClient client = ready(TopologyClient.connect(source, new DefaultConnectionFactory()));
+        MemcachedClient client = awaitConnected(TopologyClient.connect(source, new DefaultConnectionFactory()));
         publish(source, Topology.of(Node.of("r").withAddress("redis://127.0.0.1:1")));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyClient.connect(source, new DefaultConnectionFactory()))
                 .withMessage("the address of node \"r\" must be HOST:PORT or memcached://HOST:PORT");
         writeAllKeys(client, source);
         assertThat(directClient(a).getBulk(KEYS)).hasSameSizeAs(KEYS);
-        publishAndAwait(source, client, Topology.of(server("b")));
+        publishAndAwait(source, client, Topology.of(startServer("b")));
     }
 
-    private Node server(String id) throws Exception {
+    private Node startServer(String id) throws Exception {
         RunningPeer peer = new RunningPeer("memcached");
-        opened.push(peer);
+        resources.push(peer);
         int port = FreePorts.take();
         peer.start(
                 () -> {
@@ -183,7 +183,7 @@ class TopologyClientTest {
                 },
                 List.of("-u", "nobody", "-l", "127.0.0.1", "-p", Integer.toString(port), "-t", "1"));
         String address = "127.0.0.1:" + port;
-        direct.put(address, ready(new MemcachedClient(AddrUtil.getAddresses(address))));
+        directClients.put(address, awaitConnected(new MemcachedClient(AddrUtil.getAddresses(address))));
         return Node.of(id).withAddress("memcached://" + address);
     }
 
@@ -192,7 +192,7 @@ class TopologyClientTest {
     }
 
     private MemcachedClient directClient(Node node) {
-        return requireNonNull(direct.get(address(node)));
+        return requireNonNull(directClients.get(address(node)));
     }
 
     /** Counts the server's connections, excluding the one used for this query. */
@@ -202,22 +202,22 @@ class TopologyClientTest {
                 - 1;
     }
 
-    private MemcachedClient ready(MemcachedClient client) {
-        opened.push(client::shutdown);
+    private MemcachedClient awaitConnected(MemcachedClient client) {
+        resources.push(client::shutdown);
         eventually(() -> client.getUnavailableServers().isEmpty());
         return client;
     }
 
-    private TopologySource source(Topology first) throws IOException {
+    private TopologySource source(Topology initialTopology) throws IOException {
         TopologySource source = TopologySource.open(
-                Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(first, DocumentFormat.YAML)));
-        opened.push(source);
+                Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(initialTopology, DocumentFormat.YAML)));
+        resources.push(source);
         return source;
     }
 
     private static void publish(TopologySource source, Topology next) {
-        Revision now = source.current();
-        source.propose(now.version(), now.then(next.withEpoch(now.topology().nextEpoch())), "test")
+        Revision currentRevision = source.current();
+        source.propose(currentRevision.version(), currentRevision.then(next.withEpoch(currentRevision.topology().nextEpoch())), "test")
                 .toCompletableFuture()
                 .join();
     }

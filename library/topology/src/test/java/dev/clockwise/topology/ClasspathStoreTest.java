@@ -38,13 +38,13 @@ class ClasspathStoreTest {
             out.putNextEntry(new JarEntry("config/topology.yaml"));
             out.write(document.getBytes(StandardCharsets.UTF_8));
         }
-        ClassLoader original = Thread.currentThread().getContextClassLoader();
+        ClassLoader originalLoader = Thread.currentThread().getContextClassLoader();
         try (URLClassLoader application =
                 new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
             Thread.currentThread().setContextClassLoader(application);
             return TopologySource.open(name);
         } finally {
-            Thread.currentThread().setContextClassLoader(original);
+            Thread.currentThread().setContextClassLoader(originalLoader);
         }
     }
 
@@ -88,10 +88,10 @@ class ClasspathStoreTest {
 
     @Test
     void documentsThatNeedALaterVersionAreRejected() {
-        Revision moving = REVISION.thenCopying(REVISION.topology().plus(Node.of("c")));
-        assertThatThrownBy(() -> open(NAME, TopologyDocument.write(moving, DocumentFormat.YAML)))
+        Revision revisionDuringMove = REVISION.thenCopying(REVISION.topology().plus(Node.of("c")));
+        assertThatThrownBy(() -> open(NAME, TopologyDocument.write(revisionDuringMove, DocumentFormat.YAML)))
                 .hasMessageContainingAll(NAME, "during a move");
-        String replicated = """
+        String replicatedDocument = """
                 clockwise: 1
                 replication:
                   placement: "005593c0407bd0495d58b0879074ac1b"
@@ -102,6 +102,6 @@ class ClasspathStoreTest {
                 replicas: 2
                 nodes: [{ id: a }, { id: b }]
                 """;
-        assertThatThrownBy(() -> open(NAME, replicated)).hasMessageContainingAll(NAME, "cannot record a failover");
+        assertThatThrownBy(() -> open(NAME, replicatedDocument)).hasMessageContainingAll(NAME, "cannot record a failover");
     }
 }

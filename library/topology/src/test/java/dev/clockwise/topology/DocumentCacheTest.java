@@ -11,31 +11,31 @@ import org.junit.jupiter.api.Test;
 
 class DocumentCacheTest {
 
-    private final Revision copying =
+    private final Revision copyingRevision =
             Revision.of(7, Topology.of(Node.of("a"))).thenCopying(Topology.of(Node.of("a"), Node.of("b")));
-    private final DocumentCache mover = new DocumentCache();
-    private final DocumentCache router = new DocumentCache();
-    private final Store.Content content = new Store.Content(mover.serialize(copying, null), 1);
+    private final DocumentCache moverCache = new DocumentCache();
+    private final DocumentCache routerCache = new DocumentCache();
+    private final Store.Content content = new Store.Content(moverCache.serialize(copyingRevision, null), 1);
 
     @Test
     void cachesOnlyTheUpcomingHoldAndCutoverDocuments() {
-        Revision holding = copying.thenHolding(Instant.parse("2026-01-01T00:00:00.123Z"));
-        Revision switched = holding.then(holding.next().orElseThrow());
+        Revision holdingRevision = copyingRevision.thenHolding(Instant.parse("2026-01-01T00:00:00.123Z"));
+        Revision cutoverRevision = holdingRevision.then(holdingRevision.next().orElseThrow());
 
-        router.precomputeCutover(copying, content);
-        assertThat(router.serialize(holding, content)).isEqualTo(mover.serialize(holding, content));
+        routerCache.precomputeCutover(copyingRevision, content);
+        assertThat(routerCache.serialize(holdingRevision, content)).isEqualTo(moverCache.serialize(holdingRevision, content));
 
-        assertThat(router.lookUp(mover.serialize(switched, content))).isEqualTo(switched);
-        assertThat(router.lookUp(mover.serialize(holding, content))).isEqualTo(holding);
-        assertThat(router.lookUp(mover.serialize(holding.withVersion(12), content)))
+        assertThat(routerCache.lookUp(moverCache.serialize(cutoverRevision, content))).isEqualTo(cutoverRevision);
+        assertThat(routerCache.lookUp(moverCache.serialize(holdingRevision, content))).isEqualTo(holdingRevision);
+        assertThat(routerCache.lookUp(moverCache.serialize(holdingRevision.withVersion(12), content)))
                 .isNull();
-        Revision other = copying.withVersion(7).thenCopying(Topology.of(Node.of("a"), Node.of("c")));
-        assertThat(router.lookUp(
-                        mover.serialize(other.thenHolding(holding.deadline().orElseThrow()), content)))
+        Revision otherMove = copyingRevision.withVersion(7).thenCopying(Topology.of(Node.of("a"), Node.of("c")));
+        assertThat(routerCache.lookUp(
+                        moverCache.serialize(otherMove.thenHolding(holdingRevision.deadline().orElseThrow()), content)))
                 .isNull();
-        assertThat(router.lookUp(mover.serialize(holding.then(holding.topology()), content)))
+        assertThat(routerCache.lookUp(moverCache.serialize(holdingRevision.then(holdingRevision.topology()), content)))
                 .isNull();
-        assertThat(router.lookUp(mover.serialize(switched.withVersion(11), content)))
+        assertThat(routerCache.lookUp(moverCache.serialize(cutoverRevision.withVersion(11), content)))
                 .isNull();
     }
 }

@@ -13,12 +13,12 @@ class SchedulerThreadTest {
     @Test
     void failingTaskDoesNotStopTheThread() throws Exception {
         try (SchedulerThread scheduler = new SchedulerThread("under-test")) {
-            CompletableFuture<Thread> ran = new CompletableFuture<>();
+            CompletableFuture<Thread> taskThread = new CompletableFuture<>();
             scheduler.after(Duration.ZERO, () -> {
                 throw new IllegalStateException("thrown by a test");
             });
-            scheduler.after(Duration.ofMillis(1), () -> ran.complete(Thread.currentThread()));
-            Thread thread = ran.get(1, TimeUnit.MINUTES);
+            scheduler.after(Duration.ofMillis(1), () -> taskThread.complete(Thread.currentThread()));
+            Thread thread = taskThread.get(1, TimeUnit.MINUTES);
             assertThat(thread.getName()).isEqualTo("under-test");
             assertThat(thread.isDaemon()).isTrue();
         }
@@ -28,14 +28,14 @@ class SchedulerThreadTest {
     void tasksAreDiscardedAfterClose() throws Exception {
         SchedulerThread scheduler = new SchedulerThread("under-test");
         CompletableFuture<Thread> thread = new CompletableFuture<>();
-        CompletableFuture<Boolean> late = new CompletableFuture<>();
-        scheduler.after(Duration.ofMinutes(1), () -> late.complete(true));
+        CompletableFuture<Boolean> discardedTaskResult = new CompletableFuture<>();
+        scheduler.after(Duration.ofMinutes(1), () -> discardedTaskResult.complete(true));
         scheduler.after(Duration.ZERO, () -> thread.complete(Thread.currentThread()));
         thread.get(1, TimeUnit.MINUTES);
         scheduler.close();
-        scheduler.after(Duration.ZERO, () -> late.complete(true));
+        scheduler.after(Duration.ZERO, () -> discardedTaskResult.complete(true));
         thread.get().join(TimeUnit.MINUTES.toMillis(1));
         assertThat(thread.get().isAlive()).isFalse();
-        assertThat(late).isNotDone();
+        assertThat(discardedTaskResult).isNotDone();
     }
 }

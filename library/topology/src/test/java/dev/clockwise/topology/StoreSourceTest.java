@@ -119,6 +119,7 @@ class StoreSourceTest {
         scheduler.run();
     }
 
+    /** Opens a new source, as a restarted process would. All sources opened here share one local copy. */
     private RecordingListener start() {
         RecordingListener listener = new RecordingListener();
         StoreSource.builder(store)
@@ -138,28 +139,28 @@ class StoreSourceTest {
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         store.unreachable = true;
         put(at(11));
-        RecordingListener restarted = start();
+        RecordingListener restartedListener = start();
         scheduler.advance(Duration.ofMinutes(1));
-        assertThat(restarted.problems()).singleElement().isInstanceOf(StoreException.class);
+        assertThat(restartedListener.problems()).singleElement().isInstanceOf(StoreException.class);
         store.unreachable = false;
         scheduler.advance(Duration.ofSeconds(1));
-        assertThat(restarted.versions()).containsExactly(8L, 11L);
+        assertThat(restartedListener.versions()).containsExactly(8L, 11L);
     }
 
     @Test
     void wipedRestoredOrCorruptStoreNeverLowersTheVersion() {
         put(at(7).withVersion(20));
-        RecordingListener running = start();
+        RecordingListener runningListener = start();
         store.content = Optional.empty();
         assertThat(start().problems()).singleElement().asString().contains("contains no topology", "above 20");
         put("nonsense");
         assertThat(start().versions()).containsExactly(20L);
         put(at(5));
-        RecordingListener restarted = start();
-        assertThat(restarted.problems()).singleElement().asString().contains("set the version to 21");
+        RecordingListener restartedListener = start();
+        assertThat(restartedListener.problems()).singleElement().asString().contains("set the version to 21");
         StoreSource.builder(store).scheduler(scheduler).open().propose(5, at(5).withVersion(21), "restore");
         scheduler.run();
-        assertThat(running.versions()).containsExactly(20L, 21L).isEqualTo(restarted.versions());
+        assertThat(runningListener.versions()).containsExactly(20L, 21L).isEqualTo(restartedListener.versions());
     }
 
     @Test
@@ -191,6 +192,7 @@ class StoreSourceTest {
         put(at(7));
         assertThat(start().versions()).containsExactly(7L);
         assertThat(TopologyDocument.readRevision(copy)).isEqualTo(at(7));
+        // A directory cannot be created under a regular file, so saving the local copy fails.
         folder = copy.resolve("no-folder");
         assertThat(start().versions()).containsExactly(7L);
     }
@@ -203,10 +205,12 @@ class StoreSourceTest {
             source.propose(version, at(version + 1), "next");
         }
         scheduler.run();
+        // The history keeps the last 256 of the 260 versions.
         assertThat(store.versions()).hasSize(History.MAX_ENTRIES).startsWith(5L).endsWith(260L);
         assertThatThrownBy(() -> StoreSource.create(store, at(1), "again", true))
                 .isInstanceOf(VersionConflictException.class);
         put("nonsense");
+        // Corrupt one history entry, which the listing below must skip.
         store.entries.put(259L, new byte[3]);
         assertThatThrownBy(() -> StoreSource.create(store, at(1), "mend", false))
                 .isInstanceOf(DocumentException.class);
@@ -218,15 +222,15 @@ class StoreSourceTest {
     void queuedReadsShareOneStoreRequest() {
         put(at(7));
         StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
-        int before = store.reads;
-        List<CompletionStage<Revision>> asked = List.of(source.readNewest(), source.readNewest(), source.readNewest());
+        int readsBefore = store.reads;
+        List<CompletionStage<Revision>> queuedReads = List.of(source.readNewest(), source.readNewest(), source.readNewest());
         scheduler.run();
-        assertThat(store.reads).isEqualTo(before + 1);
-        asked.forEach(read -> assertThat(read).isCompletedWithValue(at(7)));
+        assertThat(store.reads).isEqualTo(readsBefore + 1);
+        queuedReads.forEach(read -> assertThat(read).isCompletedWithValue(at(7)));
         put(at(8));
-        CompletionStage<Revision> later = source.readNewest();
+        CompletionStage<Revision> laterRead = source.readNewest();
         scheduler.run();
-        assertThat(later).isCompletedWithValue(at(8));
+        assertThat(laterRead).isCompletedWithValue(at(8));
     }
 
     private static final Revision COPYING = at(7).thenCopying(at(8).topology());
@@ -238,10 +242,11 @@ class StoreSourceTest {
         StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
         source.propose(7, COPYING, "move");
         scheduler.run();
-        int before = store.reads;
+        int readsBefore = store.reads;
         source.propose(8, HOLDING, "move");
         scheduler.run();
-        assertThat(store.readsAtWrite).isEqualTo(before);
+        assertThat(store.readsAtWrite).isEqualTo(readsBefore);
+        // Remove the watchers, so that the source does not learn of version 10.
         store.watchers.clear();
         put(at(10));
         CompletionStage<Throwable> problem = source.propose(9, at(11), "move").handle((done, thrown) -> thrown);
@@ -264,15 +269,15 @@ class StoreSourceTest {
     @Test
     void watchEventIsAdoptedWithoutReadAndOutdatedEventIsHarmless() {
         put(at(7));
-        Store.Content late = store.content.orElseThrow();
+        Store.Content outdatedContent = store.content.orElseThrow();
         RecordingListener listener = start();
         Store.Watcher watcher = store.watchers.remove(0);
         put(at(8));
-        int before = store.reads;
+        int readsBefore = store.reads;
         watcher.onWritten(store.content.orElseThrow());
         scheduler.run();
-        assertThat(store.reads).isEqualTo(before);
-        watcher.onWritten(late);
+        assertThat(store.reads).isEqualTo(readsBefore);
+        watcher.onWritten(outdatedContent);
         scheduler.run();
         assertThat(listener.versions()).containsExactly(7L, 8L);
         assertThat(listener.problems()).isEmpty();
@@ -302,13 +307,13 @@ class StoreSourceTest {
     @Test
     void changedFileIsNotReadUntilStable() throws IOException {
         Path file = folder.resolve("topology.yaml");
-        try (FileStore watched = new FileStore(file, Duration.ofSeconds(1), scheduler)) {
+        try (FileStore fileStore = new FileStore(file, Duration.ofSeconds(1), scheduler)) {
             Files.writeString(file, TopologyDocument.write(at(7), DocumentFormat.YAML));
-            StoreSource.builder(watched).scheduler(scheduler).open();
+            StoreSource.builder(fileStore).scheduler(scheduler).open();
             Files.move(file, folder.resolve("old.yaml"));
             Files.writeString(file, "the first half");
             Thread.currentThread().interrupt();
-            assertThatThrownBy(watched::read).hasMessageContaining("while waiting");
+            assertThatThrownBy(fileStore::read).hasMessageContaining("while waiting");
         } finally {
             Thread.interrupted();
         }
@@ -318,16 +323,16 @@ class StoreSourceTest {
     void slowWriteCheckIsSharedAndDoesNotDelayAProposal() {
         put(at(1));
         try (StoreSource source = StoreSource.builder(store).open()) {
-            CompletionStage<Boolean> first = source.mayPublish();
+            CompletionStage<Boolean> firstCheck = source.mayPublish();
             await().until(() -> store.writeChecks.get() == 1);
-            CompletionStage<Boolean> second = source.mayPublish();
+            CompletionStage<Boolean> secondCheck = source.mayPublish();
             try {
                 assertThat(source.propose(1, at(2), "test")).succeedsWithin(Duration.ofSeconds(10));
             } finally {
                 store.writable.complete(false);
             }
 
-            assertThat(List.of(first, second))
+            assertThat(List.of(firstCheck, secondCheck))
                     .allSatisfy(check ->
                             assertThat(check.toCompletableFuture().join()).isFalse());
             assertThat(store.writeChecks).hasValue(1);

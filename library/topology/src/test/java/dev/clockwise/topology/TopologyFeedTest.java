@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 
 class TopologyFeedTest {
 
-    private final TopologyFeed feed = new TopologyFeed("source", at(7));
+    private final TopologyFeed feed = new TopologyFeed("source", revisionAt(7));
 
-    private static Revision at(long epoch) {
+    private static Revision revisionAt(long epoch) {
         return Revision.of(
                 Topology.of(Node.of("a").withAddress("host:" + epoch)).withEpoch(epoch));
     }
 
     private void publish(long epoch) {
-        feed.adopt(at(epoch));
+        feed.adopt(revisionAt(epoch));
         feed.tell();
     }
 
@@ -31,8 +31,8 @@ class TopologyFeedTest {
     void listenersAreNotNotifiedUntilTellIsCalled() {
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
-        feed.adopt(at(8));
-        assertThat(feed.current()).isEqualTo(at(8));
+        feed.adopt(revisionAt(8));
+        assertThat(feed.current()).isEqualTo(revisionAt(8));
         assertThat(listener.versions()).containsExactly(7L);
         feed.tell();
         assertThat(listener.versions()).containsExactly(7L, 8L);
@@ -42,22 +42,22 @@ class TopologyFeedTest {
     void supersededRevisionIsSkipped() {
         RecordingListener listener = new RecordingListener();
         feed.watch(listener);
-        feed.adopt(at(8));
-        feed.adopt(at(10));
+        feed.adopt(revisionAt(8));
+        feed.adopt(revisionAt(10));
         feed.tell();
         assertThat(listener.versions()).containsExactly(7L, 10L);
     }
 
     @Test
     void epochsOnlyIncrease() {
-        assertThatThrownBy(() -> feed.adopt(at(6)))
+        assertThatThrownBy(() -> feed.adopt(revisionAt(6)))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage("source: epoch must not decrease from 7 (was 6): set it to 8 or more");
-        assertThatThrownBy(() -> feed.adopt(Revision.of(at(8).topology().withEpoch(7))))
+        assertThatThrownBy(() -> feed.adopt(Revision.of(revisionAt(8).topology().withEpoch(7))))
                 .hasMessage("source: the content changed, but the epoch is still 7: set it to 8 or more");
-        Revision same = feed.current();
-        feed.adopt(at(7));
-        assertThat(feed.current()).isSameAs(same);
+        Revision originalRevision = feed.current();
+        feed.adopt(revisionAt(7));
+        assertThat(feed.current()).isSameAs(originalRevision);
     }
 
     @Test
@@ -67,7 +67,7 @@ class TopologyFeedTest {
         feed.fail(new DocumentException("source", "first"));
         feed.tell();
         feed.tell();
-        feed.adopt(at(7));
+        feed.adopt(revisionAt(7));
         feed.tell();
         assertThat(listener.problems()).hasSize(1);
         feed.fail(new DocumentException("source", "second"));
@@ -133,11 +133,11 @@ class TopologyFeedTest {
     @Test
     void aListenerMayCloseItself() {
         RecordingListener listener = new RecordingListener();
-        Subscription[] own = new Subscription[1];
-        own[0] = feed.watch(topology -> {
+        Subscription[] subscription = new Subscription[1];
+        subscription[0] = feed.watch(topology -> {
             listener.onRevision(topology);
-            if (own[0] != null) {
-                own[0].close();
+            if (subscription[0] != null) {
+                subscription[0].close();
             }
         });
         publish(8);
@@ -167,6 +167,7 @@ class TopologyFeedTest {
         for (Thread thread : threads) {
             thread.join();
         }
+        // The initial version 7, plus 1,000 updates from each of 4 threads.
         assertThat(feed.current().version()).isEqualTo(4007);
         for (RecordingListener listener : listeners) {
             assertThat(listener.versions()).isSorted().doesNotHaveDuplicates().endsWith(4007L);
@@ -175,7 +176,7 @@ class TopologyFeedTest {
 
     private void publishNext() {
         synchronized (this) {
-            feed.adopt(at(feed.current().version() + 1));
+            feed.adopt(revisionAt(feed.current().version() + 1));
         }
         feed.tell();
     }

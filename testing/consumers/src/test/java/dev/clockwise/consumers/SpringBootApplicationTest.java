@@ -184,32 +184,32 @@ class SpringBootApplicationTest {
                     await().until(() -> application.put(key, "value"));
                 }
                 awaitHealth(application, "UP", 1);
-                int written = writeDuringMove(application, topology, nodes.address(2));
-                for (int i = 0; i < written; i++) {
+                int keysWritten = writeDuringMove(application, topology, nodes.address(2));
+                for (int i = 0; i < keysWritten; i++) {
                     assertThat(application.get("/keys/key:" + i).body()).isEqualTo("value " + i);
                 }
                 assertThat(nodes.keyCounts()).allMatch(count -> count > 0);
                 assertThat(nodes.keyCounts().stream().mapToInt(count -> count).sum())
-                        .isEqualTo(written);
+                        .isEqualTo(keysWritten);
             }
         }
     }
 
     /** Returns the number of keys that were written before, during and after the move. */
     private int writeDuringMove(BootApplication application, Path topology, String newNode) throws Exception {
-        AtomicInteger written = new AtomicInteger();
+        AtomicInteger keysWritten = new AtomicInteger();
         AtomicBoolean stopped = new AtomicBoolean();
         FutureTask<Integer> writer = new FutureTask<>(() -> {
-            for (int i = 0; !stopped.get(); i = written.incrementAndGet()) {
+            for (int i = 0; !stopped.get(); i = keysWritten.incrementAndGet()) {
                 if (!application.put("key:" + i, "value " + i)) {
                     throw new AssertionError("write " + i + " failed:\n" + application.log());
                 }
             }
-            return written.get();
+            return keysWritten.get();
         });
         new Thread(writer, "writer").start();
         try {
-            await().until(() -> writer.isDone() || written.get() > KEYS);
+            await().until(() -> writer.isDone() || keysWritten.get() > KEYS);
             String certificate = RedisNodes.CERTIFICATE.toString();
             Release.runClockwise(
                     directory,
@@ -222,8 +222,8 @@ class SpringBootApplicationTest {
                     "--nodes-key=" + RedisNodes.KEY,
                     "--patience=10",
                     "--yes");
-            int atEndOfMove = written.get();
-            await().until(() -> writer.isDone() || written.get() > atEndOfMove + KEYS);
+            int keysAtEndOfMove = keysWritten.get();
+            await().until(() -> writer.isDone() || keysWritten.get() > keysAtEndOfMove + KEYS);
         } finally {
             stopped.set(true);
         }

@@ -80,10 +80,10 @@ class CassandraTest {
             servers.add(server.withPoints(points));
         }
         int copies = draw.from(1, Math.min(MAX_COPIES, servers.size()));
-        ReplicationStrategy simple = new DefaultReplicationStrategyFactory(CONTEXT)
+        ReplicationStrategy simpleStrategy = new DefaultReplicationStrategyFactory(CONTEXT)
                 .newInstance(Map.of(
                         "class", "org.apache.cassandra.locator.SimpleStrategy", "replication_factor", "" + copies));
-        Map<Token, Set<Node>> replicas = simple.computeReplicasByToken(primaries, List.copyOf(primaries.keySet()));
+        Map<Token, Set<Node>> replicas = simpleStrategy.computeReplicasByToken(primaries, List.copyOf(primaries.keySet()));
         List<String> keys = draw.keys(KEYS);
         List<String> owners = new ArrayList<>();
         for (String key : keys) {

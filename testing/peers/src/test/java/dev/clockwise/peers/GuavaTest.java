@@ -20,15 +20,15 @@ class GuavaTest {
     void bucketsMatchGuava() {
         Property.check("guava", TOPOLOGIES, random -> {
             Draw draw = new Draw(random);
-            boolean farm = draw.onceIn(2);
-            HashFunction hash = farm ? Hashing.farmHashFingerprint64() : Hashing.murmur3_128();
+            boolean usesFarmHash = draw.onceIn(2);
+            HashFunction hash = usesFarmHash ? Hashing.farmHashFingerprint64() : Hashing.murmur3_128();
             List<Server> buckets = draw.numbered(draw.of(draw.count(), draw.from(1, 500)));
             List<String> keys = draw.keys(KEYS);
             List<String> owners = keys.stream()
                     .map(key -> Hashing.consistentHash(hash.hashString(key, StandardCharsets.UTF_8), buckets.size()))
                     .map(number -> buckets.get(number).id())
                     .toList();
-            Map<String, String> parameters = Map.of("hash", farm ? "farmHashFingerprint64" : "murmur3_128");
+            Map<String, String> parameters = Map.of("hash", usesFarmHash ? "farmHashFingerprint64" : "murmur3_128");
             Owners.assertSame(Owners.rule("guava", parameters), buckets, keys, owners);
         });
     }

@@ -55,6 +55,7 @@ class HaproxyTest {
             }
             List<Server> servers = new ArrayList<>();
             List<String> lines = new ArrayList<>();
+            // One in this many servers gets an explicit ID: all, a third, or practically none.
             int withId = draw.of(1, 3, 1_000_000);
             Set<Integer> ids = new HashSet<>();
             for (Server listed : draw.weighted(draw.servers(), MAX_WEIGHT)) {
@@ -125,12 +126,12 @@ class HaproxyTest {
             }
             Path configuration = Files.writeString(haproxy.directory().resolve("configuration"), text);
             haproxy.start(
-                    () -> answers(socket(haproxy, listens.size() - 1)), List.of("-db", "-f", configuration.toString()));
+                    () -> acceptsConnections(socket(haproxy, listens.size() - 1)), List.of("-db", "-f", configuration.toString()));
             for (int i = 0; i < listens.size(); i++) {
                 Listen listen = listens.get(i);
-                List<String> asked = listen.balance == Balance.URI ? paths : keys;
-                List<String> owners = owners(socket(haproxy, i), listen.balance, asked);
-                Owners.assertSame(Owners.rule(listen.dialect, listen.parameters), listen.servers, asked, owners);
+                List<String> requestKeys = listen.balance == Balance.URI ? paths : keys;
+                List<String> owners = owners(socket(haproxy, i), listen.balance, requestKeys);
+                Owners.assertSame(Owners.rule(listen.dialect, listen.parameters), listen.servers, requestKeys, owners);
             }
         } catch (IOException | InterruptedException failure) {
             throw new AssertionError(failure);
@@ -141,7 +142,7 @@ class HaproxyTest {
         return haproxy.directory().resolve("p" + listen);
     }
 
-    private static boolean answers(Path socket) throws IOException {
+    private static boolean acceptsConnections(Path socket) throws IOException {
         new Connection(socket).close();
         return true;
     }

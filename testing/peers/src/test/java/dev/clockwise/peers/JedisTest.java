@@ -46,11 +46,12 @@ class JedisTest {
             Draw draw = new Draw(random);
             boolean md5 = draw.onceIn(2);
             boolean tag = draw.onceIn(2);
-            int unnamed = draw.of(1, 3, 1_000_000);
+            // All shards, a third of them, or practically none are unnamed.
+            int unnamedOnceIn = draw.of(1, 3, 1_000_000);
             List<Server> servers = new ArrayList<>();
             for (Server server : draw.weighted(draw.servers(), 10)) {
                 servers.add(
-                        draw.onceIn(unnamed)
+                        draw.onceIn(unnamedOnceIn)
                                 ? server
                                 : server.with("name", draw.of("shard", "é", "s ") + servers.size()));
             }

@@ -21,24 +21,24 @@ class LeavingShardedJedisTest {
     @SuppressWarnings("deprecation") // ShardedJedis is deprecated
     void noKeyMoves(@TempDir Path folder) throws Exception {
         String manual = Files.readString(Path.of("../../docs/guides/library.md"));
-        try (RedisServer first = RedisServer.start();
-                RedisServer second = RedisServer.start()) {
+        try (RedisServer firstServer = RedisServer.start();
+                RedisServer secondServer = RedisServer.start()) {
             Path topology = Files.writeString(
                     folder.resolve("topology.yaml"),
                     manual.replaceFirst("(?s).*```yaml\n(.*?)```.*", "$1")
-                            .replace("10.0.0.1:6379", "127.0.0.1:" + first.port())
-                            .replace("10.0.0.2:6379", "127.0.0.1:" + second.port()));
+                            .replace("10.0.0.1:6379", "127.0.0.1:" + firstServer.port())
+                            .replace("10.0.0.2:6379", "127.0.0.1:" + secondServer.port()));
             assertThat(Files.readString(topology).lines().filter(line -> line.contains("address")))
                     .hasSize(2)
                     .allMatch(line -> line.contains("//127.0.0.1:"));
-            try (ShardedJedis sharded = new ShardedJedis(List.of(
-                            new JedisShardInfo("127.0.0.1", first.port()),
-                            new JedisShardInfo("127.0.0.1", second.port())));
+            try (ShardedJedis shardedJedis = new ShardedJedis(List.of(
+                            new JedisShardInfo("127.0.0.1", firstServer.port()),
+                            new JedisShardInfo("127.0.0.1", secondServer.port())));
                     LocalRouter router = LocalRouter.start(topology.toString());
                     JedisPool pool = new JedisPool(router.uri());
                     Jedis jedis = pool.getResource()) {
                 for (int i = 0; i < 200; i++) {
-                    sharded.set("user:" + i, "v" + i);
+                    shardedJedis.set("user:" + i, "v" + i);
                     assertThat(jedis.get("user:" + i)).isEqualTo("v" + i);
                 }
             }

@@ -103,6 +103,7 @@ class LibmemcachedTest {
             testCase.chooseHash();
             testCase.choosePrefix();
             List<Server> servers = testCase.addServers(testCase.draw.of(1, 10));
+            // Changing the hash after the servers were added affects keys only: the points keep the earlier hash.
             if (testCase.draw.onceIn(4)) {
                 testCase.parameters.put("pointHash", testCase.parameters.getOrDefault("hash", "default"));
                 testCase.setHash();

@@ -38,6 +38,7 @@ class NginxTest {
         static Upstream generate(Draw draw) {
             String dialect = draw.of("nginx-consistent", "nginx-hash");
             List<Server> listed = draw.weighted(draw.localServers(draw.count()), 20);
+            // At most a quarter of the total weight may be down.
             int mayBeDown = listed.stream().mapToInt(Server::weight).sum() / 4;
             List<Server> servers = new ArrayList<>();
             List<String> lines = new ArrayList<>();
@@ -107,7 +108,7 @@ class NginxTest {
             Path configuration =
                     Files.writeString(directory.resolve("nginx.conf"), configuration(directory, upstreams));
             nginx.start(
-                    () -> answers(directory.resolve("0")),
+                    () -> acceptsConnections(directory.resolve("0")),
                     List.of("-p", directory.toString(), "-e", "stderr", "-c", configuration.toString()));
             for (int i = 0; i < upstreams.size(); i++) {
                 Upstream upstream = upstreams.get(i);
@@ -144,7 +145,7 @@ class NginxTest {
         return text.append("}\n").toString();
     }
 
-    private static boolean answers(Path socket) throws IOException {
+    private static boolean acceptsConnections(Path socket) throws IOException {
         new Connection(socket).close();
         return true;
     }

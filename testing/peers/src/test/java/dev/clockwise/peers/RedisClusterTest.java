@@ -29,22 +29,22 @@ class RedisClusterTest {
 
     @Test
     void slotOwnersMatchRealCluster() throws Exception {
-        List<RedisServer> running = new ArrayList<>();
+        List<RedisServer> servers = new ArrayList<>();
         try {
             for (int i = 0; i < SERVERS; i++) {
-                running.add(RedisServer.start("--cluster-enabled", "yes"));
+                servers.add(RedisServer.start("--cluster-enabled", "yes"));
             }
-            try (TestClient connection = running.get(0).connect()) {
+            try (TestClient connection = servers.get(0).connect()) {
                 Property.check("redis-cluster", TOPOLOGIES, random -> {
                     Draw draw = new Draw(random);
-                    List<Server> masters = draw.listed(running.subList(0, draw.from(MIN_MASTERS, SERVERS)).stream()
+                    List<Server> masters = draw.listed(servers.subList(0, draw.from(MIN_MASTERS, SERVERS)).stream()
                             .map(server -> "127.0.0.1:" + server.port())
                             .toList());
                     compare(draw, masters, connection);
                 });
             }
         } finally {
-            for (RedisServer server : running) {
+            for (RedisServer server : servers) {
                 server.close();
             }
         }
@@ -69,7 +69,7 @@ class RedisClusterTest {
     private static void compare(Draw draw, List<Server> masters, TestClient connection) {
         List<String> keys = draw.keys(KEYS);
         try {
-            String plan = planned(masters);
+            String plan = redisCliPlan(masters);
             List<SlotRange> ranges =
                     masters.stream().map(master -> SlotRange.of(master, plan)).toList();
             List<String> owners = new ArrayList<>();
@@ -78,10 +78,10 @@ class RedisClusterTest {
                         .filter(range -> range.first <= slot && slot <= range.last)
                         .forEach(range -> owners.add(range.master.id()));
             }
-            List<Server> withSlots =
+            List<Server> mastersWithSlots =
                     ranges.stream().map(SlotRange::masterWithSlots).toList();
             Owners.assertSame(Owners.rule("redis-cluster-create", Map.of()), masters, keys, owners);
-            Owners.assertSame(Owners.rule("redis-cluster", Map.of()), withSlots, keys, owners);
+            Owners.assertSame(Owners.rule("redis-cluster", Map.of()), mastersWithSlots, keys, owners);
         } catch (IOException | InterruptedException failure) {
             throw new AssertionError(failure);
         }
@@ -99,7 +99,7 @@ class RedisClusterTest {
     }
 
     /** Returns the plan that redis-cli prints. Its prompt is never confirmed, so no cluster is created. */
-    private static String planned(List<Server> masters) throws IOException, InterruptedException {
+    private static String redisCliPlan(List<Server> masters) throws IOException, InterruptedException {
         Path redisCli = Peer.named("redis-cli").require();
         List<String> command = new ArrayList<>(List.of(redisCli.toString(), "--cluster", "create"));
         masters.forEach(master -> command.add(master.text()));

@@ -26,7 +26,7 @@ class SpymemcachedTest {
      * Disables spymemcached's assertions, as in production. They forbid point collisions, which narrow hashes cause.
      */
     @BeforeAll
-    static void asInProduction() {
+    static void disableSpymemcachedAssertions() {
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("net.spy.memcached", false);
     }
 
@@ -39,12 +39,12 @@ class SpymemcachedTest {
             boolean weighted = draw.onceIn(2);
             Resolution resolution = format == Format.LIBMEMCACHED ? Resolution.NAMED : draw.of(Resolution.values());
             List<Server> servers = draw.servers();
-            List<Server> given = new ArrayList<>();
+            List<Server> serversWithSockets = new ArrayList<>();
             List<MemcachedNode> nodes = new ArrayList<>();
             Map<InetSocketAddress, Integer> weights = new HashMap<>();
             for (Server server : weighted ? draw.weighted(servers, 100) : servers) {
                 InetSocketAddress socket = server.socket(resolution);
-                given.add(server.with("socket", socket.toString()));
+                serversWithSockets.add(server.with("socket", socket.toString()));
                 nodes.add(node(server, socket));
                 if (weighted) {
                     weights.put(socket, server.weight());
@@ -55,7 +55,7 @@ class SpymemcachedTest {
             compare(
                     "spymemcached-ketama",
                     parameters,
-                    given,
+                    serversWithSockets,
                     draw,
                     new KetamaNodeLocator(nodes, hash, format, weights));
         });

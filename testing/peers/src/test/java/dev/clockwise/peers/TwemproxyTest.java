@@ -96,7 +96,7 @@ class TwemproxyTest {
         });
     }
 
-    private static void compare(List<Pool> pools, List<String> keys, Server statistics) {
+    private static void compare(List<Pool> pools, List<String> keys, Server statsEndpoint) {
         List<Server> servers =
                 pools.stream().flatMap(pool -> pool.servers.stream()).toList();
         try (MemcachedStubs stubs = new MemcachedStubs();
@@ -108,8 +108,8 @@ class TwemproxyTest {
             }
             Path configuration = Files.writeString(twemproxy.directory().resolve("pools.yml"), text);
             twemproxy.start(
-                    () -> answers(socket(twemproxy, pools.size() - 1)),
-                    List.of("-c", configuration.toString(), "-a", statistics.host(), "-s", "" + statistics.port()));
+                    () -> acceptsConnections(socket(twemproxy, pools.size() - 1)),
+                    List.of("-c", configuration.toString(), "-a", statsEndpoint.host(), "-s", "" + statsEndpoint.port()));
             for (int i = 0; i < pools.size(); i++) {
                 Pool pool = pools.get(i);
                 List<String> owners = owners(socket(twemproxy, i), keys);
@@ -124,7 +124,7 @@ class TwemproxyTest {
         return twemproxy.directory().resolve("p" + pool);
     }
 
-    private static boolean answers(Path socket) throws IOException {
+    private static boolean acceptsConnections(Path socket) throws IOException {
         new Connection(socket).close();
         return true;
     }

@@ -31,14 +31,14 @@ class LocalRedisTest {
     @Test
     void explicitPortMustBeFree() throws Exception {
         int port;
-        try (LocalRedis first = LocalRedis.start()) {
-            port = first.port();
+        try (LocalRedis firstServer = LocalRedis.start()) {
+            port = firstServer.port();
             assertThatIOException().isThrownBy(() -> LocalRedis.start(port)).isInstanceOf(BindException.class);
         }
-        try (LocalRedis second = LocalRedis.start(port, "--requirepass", "a b");
+        try (LocalRedis secondServer = LocalRedis.start(port, "--requirepass", "a b");
                 TestClient client = new TestClient(port)) {
             assertThat(client.call("PING")).startsWith("-NOAUTH");
-            assertThat(Files.getPosixFilePermissions(second.directory()))
+            assertThat(Files.getPosixFilePermissions(secondServer.directory()))
                     .isEqualTo(PosixFilePermissions.fromString("rwx------"));
         }
     }
@@ -63,6 +63,7 @@ class LocalRedisTest {
     void selectsFirstBinaryWithSupportedVersion() throws Exception {
         Map<String, String> environment = Map.of("PATH", ":/nowhere:" + directory);
         writeFakeBinary("redis-server", "Redis server v=6.0.16 sha=0");
+        // Redis 6.0 is too old, so the bundled 6.2 binary is selected.
         assertThat(RedisBinary.select(environment).version()).startsWith("6.2.");
         writeFakeBinary("valkey-server", "Valkey server v=8.0.1 sha=0");
         assertThat(RedisBinary.select(environment)).hasToString("Valkey 8.0.1");

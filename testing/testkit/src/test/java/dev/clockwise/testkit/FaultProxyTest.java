@@ -123,16 +123,16 @@ class FaultProxyTest {
 
     @Test
     void forwardsDataAndEof() throws Exception {
-        byte[] sent = new byte[5_000_000];
-        new SplittableRandom(1).nextBytes(sent);
+        byte[] payload = new byte[5_000_000];
+        new SplittableRandom(1).nextBytes(payload);
         try (Socket socket = connect();
-                Socket other = connect()) {
+                Socket otherClient = connect()) {
             runInBackground(() -> {
-                socket.getOutputStream().write(sent);
+                socket.getOutputStream().write(payload);
                 socket.shutdownOutput();
             });
-            assertThat(socket.getInputStream().readAllBytes()).isEqualTo(sent);
-            assertThat(roundTrip(other, "hello")).isEqualTo("hello");
+            assertThat(socket.getInputStream().readAllBytes()).isEqualTo(payload);
+            assertThat(roundTrip(otherClient, "hello")).isEqualTo("hello");
             assertThat(proxy.acceptedCount()).isEqualTo(2);
         }
     }
@@ -147,16 +147,16 @@ class FaultProxyTest {
 
     @Test
     void setTargetAffectsOnlyNewConnections() throws Exception {
-        try (ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-                Socket existing = connect()) {
-            assertThat(roundTrip(existing, "a")).isEqualTo("a");
-            proxy.setTarget(other.getLocalPort());
-            try (Socket after = connect();
-                    Socket accepted = other.accept()) {
-                send(accepted, "b");
-                assertThat(read(after, 1)).isEqualTo("b");
+        try (ServerSocket newTarget = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                Socket existingClient = connect()) {
+            assertThat(roundTrip(existingClient, "a")).isEqualTo("a");
+            proxy.setTarget(newTarget.getLocalPort());
+            try (Socket newClient = connect();
+                    Socket serverSocket = newTarget.accept()) {
+                send(serverSocket, "b");
+                assertThat(read(newClient, 1)).isEqualTo("b");
             }
-            assertThat(roundTrip(existing, "c")).isEqualTo("c");
+            assertThat(roundTrip(existingClient, "c")).isEqualTo("c");
         }
     }
 
@@ -181,17 +181,17 @@ class FaultProxyTest {
 
     @Test
     void stalledProxyLosesNoData() throws Exception {
-        try (Socket existing = connect()) {
-            roundTrip(existing, "a");
+        try (Socket existingClient = connect()) {
+            roundTrip(existingClient, "a");
             proxy.setFault(NetworkFault.STALLED);
-            send(existing, "b");
+            send(existingClient, "b");
             try (Socket openedDuringFault = connect()) {
                 send(openedDuringFault, "c");
                 assertNothingReceived(openedDuringFault);
-                assertNothingReceived(existing);
+                assertNothingReceived(existingClient);
                 assertThat(echoedBytes).hasValue(1);
                 proxy.setFault(NetworkFault.NONE);
-                assertThat(read(existing, 1)).isEqualTo("b");
+                assertThat(read(existingClient, 1)).isEqualTo("b");
                 assertThat(read(openedDuringFault, 1)).isEqualTo("c");
             }
         }
@@ -199,19 +199,20 @@ class FaultProxyTest {
 
     @Test
     void isolatesClientIdentifiedByItsFirstBytes() throws Exception {
-        try (Socket existing = connect()) {
-            roundTrip(existing, "a");
+        try (Socket existingClient = connect()) {
+            roundTrip(existingClient, "a");
             proxy.isolateClient("a");
-            send(existing, "x");
+            send(existingClient, "x");
             try (Socket openedDuringFault = connect();
-                    Socket other = connect()) {
+                    Socket otherClient = connect()) {
                 send(openedDuringFault, "a");
-                roundTrip(other, "b");
-                roundTrip(other, "a");
+                roundTrip(otherClient, "b");
+                roundTrip(otherClient, "a");
                 assertNothingReceived(openedDuringFault);
+                // The server got the first "a" and the other client's two bytes, but nothing from isolated clients.
                 assertThat(echoedBytes).hasValue(3);
                 proxy.setFault(NetworkFault.NONE);
-                assertThat(read(existing, 1)).isEqualTo("x");
+                assertThat(read(existingClient, 1)).isEqualTo("x");
                 assertThat(read(openedDuringFault, 1)).isEqualTo("a");
             }
         }
@@ -219,9 +220,9 @@ class FaultProxyTest {
 
     @Test
     void connectionStaysBrokenAfterDroppingRequests() throws Exception {
-        try (Socket idle = connect();
+        try (Socket idleClient = connect();
                 Socket socket = connect()) {
-            roundTrip(idle, "a");
+            roundTrip(idleClient, "a");
             proxy.setFault(NetworkFault.DROP_REQUESTS);
             send(socket, "b");
             assertNothingReceived(socket);
@@ -229,7 +230,7 @@ class FaultProxyTest {
             send(socket, "c");
             assertNothingReceived(socket);
             assertThat(echoedBytes).hasValue(1);
-            assertThat(roundTrip(idle, "d")).isEqualTo("d");
+            assertThat(roundTrip(idleClient, "d")).isEqualTo("d");
         }
     }
 
@@ -251,8 +252,8 @@ class FaultProxyTest {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
             send(socket, "b");
             socket.shutdownOutput();
-            try (Socket other = connect()) {
-                assertThat(other.getInputStream().read()).isEqualTo(-1);
+            try (Socket otherClient = connect()) {
+                assertThat(otherClient.getInputStream().read()).isEqualTo(-1);
             }
         }
     }
@@ -267,10 +268,10 @@ class FaultProxyTest {
             assertThatIOException()
                     .isThrownBy(() -> assertThat(read(socket, 10)).hasSizeLessThanOrEqualTo(5))
                     .withMessageContaining("reset");
-            try (Socket next = connect()) {
-                assertThat(roundTrip(next, "0123")).isEqualTo("0123");
-                send(next, "4");
-                assertThatIOException().isThrownBy(() -> read(next, 2)).withMessageContaining("reset");
+            try (Socket newClient = connect()) {
+                assertThat(roundTrip(newClient, "0123")).isEqualTo("0123");
+                send(newClient, "4");
+                assertThatIOException().isThrownBy(() -> read(newClient, 2)).withMessageContaining("reset");
             }
         }
     }
@@ -307,6 +308,7 @@ class FaultProxyTest {
             proxy.setFault(NetworkFault.slow(delay, 1_000_000));
             assertThat(roundTripTime(socket, "abc")).isGreaterThanOrEqualTo(delay.multipliedBy(2));
             proxy.setFault(NetworkFault.slow(Duration.ZERO, 100));
+            // Ten bytes at 100 bytes per second take 100 ms in each direction.
             assertThat(roundTripTime(socket, "0123456789")).isGreaterThanOrEqualTo(Duration.ofMillis(200));
             proxy.setFault(NetworkFault.NONE);
             assertThat(roundTrip(socket, "a")).isEqualTo("a");
@@ -321,15 +323,15 @@ class FaultProxyTest {
 
     @Test
     void resetAllResetsOpenConnections() throws Exception {
-        try (Socket one = connect();
-                Socket two = connect()) {
-            roundTrip(one, "a");
-            roundTrip(two, "b");
+        try (Socket firstClient = connect();
+                Socket secondClient = connect()) {
+            roundTrip(firstClient, "a");
+            roundTrip(secondClient, "b");
             proxy.resetAll();
-            assertReset(one);
-            assertReset(two);
-            try (Socket next = connect()) {
-                assertThat(roundTrip(next, "c")).isEqualTo("c");
+            assertReset(firstClient);
+            assertReset(secondClient);
+            try (Socket newClient = connect()) {
+                assertThat(roundTrip(newClient, "c")).isEqualTo("c");
             }
             assertThat(proxy.acceptedCount()).isEqualTo(3);
         }

@@ -28,10 +28,10 @@ class ListShrinkerTest {
     @Test
     void keepsElementsThatOnlyFailTogether() {
         Property.check("the culprits are all that is left", 50, random -> {
-            Set<Integer> required = new HashSet<>(
+            Set<Integer> requiredElements = new HashSet<>(
                     random.ints(1 + random.nextInt(5), 0, 300).boxed().toList());
-            assertThat(ListShrinker.shrink(NUMBERS, list -> new HashSet<>(list).containsAll(required)))
-                    .containsExactlyElementsOf(required.stream().sorted().toList());
+            assertThat(ListShrinker.shrink(NUMBERS, list -> new HashSet<>(list).containsAll(requiredElements)))
+                    .containsExactlyElementsOf(requiredElements.stream().sorted().toList());
         });
     }
 
@@ -39,11 +39,11 @@ class ListShrinkerTest {
     void resultIsMinimal() {
         Property.check("minimal by one", 50, random -> {
             List<Integer> numbers = random.ints(60, 0, 100).boxed().toList();
-            List<Integer> smallest = ListShrinker.shrink(numbers, ListShrinkerTest::sumIsAtLeast300);
-            for (int index = 0; index < smallest.size(); index++) {
-                List<Integer> smaller = new ArrayList<>(smallest);
-                smaller.remove(index);
-                assertThat(sumIsAtLeast300(smaller)).isFalse();
+            List<Integer> shrunkList = ListShrinker.shrink(numbers, ListShrinkerTest::sumIsAtLeast300);
+            for (int index = 0; index < shrunkList.size(); index++) {
+                List<Integer> listWithoutElement = new ArrayList<>(shrunkList);
+                listWithoutElement.remove(index);
+                assertThat(sumIsAtLeast300(listWithoutElement)).isFalse();
             }
         });
     }
@@ -51,8 +51,8 @@ class ListShrinkerTest {
     @Test
     void attemptsAreBounded() {
         List<Integer> attemptedSizes = new ArrayList<>();
-        List<Integer> large = IntStream.range(0, 10_000).boxed().toList();
-        ListShrinker.shrink(large, list -> {
+        List<Integer> largeList = IntStream.range(0, 10_000).boxed().toList();
+        ListShrinker.shrink(largeList, list -> {
             attemptedSizes.add(list.size());
             return false;
         });

@@ -15,20 +15,20 @@ import org.opentest4j.TestAbortedException;
 
 /** Tests how third-party software is located, and what happens to a test if it is missing. */
 class PeerTest {
-    private static final String ABSENT = "clockwise-has-no-such-peer";
+    private static final String MISSING_PEER = "clockwise-has-no-such-peer";
 
     @TempDir
     private Path directory;
 
     @Test
     void findsFirstExecutableOnSearchPath() throws IOException {
-        Path empty = Files.createDirectory(directory.resolve("empty"));
+        Path emptyDirectory = Files.createDirectory(directory.resolve("empty"));
         Path bin = Files.createDirectory(directory.resolve("bin"));
         Path sbin = Files.createDirectory(directory.resolve("sbin"));
         createExecutable(sbin);
         Path expected = createExecutable(bin);
 
-        Peer peer = new Peer("server", String.join(File.pathSeparator, "", "" + empty, "" + bin, "" + sbin), true);
+        Peer peer = new Peer("server", String.join(File.pathSeparator, "", "" + emptyDirectory, "" + bin, "" + sbin), true);
 
         assertThat(peer.path()).contains(expected);
         assertThat(peer.require()).isEqualTo(expected);
@@ -46,35 +46,35 @@ class PeerTest {
 
     @Test
     void missingPeerSkipsTest() {
-        assertThatThrownBy(() -> new Peer(ABSENT, "", false).require())
+        assertThatThrownBy(() -> new Peer(MISSING_PEER, "", false).require())
                 .isInstanceOf(TestAbortedException.class)
-                .hasMessageContaining("the peer " + ABSENT + " is not on the PATH");
+                .hasMessageContaining("the peer " + MISSING_PEER + " is not on the PATH");
     }
 
     @Test
     void missingRequiredPeerFailsTest() {
-        assertThatThrownBy(() -> new Peer(ABSENT, "", true).require())
+        assertThatThrownBy(() -> new Peer(MISSING_PEER, "", true).require())
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("the peer " + ABSENT + " is required");
+                .hasMessageContaining("the peer " + MISSING_PEER + " is required");
     }
 
     @Test
     @SetSystemProperty(key = "clockwise.peers", value = "required")
     void systemPropertyMakesPeersRequired() {
-        assertThatThrownBy(Peer.named(ABSENT)::require).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(Peer.named(MISSING_PEER)::require).isInstanceOf(AssertionError.class);
     }
 
     @Test
     @SetSystemProperty(key = "clockwise.peers", value = "optional")
     void systemPropertyOverridesEnvironment() {
-        assertThatThrownBy(Peer.named(ABSENT)::require).isInstanceOf(TestAbortedException.class);
+        assertThatThrownBy(Peer.named(MISSING_PEER)::require).isInstanceOf(TestAbortedException.class);
     }
 
     @Test
     @ClearSystemProperty(key = "clockwise.peers")
     void environmentVariableMakesPeersRequired() {
         boolean required = "required".equals(System.getenv("CLOCKWISE_PEERS"));
-        assertThatThrownBy(Peer.named(ABSENT)::require)
+        assertThatThrownBy(Peer.named(MISSING_PEER)::require)
                 .isInstanceOf(required ? AssertionError.class : TestAbortedException.class);
     }
 
@@ -86,17 +86,17 @@ class PeerTest {
     @Test
     @ClearSystemProperty(key = "clockwise.peers")
     void missingLibraryIsReportedAsMissingHeader() {
-        Peer absent = Peer.library(ABSENT + ".h");
-        assertThat(absent.path()).isEmpty();
-        assertThatThrownBy(absent::require).hasMessageContaining("not among the headers: install it");
+        Peer missingPeer = Peer.library(MISSING_PEER + ".h");
+        assertThat(missingPeer.path()).isEmpty();
+        assertThatThrownBy(missingPeer::require).hasMessageContaining("not among the headers: install it");
     }
 
     @Test
     @ClearSystemProperty(key = "clockwise.peers")
     void missingNodeModuleIsReported() {
-        Peer absent = Peer.module(ABSENT);
-        assertThat(absent.path()).isEmpty();
-        assertThatThrownBy(absent::require).hasMessageContaining("not among the Node.js modules: install it");
+        Peer missingPeer = Peer.module(MISSING_PEER);
+        assertThat(missingPeer.path()).isEmpty();
+        assertThatThrownBy(missingPeer::require).hasMessageContaining("not among the Node.js modules: install it");
     }
 
     private static Path createExecutable(Path directory) throws IOException {

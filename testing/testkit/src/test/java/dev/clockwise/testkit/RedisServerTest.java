@@ -43,9 +43,9 @@ class RedisServerTest {
 
     @Test
     void concurrentServersGetDistinctPorts() throws Exception {
-        try (RedisServer one = RedisServer.start();
-                RedisServer other = RedisServer.start()) {
-            assertThat(one.port()).isNotEqualTo(other.port());
+        try (RedisServer firstServer = RedisServer.start();
+                RedisServer secondServer = RedisServer.start()) {
+            assertThat(firstServer.port()).isNotEqualTo(secondServer.port());
         }
     }
 

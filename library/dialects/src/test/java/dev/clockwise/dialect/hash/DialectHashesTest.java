@@ -67,7 +67,7 @@ class DialectHashesTest extends HashFunctionContract {
     }
 
     @Test
-    void fewFunctionsLeaveBitsOut() {
+    void onlyListedFunctionsHaveUnusedDigestBits() {
         assertThat(DialectHashes.all().stream()
                         .filter(function -> function.bits() != 8 * function.digestBytes())
                         .map(function -> function + " " + function.bits()))

@@ -79,15 +79,15 @@ class OtherProgramsDigestsTest {
     void digestsMatchRecordedValues(Row row) {
         List<String> keys = lines("keys.txt").toList();
         ByteBuffer numbers = ByteBuffer.wrap(Base64.getDecoder().decode(row.numbers()));
-        List<String> different = new ArrayList<>();
+        List<String> mismatches = new ArrayList<>();
         for (String key : keys) {
             long expected = numbers.getChar();
             long actual = row.number(key.getBytes(StandardCharsets.UTF_8));
             if (actual != expected) {
-                different.add(key + ": " + actual + ", not " + expected);
+                mismatches.add(key + ": " + actual + ", not " + expected);
             }
         }
-        assertThat(different).isEmpty();
+        assertThat(mismatches).isEmpty();
         assertThat(keys).hasSize(2_000);
         assertThat(numbers.hasRemaining()).isFalse();
     }
@@ -106,10 +106,10 @@ class OtherProgramsDigestsTest {
     /** These functions are checked against published vectors and other libraries instead. */
     @Test
     void onlyListedFunctionsLackRecordedDigests() {
-        Set<HashFunction> without = new HashSet<>(DialectHashes.all());
-        rows().forEach(row -> without.remove(row.function()));
+        Set<HashFunction> unrecordedFunctions = new HashSet<>(DialectHashes.all());
+        rows().forEach(row -> unrecordedFunctions.remove(row.function()));
         Set<String> names = new TreeSet<>();
-        without.forEach(function -> names.add(function.toString()));
+        unrecordedFunctions.forEach(function -> names.add(function.toString()));
         assertThat(names)
                 .containsExactly(
                         "crc32",

@@ -33,6 +33,7 @@ class SpookyTest {
         "511, cc1c8250"
     })
     void hashesTextsOfAllLengths(int length, String expected) {
+        // The input has one extra byte on each side, which must not affect the hash.
         byte[] text = new byte[length + 2];
         for (int i = 0; i < length; i++) {
             text[i + 1] = (byte) (i + 128);

@@ -15,7 +15,7 @@ class Utf16Test {
         0xef, 0xf0, 0xf1, 0xf3, 0xf4, 0xf5, 0xf8, 0xff
     };
 
-    private static String read(byte[] bytes, int offset, int length) {
+    private static String decode(byte[] bytes, int offset, int length) {
         Utf16 text = Utf16.of(bytes, offset, length);
         return new String(text.units(), 0, text.length());
     }
@@ -28,33 +28,33 @@ class Utf16Test {
                 bytes[i] = (byte) EDGES[random.nextInt(EDGES.length)];
             }
             int offset = random.nextInt(bytes.length + 1);
-            assertThat(read(bytes, offset, bytes.length - offset))
+            assertThat(decode(bytes, offset, bytes.length - offset))
                     .isEqualTo(new String(bytes, offset, bytes.length - offset, StandardCharsets.UTF_8));
         });
     }
 
     @Test
     void matchesJdkForEveryCodePoint() {
-        String all = everything();
-        byte[] bytes = all.getBytes(StandardCharsets.UTF_8);
-        assertThat(read(bytes, 0, bytes.length)).isEqualTo(all);
+        String allCharacters = allCodePoints();
+        byte[] bytes = allCharacters.getBytes(StandardCharsets.UTF_8);
+        assertThat(decode(bytes, 0, bytes.length)).isEqualTo(allCharacters);
         Utf16 text = Utf16.of(bytes, 0, bytes.length);
         text.dropHighSurrogates();
-        int[] points = all.codePoints().toArray();
+        int[] points = allCharacters.codePoints().toArray();
         assertThat(text.length()).isEqualTo(points.length);
         for (int i = 0; i < points.length; i++) {
             assertThat(text.units()[i] & 0x3ff).isEqualTo(points[i] & 0x3ff);
         }
     }
 
-    private static String everything() {
-        StringBuilder all = new StringBuilder();
+    private static String allCodePoints() {
+        StringBuilder allCharacters = new StringBuilder();
         for (int point = 0; point <= Character.MAX_CODE_POINT; point++) {
             if (point < Character.MIN_SURROGATE || point > Character.MAX_SURROGATE) {
-                all.appendCodePoint(point);
+                allCharacters.appendCodePoint(point);
             }
         }
-        return all.toString();
+        return allCharacters.toString();
     }
 
     /** Decodes a text that exceeds the thread-local buffer, between two short ones. */
@@ -62,9 +62,9 @@ class Utf16Test {
     void matchesJdkForLongText() {
         String text = "ключ😀".repeat(10_000);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        assertThat(read(bytes, 0, 300)).isEqualTo(new String(bytes, 0, 300, StandardCharsets.UTF_8));
-        assertThat(read(bytes, 0, bytes.length)).isEqualTo(text);
-        assertThat(read(bytes, 0, 4)).isEqualTo("кл");
-        assertThat(read(bytes, 0, 0)).isEmpty();
+        assertThat(decode(bytes, 0, 300)).isEqualTo(new String(bytes, 0, 300, StandardCharsets.UTF_8));
+        assertThat(decode(bytes, 0, bytes.length)).isEqualTo(text);
+        assertThat(decode(bytes, 0, 4)).isEqualTo("кл");
+        assertThat(decode(bytes, 0, 0)).isEmpty();
     }
 }

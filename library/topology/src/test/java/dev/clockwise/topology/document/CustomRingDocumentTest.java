@@ -118,31 +118,31 @@ class CustomRingDocumentTest {
     @MethodSource("dialects")
     void customRingMatchesOwnersOfEquivalentDialect(
             String dialect, Map<String, String> parameters, String placement, String nodes) {
-        Topology custom = parse(placement, nodes);
-        RingRule ring = (RingRule) custom.rule();
-        Topology named = Topology.of(Dialects.named(dialect).orElseThrow().rule(parameters), custom.nodes());
-        Placement left = Placement.of(named);
-        Placement right = Placement.of(custom);
-        assertThat(Difference.isExact(left, right)).isTrue();
-        assertThat(Difference.between(left, right).share().isZero()).isTrue();
+        Topology customTopology = parse(placement, nodes);
+        RingRule ring = (RingRule) customTopology.rule();
+        Topology dialectTopology = Topology.of(Dialects.named(dialect).orElseThrow().rule(parameters), customTopology.nodes());
+        Placement dialectPlacement = Placement.of(dialectTopology);
+        Placement customPlacement = Placement.of(customTopology);
+        assertThat(Difference.isExact(dialectPlacement, customPlacement)).isTrue();
+        assertThat(Difference.between(dialectPlacement, customPlacement).share().isZero()).isTrue();
         for (int i = 0; i < 1000; i++) {
             String key = "{user:" + i + "}:é";
-            assertThat(right.owners(key, 3)).isEqualTo(left.owners(key, 3));
+            assertThat(customPlacement.owners(key, 3)).isEqualTo(dialectPlacement.owners(key, 3));
         }
-        assertThat(named.rule().resolve(named)).isEqualTo(ring);
+        assertThat(dialectTopology.rule().resolve(dialectTopology)).isEqualTo(ring);
     }
 
     @ParameterizedTest
     @MethodSource("dialects")
     void customRingRoundTrips(String dialect, Map<String, String> parameters, String placement, String nodes) {
-        Topology custom = parse(placement, nodes);
-        String written = TopologyDocument.write(custom, DocumentFormat.YAML);
-        assertThat(written).as(dialect).contains("\nplacement:\n" + placement + "replicas: 1\n");
+        Topology customTopology = parse(placement, nodes);
+        String yaml = TopologyDocument.write(customTopology, DocumentFormat.YAML);
+        assertThat(yaml).as(dialect).contains("\nplacement:\n" + placement + "replicas: 1\n");
         for (DocumentFormat format : DocumentFormat.values()) {
-            Topology read = TopologyDocument.parse(TopologyDocument.write(custom, format), "written");
-            assertThat(read).isEqualTo(custom);
-            assertThat(read.placementFingerprint()).isEqualTo(custom.placementFingerprint());
-            assertThat(read.documentFingerprint()).isEqualTo(custom.documentFingerprint());
+            Topology parsedTopology = TopologyDocument.parse(TopologyDocument.write(customTopology, format), "written");
+            assertThat(parsedTopology).isEqualTo(customTopology);
+            assertThat(parsedTopology.placementFingerprint()).isEqualTo(customTopology.placementFingerprint());
+            assertThat(parsedTopology.documentFingerprint()).isEqualTo(customTopology.documentFingerprint());
         }
     }
 
@@ -151,16 +151,16 @@ class CustomRingDocumentTest {
     @MethodSource("dialects")
     @Tag("long")
     void canBeAdopted(String dialect, Map<String, String> parameters, String placement, String nodes) {
-        Topology custom = parse(placement, nodes);
-        Topology adopted = Adoption.of(custom);
-        Topology read = TopologyDocument.parse(TopologyDocument.write(adopted, DocumentFormat.YAML), "adopted");
-        assertThat(read).as(dialect).isEqualTo(adopted);
+        Topology customTopology = parse(placement, nodes);
+        Topology adoptedTopology = Adoption.of(customTopology);
+        Topology parsedTopology = TopologyDocument.parse(TopologyDocument.write(adoptedTopology, DocumentFormat.YAML), "adopted");
+        assertThat(parsedTopology).as(dialect).isEqualTo(adoptedTopology);
         for (int i = 0; i < 1000; i++) {
             String key = parameters.size() + "user:" + i;
-            assertThat(Placement.of(read).owner(key).id())
-                    .isEqualTo(Placement.of(custom).owner(key).id());
+            assertThat(Placement.of(parsedTopology).owner(key).id())
+                    .isEqualTo(Placement.of(customTopology).owner(key).id());
         }
-        assertThat(((RingRule) read.rule()).keyHash()).isEqualTo(((RingRule) custom.rule()).keyHash());
+        assertThat(((RingRule) parsedTopology.rule()).keyHash()).isEqualTo(((RingRule) customTopology.rule()).keyHash());
     }
 
     @Test
@@ -188,19 +188,19 @@ class CustomRingDocumentTest {
     @MethodSource("counts")
     void everyPointCountHasDistinctNameAndFingerprint(PointCount count) {
         RingRule ring = RingRule.NATIVE.withCount(count);
-        Topology read = parse(
+        Topology parsedTopology = parse(
                 "  { type: custom-ring, hash: xxh3_64, label: \"{id}{i:le32}\", count: " + count + " }\n",
                 "nodes: []\n");
-        assertThat(read.rule()).isEqualTo(ring);
-        assertThat(read.placementFingerprint())
+        assertThat(parsedTopology.rule()).isEqualTo(ring);
+        assertThat(parsedTopology.placementFingerprint())
                 .isEqualTo(Topology.of(ring, List.of()).placementFingerprint());
-        assertThat(read.placementFingerprint().equals(Topology.of().placementFingerprint()))
+        assertThat(parsedTopology.placementFingerprint().equals(Topology.of().placementFingerprint()))
                 .isEqualTo(count == WeightCount.PER_WEIGHT);
     }
 
     @Test
     void rejectsWritingUnknownPointCount() {
-        PointCount own = new PointCount() {
+        PointCount customCount = new PointCount() {
             @Override
             public long of(Totals fleet, BigDecimal weight) {
                 return 1;
@@ -216,7 +216,7 @@ class CustomRingDocumentTest {
                 return "own";
             }
         };
-        RingRule ring = RingRule.NATIVE.withCount(own);
+        RingRule ring = RingRule.NATIVE.withCount(customCount);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(Topology.of(ring, List.of()), DocumentFormat.YAML))
                 .withMessageContaining("cannot express " + ring);

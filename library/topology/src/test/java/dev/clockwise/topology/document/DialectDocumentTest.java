@@ -115,6 +115,7 @@ class DialectDocumentTest {
                 "{ id: b, tokens: \"-12,9223372036854775807\" }",
                 "{ id: c, weight: 0 }");
         Topology topology = parse(document);
+        // Signed tokens are offset by 2^63, so the lowest token is position 0.
         assertThat(topology.nodes().get(0).points()).containsExactly(Position.of(0), Position.of(1L << 63));
         assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(document);
         assertRoundTrips(topology);
@@ -240,10 +241,10 @@ class DialectDocumentTest {
             envoy-ring-hash | id: a, locality: x, localityWeight: 1 | id: b | 7:5: node "b" must have a locality
             nginx-hash | id: a, order: 0 | id: b, order: 1, down: 2 | 7:30: node "b" is marked down, so its weight must be 0
             """)
-    void invalidNodeIsReportedAtItsLine(String dialect, String first, String second, String message) {
+    void invalidNodeIsReportedAtItsLine(String dialect, String validNode, String invalidNode, String message) {
         DocumentException error = catchThrowableOfType(
                 DocumentException.class,
-                () -> parse(document("{ dialect: " + dialect + " }", "{ " + first + " }", "{ " + second + " }")));
+                () -> parse(document("{ dialect: " + dialect + " }", "{ " + validNode + " }", "{ " + invalidNode + " }")));
         assertThat(error).as("the parse error").isNotNull();
         assertThat(error).hasMessageStartingWith("topology.yaml:" + message);
     }

@@ -73,8 +73,8 @@ class DocumentFileTest {
     @Test
     void refusesAFileThatIsTooLarge() throws IOException {
         Path file = directory.resolve("large.yaml");
-        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
-            sparse.setLength(100_000_000);
+        try (RandomAccessFile sparseFile = new RandomAccessFile(file.toFile(), "rw")) {
+            sparseFile.setLength(100_000_000);
         }
         assertRejected(
                 file, "a document must be at most 67108864 bytes (was 100000000): split it, or specify another file");

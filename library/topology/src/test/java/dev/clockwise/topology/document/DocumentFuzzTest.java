@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("cpu-bound")
 class DocumentFuzzTest {
 
-    private static final String PIECES = "{}[],:-#&*!|>'\"%@`\\ \t\n\r~?=<.0179aeExn_";
+    private static final String SYNTAX_CHARACTERS = "{}[],:-#&*!|>'\"%@`\\ \t\n\r~?=<.0179aeExn_";
 
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
@@ -25,7 +25,7 @@ class DocumentFuzzTest {
             Topology topology = new RandomTopology(random).next();
             byte[] document = TopologyDocument.write(topology, format).getBytes(StandardCharsets.UTF_8);
             for (int i = random.nextInt(1, 4); i > 0; i--) {
-                document = mutated(document, random);
+                document = mutate(document, random);
             }
             assertParsesOrGivesOneLineError(document);
         });
@@ -43,41 +43,41 @@ class DocumentFuzzTest {
                     .contains(": ");
             return;
         }
-        String written = TopologyDocument.write(topology, DocumentFormat.YAML);
-        assertThat(TopologyDocument.parse(written, "written")).isEqualTo(topology);
+        String yaml = TopologyDocument.write(topology, DocumentFormat.YAML);
+        assertThat(TopologyDocument.parse(yaml, "written")).isEqualTo(topology);
     }
 
-    private static byte[] mutated(byte[] document, SplittableRandom random) {
+    private static byte[] mutate(byte[] document, SplittableRandom random) {
         int at = random.nextInt(document.length + 1);
         int to = Math.min(document.length, at + 1 + random.nextInt(random.nextBoolean() ? 3 : 40));
         return switch (random.nextInt(6)) {
-            case 0 -> spliced(document, at, to, new byte[0]);
-            case 1 -> spliced(document, at, at, piece(random));
-            case 2 -> spliced(document, at, Math.min(document.length, at + 1), piece(random));
-            case 3 -> spliced(document, at, at, Arrays.copyOfRange(document, at, to));
-            case 4 -> spliced(document, at, document.length, new byte[0]);
-            default -> flipped(document, at, random);
+            case 0 -> splice(document, at, to, new byte[0]);
+            case 1 -> splice(document, at, at, randomCharacter(random));
+            case 2 -> splice(document, at, Math.min(document.length, at + 1), randomCharacter(random));
+            case 3 -> splice(document, at, at, Arrays.copyOfRange(document, at, to));
+            case 4 -> splice(document, at, document.length, new byte[0]);
+            default -> flipBit(document, at, random);
         };
     }
 
-    private static byte[] piece(SplittableRandom random) {
-        return new byte[] {(byte) PIECES.charAt(random.nextInt(PIECES.length()))};
+    private static byte[] randomCharacter(SplittableRandom random) {
+        return new byte[] {(byte) SYNTAX_CHARACTERS.charAt(random.nextInt(SYNTAX_CHARACTERS.length()))};
     }
 
-    private static byte[] flipped(byte[] document, int at, SplittableRandom random) {
-        byte[] flipped = document.clone();
-        if (at < flipped.length) {
-            flipped[at] ^= (byte) (1 << random.nextInt(8));
+    private static byte[] flipBit(byte[] document, int at, SplittableRandom random) {
+        byte[] result = document.clone();
+        if (at < result.length) {
+            result[at] ^= (byte) (1 << random.nextInt(8));
         }
-        return flipped;
+        return result;
     }
 
-    /** Replaces the bytes from {@code from} to {@code to} with {@code between}. */
-    private static byte[] spliced(byte[] document, int from, int to, byte[] between) {
-        byte[] spliced = new byte[from + between.length + document.length - to];
-        System.arraycopy(document, 0, spliced, 0, from);
-        System.arraycopy(between, 0, spliced, from, between.length);
-        System.arraycopy(document, to, spliced, from + between.length, document.length - to);
-        return spliced;
+    /** Replaces the bytes from {@code from} to {@code to} with {@code replacement}. */
+    private static byte[] splice(byte[] document, int from, int to, byte[] replacement) {
+        byte[] result = new byte[from + replacement.length + document.length - to];
+        System.arraycopy(document, 0, result, 0, from);
+        System.arraycopy(replacement, 0, result, from, replacement.length);
+        System.arraycopy(document, to, result, from + replacement.length, document.length - to);
+        return result;
     }
 }

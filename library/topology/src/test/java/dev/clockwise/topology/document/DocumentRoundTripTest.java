@@ -40,14 +40,14 @@ class DocumentRoundTripTest {
             Planner planner = Planner.of(rule).orElseThrow();
             Topology topology = Topology.of(rule, List.of()).withReplicas(1 + random.nextInt(3));
             for (int change = 0; change < 10; change++) {
-                topology = planner.plan(topology, changed(random, topology, change));
+                topology = planner.plan(topology, applyRandomChange(random, topology, change));
                 assertRoundTrips(topology, format);
             }
         });
     }
 
     /** Adds, removes, drains or reweights one node. */
-    private static Topology changed(SplittableRandom random, Topology topology, int change) {
+    private static Topology applyRandomChange(SplittableRandom random, Topology topology, int change) {
         List<Node> nodes = topology.nodes();
         if (nodes.isEmpty() || random.nextBoolean()) {
             return topology.plus(Node.of("node-" + change).withZone("z" + random.nextInt(3)));
@@ -59,6 +59,7 @@ class DocumentRoundTripTest {
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
     void everyCharacterRoundTrips(DocumentFormat format) {
+        // 0x200 pages of 256 code points cover the first two Unicode planes. Surrogates are skipped.
         IntStream.range(0, 0x200)
                 .forEach(page -> assertRoundTrips(
                         Topology.of(
@@ -72,10 +73,10 @@ class DocumentRoundTripTest {
 
     private static void assertRoundTrips(Topology topology, DocumentFormat format) {
         String document = TopologyDocument.write(topology, format);
-        Topology read = TopologyDocument.parse(document.getBytes(StandardCharsets.UTF_8), "written");
-        assertThat(read).isEqualTo(topology);
-        assertThat(read.placementFingerprint()).isEqualTo(topology.placementFingerprint());
-        assertThat(TopologyDocument.write(read, format)).isEqualTo(document);
+        Topology parsedTopology = TopologyDocument.parse(document.getBytes(StandardCharsets.UTF_8), "written");
+        assertThat(parsedTopology).isEqualTo(topology);
+        assertThat(parsedTopology.placementFingerprint()).isEqualTo(topology.placementFingerprint());
+        assertThat(TopologyDocument.write(parsedTopology, format)).isEqualTo(document);
         assertThat(DocumentFormat.of(document)).isEqualTo(format);
     }
 

@@ -20,12 +20,12 @@ class ForeignDocumentTest {
 
     @Test
     void ownFieldsWinOverMergedOnesAndEarlierOverLater() {
-        Value.Mapping merged = items(
+        Value.Mapping mergedMapping = items(
                         "[&a {x: a, y: a}, &b {y: b, z: b, w: b}, {x: own, <<: [*a, *b], w: own}]", DocumentFormat.YAML)
                 .get(2)
                 .mapping("it");
         assertThat(List.of("x", "y", "z", "w"))
-                .map(name -> merged.require("it", name).shown())
+                .map(name -> mergedMapping.require("it", name).shown())
                 .containsExactly("own", "a", "b", "own");
         assertThatThrownBy(() -> items("[{<<: x}]", DocumentFormat.YAML)).hasMessageContaining("<< must be a mapping");
     }
@@ -45,11 +45,11 @@ class ForeignDocumentTest {
     @Test
     void aliasExpansionIsBounded() {
         assertThatThrownBy(() -> items("&a [*a]", DocumentFormat.YAML)).hasMessageContaining("at most 100 levels deep");
-        StringBuilder doubling = new StringBuilder("- &a0 x\n");
+        StringBuilder exponentialDocument = new StringBuilder("- &a0 x\n");
         for (int i = 0; i < 60; i++) {
-            doubling.append("- &a" + (i + 1) + " [*a" + i + ", *a" + i + "]\n");
+            exponentialDocument.append("- &a" + (i + 1) + " [*a" + i + ", *a" + i + "]\n");
         }
-        assertThatThrownBy(() -> items(doubling.toString(), DocumentFormat.YAML))
+        assertThatThrownBy(() -> items(exponentialDocument.toString(), DocumentFormat.YAML))
                 .hasMessageContaining("at most 1048576 values");
     }
 }

@@ -54,10 +54,10 @@ class LargestDocumentTest {
         assertThat(topology.nodes())
                 .hasSize(1000)
                 .allMatch(node -> node.points().size() == 64);
-        String stated = String.format(Locale.ROOT, "%,d bytes in %s", document.length, format);
+        String documentedSize = String.format(Locale.ROOT, "%,d bytes in %s", document.length, format);
         assertThat(Files.readAllLines(Path.of("..", "..", "docs", "formats", "topology-v1.md")))
-                .as("the specification states %s", stated)
-                .filteredOn(line -> line.contains(stated))
+                .as("the specification states %s", documentedSize)
+                .filteredOn(line -> line.contains(documentedSize))
                 .isNotEmpty();
     }
 }

@@ -31,35 +31,35 @@ class MalformedDocumentsTest {
         try (InputStream in =
                 Objects.requireNonNull(MalformedDocumentsTest.class.getResourceAsStream("/malformed-topologies.txt"))) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return Arrays.stream(text.split("(?m)^## ")).skip(1).map(MalformedDocumentsTest::malformed);
+            return Arrays.stream(text.split("(?m)^## ")).skip(1).map(MalformedDocumentsTest::parseTestCase);
         }
     }
 
-    private static Malformed malformed(String section) {
-        int title = section.indexOf('\n');
+    private static Malformed parseTestCase(String section) {
+        int titleEnd = section.indexOf('\n');
         int message = section.lastIndexOf("=> ");
         return new Malformed(
-                section.substring(0, title),
-                section.substring(title + 1, message),
+                section.substring(0, titleEnd),
+                section.substring(titleEnd + 1, message),
                 NAME + ":" + section.substring(message + 3).strip());
     }
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void errorReportsExpectedLocation(Malformed malformed) {
-        assertThat(refused(malformed.document)).isEqualTo(malformed.message);
+    void errorReportsExpectedLocation(Malformed testCase) {
+        assertThat(parseError(testCase.document)).isEqualTo(testCase.message);
     }
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void errorLocationIsIndependentOfLineEndings(Malformed malformed) {
-        assertThat(refused(malformed.document.replace("\n", "\r\n"))).startsWith(place(malformed));
+    void errorLocationIsIndependentOfLineEndings(Malformed testCase) {
+        assertThat(parseError(testCase.document.replace("\n", "\r\n"))).startsWith(fileAndLine(testCase));
     }
 
     @ParameterizedTest
     @MethodSource("malformedDocuments")
-    void errorLocationIgnoresByteOrderMark(Malformed malformed) {
-        assertThat(refused("\ufeff" + malformed.document)).isEqualTo(malformed.message);
+    void errorLocationIgnoresByteOrderMark(Malformed testCase) {
+        assertThat(parseError("\ufeff" + testCase.document)).isEqualTo(testCase.message);
     }
 
     @Test
@@ -70,15 +70,15 @@ class MalformedDocumentsTest {
     }
 
     /** Returns the file name and line. The column is omitted because it can depend on the line endings. */
-    private static String place(Malformed malformed) {
-        return malformed.message.substring(0, malformed.message.indexOf(':', NAME.length() + 1) + 1);
+    private static String fileAndLine(Malformed testCase) {
+        return testCase.message.substring(0, testCase.message.indexOf(':', NAME.length() + 1) + 1);
     }
 
-    private static String refused(String document) {
-        return refused(document.getBytes(StandardCharsets.UTF_8));
+    private static String parseError(String document) {
+        return parseError(document.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String refused(byte[] document) {
+    private static String parseError(byte[] document) {
         DocumentException refusal =
                 catchThrowableOfType(DocumentException.class, () -> TopologyDocument.parse(document, NAME));
         assertThat(refusal).as("the document is taken").isNotNull();
@@ -87,11 +87,11 @@ class MalformedDocumentsTest {
 
     @Test
     void invalidUtf8IsReportedWithLocation() {
-        assertThat(refused("clockwise: 1\nnodes: [ { id: caf\u00e9 } ]\n".getBytes(StandardCharsets.ISO_8859_1)))
+        assertThat(parseError("clockwise: 1\nnodes: [ { id: caf\u00e9 } ]\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .isEqualTo(
                         "topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 is invalid): save it in that encoding");
-        byte[] cutOff = Arrays.copyOf("a \ud83d\ude00".getBytes(StandardCharsets.UTF_8), 4);
-        assertThat(refused(cutOff)).startsWith("topology.yaml:1:3: a document must be in UTF-8 (byte 0xf0 ");
+        byte[] truncatedCharacter = Arrays.copyOf("a \ud83d\ude00".getBytes(StandardCharsets.UTF_8), 4);
+        assertThat(parseError(truncatedCharacter)).startsWith("topology.yaml:1:3: a document must be in UTF-8 (byte 0xf0 ");
     }
 
     @Test
@@ -102,26 +102,26 @@ class MalformedDocumentsTest {
 
     @Test
     void controlCharacterIsReportedWithLocation() {
-        assertThat(refused("clockwise: 1\r\nnodes: [ { id: \"a\0b\" } ]"))
+        assertThat(parseError("clockwise: 1\r\nnodes: [ { id: \"a\0b\" } ]"))
                 .isEqualTo(
                         "topology.yaml:2:18: a document must be plain text, but contains the character U+0000: remove it, or write it as"
                                 + " \\u0000 in double quotes");
-        assertThat(refused("clockwise: 1\rnodes: []\u0085")).startsWith("topology.yaml:2:10: ");
-        assertThat(refused(new byte[] {0x7f, 'E', 'L', 'F', 2, 1, 1, 0})).startsWith("topology.yaml:1:1: ");
-        DocumentException half = catchThrowableOfType(
+        assertThat(parseError("clockwise: 1\rnodes: []\u0085")).startsWith("topology.yaml:2:10: ");
+        assertThat(parseError(new byte[] {0x7f, 'E', 'L', 'F', 2, 1, 1, 0})).startsWith("topology.yaml:1:1: ");
+        DocumentException surrogateError = catchThrowableOfType(
                 DocumentException.class, () -> TopologyDocument.parse("clockwise: 1 # \ud83d", NAME));
-        assertThat(half).hasMessageContaining("contains the character U+D83D");
+        assertThat(surrogateError).hasMessageContaining("contains the character U+D83D");
     }
 
     @Test
     @Tag("long")
     void rejectsOversizedDocuments() {
-        assertThat(refused(new byte[TopologyDocument.MAX_BYTES + 1]))
+        assertThat(parseError(new byte[TopologyDocument.MAX_BYTES + 1]))
                 .isEqualTo("topology.yaml: a document must be at most 67108864 bytes (was 67108865): split it, or"
                         + " specify another file");
-        String tooMany = "clockwise: 1\nnodes: [" + "{id: a},".repeat(2) + "]";
-        assertThat(refused(tooMany)).contains("node ids must be distinct");
-        assertThat(refused("clockwise: 1\nnodes: [{ id: a, points: [" + "1, ".repeat(ValueReader.MAX_VALUES) + "] }]"))
+        String duplicateIds = "clockwise: 1\nnodes: [" + "{id: a},".repeat(2) + "]";
+        assertThat(parseError(duplicateIds)).contains("node ids must be distinct");
+        assertThat(parseError("clockwise: 1\nnodes: [{ id: a, points: [" + "1, ".repeat(ValueReader.MAX_VALUES) + "] }]"))
                 .endsWith("a field may contain at most 1048576 values (exceeded here): use fewer");
     }
 
@@ -129,26 +129,26 @@ class MalformedDocumentsTest {
     @Tag("long")
     void longOrDeeplyNestedInputGivesAnError() {
         int length = 1 << 20;
-        assertThat(refused("[".repeat(length)))
+        assertThat(parseError("[".repeat(length)))
                 .endsWith("may be nested at most 3 levels deep (exceeded here): flatten it");
-        assertThat(refused("{\"clockwise\":".repeat(length))).contains("levels deep");
-        assertThat(refused("- ".repeat(length))).contains("levels deep");
-        assertThat(refused("a: ".repeat(length))).contains("unknown field \"a\"");
-        assertThat(refused("clockwise: 1\nepoch: " + "9".repeat(length))).contains("epoch must be an integer");
-        assertThat(refused("{\"clockwise\": 1, \"epoch\": " + "9".repeat(length) + "}"))
+        assertThat(parseError("{\"clockwise\":".repeat(length))).contains("levels deep");
+        assertThat(parseError("- ".repeat(length))).contains("levels deep");
+        assertThat(parseError("a: ".repeat(length))).contains("unknown field \"a\"");
+        assertThat(parseError("clockwise: 1\nepoch: " + "9".repeat(length))).contains("epoch must be an integer");
+        assertThat(parseError("{\"clockwise\": 1, \"epoch\": " + "9".repeat(length) + "}"))
                 .contains("epoch must be an integer");
-        assertThat(refused("clockwise: 1\nnodes: [{ id: a, weight: 0." + "1".repeat(length) + " }]"))
+        assertThat(parseError("clockwise: 1\nnodes: [{ id: a, weight: 0." + "1".repeat(length) + " }]"))
                 .contains("must be at most 100 characters long (was 0.1");
-        assertThat(refused("clockwise: 1\nnodes: [{ id: \"" + "x".repeat(length) + "\" }]"))
+        assertThat(parseError("clockwise: 1\nnodes: [{ id: \"" + "x".repeat(length) + "\" }]"))
                 .contains("node id must be at most 4096 bytes of UTF-8 (was 1048576 characters");
-        assertThat(refused("{\"" + "x".repeat(length) + "\": 1}")).contains("unknown field");
-        assertThat(refused("# " + "x".repeat(length))).contains("must not be empty");
+        assertThat(parseError("{\"" + "x".repeat(length) + "\": 1}")).contains("unknown field");
+        assertThat(parseError("# " + "x".repeat(length))).contains("must not be empty");
     }
 
     @Test
     void messagesStayOnOneShortLineWhateverTheyQuote() {
-        String hostile = "\\n\\u0000\\u202e\\ud83d\\ude00".repeat(100);
-        String message = refused("{\"clockwise\": 1, \"" + hostile + "\": 1}");
+        String unprintableText = "\\n\\u0000\\u202e\\ud83d\\ude00".repeat(100);
+        String message = parseError("{\"clockwise\": 1, \"" + unprintableText + "\": 1}");
         assertThat(message)
                 .hasSizeLessThan(400)
                 .doesNotContain("\n", "\0", "\u202e")

@@ -23,18 +23,18 @@ import org.junit.jupiter.api.Test;
 class OutageTest {
     @Test
     void outagesAgreeWithOneRecordForEachPreferenceList() {
-        int unavailable = 0;
+        int unavailableLists = 0;
         for (int seed = 0; seed < 300; seed++) {
             History history = new History(seed);
             for (int step = 0; step < 60; step++) {
                 history.step();
                 history.check();
-                unavailable += history.lastHolders.size();
+                unavailableLists += history.lastHolders.size();
             }
             history.recover();
             assertThat(history.section.outages()).as("seed %d", seed).isEmpty();
         }
-        assertThat(unavailable).isPositive();
+        assertThat(unavailableLists).isPositive();
     }
 
     /** Applies random failures, restarts and recoveries to both the replication section and the reference model. */
@@ -74,27 +74,27 @@ class OutageTest {
                             .toList());
         }
 
-        Member now(String id) {
+        Member currentMember(String id) {
             return section.member(id).orElseThrow();
         }
 
         void step() {
             version++;
-            List<Member> some = section.members().stream()
+            List<Member> selectedMembers = section.members().stream()
                     .filter(any -> random.nextInt(3) == 0)
                     .toList();
-            List<Member> absent = some.stream()
+            List<Member> outOfSyncMembers = selectedMembers.stream()
                     .filter(each -> each.state() == State.OUT_OF_SYNC)
                     .toList();
             switch (random.nextInt(5)) {
                 case 0, 1 ->
-                    fail(some.stream().filter(each -> !absent.contains(each)).toList());
+                    fail(selectedMembers.stream().filter(each -> !outOfSyncMembers.contains(each)).toList());
                 case 2 ->
-                    absent.stream()
+                    outOfSyncMembers.stream()
                             .limit(1)
                             .forEach(each -> section = section.withRestarted(each.id(), "v" + version, ""));
                 default -> {
-                    absent.forEach(each -> section = section.with(each.withState(State.JOINING)));
+                    outOfSyncMembers.forEach(each -> section = section.with(each.withState(State.JOINING)));
                     if (random.nextInt(4) > 0) {
                         promote(random.nextInt(6) == 0);
                     }
@@ -102,11 +102,11 @@ class OutageTest {
             }
         }
 
-        void fail(List<Member> failed) {
+        void fail(List<Member> failedMembers) {
             Replication before = section;
-            section = section.withFailed(topology, failed, version);
+            section = section.withFailed(topology, failedMembers, version);
             for (List<String> list : lists) {
-                if (list.stream().map(this::now).noneMatch(Member::isInSync)) {
+                if (list.stream().map(this::currentMember).noneMatch(Member::isInSync)) {
                     lastHolders.putIfAbsent(
                             list,
                             list.stream()
@@ -122,13 +122,13 @@ class OutageTest {
             lastHolders
                     .entrySet()
                     .removeIf(each -> lossAccepted
-                            ? each.getKey().stream().map(this::now).anyMatch(Member::isInSync)
-                            : complete(each.getValue()).stream().map(this::now).anyMatch(Member::isInSync));
+                            ? each.getKey().stream().map(this::currentMember).anyMatch(Member::isInSync)
+                            : idsWithCompleteCopy(each.getValue()).stream().map(this::currentMember).anyMatch(Member::isInSync));
         }
 
-        List<String> complete(List<Member> last) {
-            return last.stream()
-                    .filter(each -> each.incarnation().equals(now(each.id()).incarnation()))
+        List<String> idsWithCompleteCopy(List<Member> holders) {
+            return holders.stream()
+                    .filter(each -> each.incarnation().equals(currentMember(each.id()).incarnation()))
                     .map(Member::id)
                     .toList();
         }
@@ -140,13 +140,13 @@ class OutageTest {
 
         void check() {
             for (List<String> list : lists) {
-                Optional<List<String>> found = section.outageOf(list)
+                Optional<List<String>> actualHolders = section.outageOf(list)
                         .map(outage -> list.stream()
-                                .filter(id -> outage.hasCompleteCopy(now(id)))
+                                .filter(id -> outage.hasCompleteCopy(currentMember(id)))
                                 .toList());
-                assertThat(found)
+                assertThat(actualHolders)
                         .as("seed %d, version %d, list %s", seed, version, list)
-                        .isEqualTo(Optional.ofNullable(lastHolders.get(list)).map(this::complete));
+                        .isEqualTo(Optional.ofNullable(lastHolders.get(list)).map(this::idsWithCompleteCopy));
             }
             // Routers would interpret missing copies without an outage as a loss that an operator has accepted.
             assertThat(!section.outages().isEmpty() || !section.mayLackCopies(topology))

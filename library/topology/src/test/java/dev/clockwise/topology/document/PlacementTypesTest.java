@@ -156,9 +156,9 @@ class PlacementTypesTest {
         Topology topology = parse("clockwise: 1\nplacement: { type: custom-ring, hash: xxh3_64, points: given }\n"
                 + "nodes: [ { id: a, points: [12] } ]");
         assertThat(topology.rule()).isEqualTo(RingRule.TOKENS);
-        String written = TopologyDocument.write(topology, DocumentFormat.YAML);
-        assertThat(written).contains("\nplacement: { type: tokens }\n", "{ id: a, tokens: \"AAAAAAAAAAw\" }");
-        assertThat(parse(written)).isEqualTo(topology);
+        String yaml = TopologyDocument.write(topology, DocumentFormat.YAML);
+        assertThat(yaml).contains("\nplacement: { type: tokens }\n", "{ id: a, tokens: \"AAAAAAAAAAw\" }");
+        assertThat(parse(yaml)).isEqualTo(topology);
     }
 
     @Test
@@ -234,9 +234,9 @@ class PlacementTypesTest {
                         .mapToObj(Position::of)
                         .toList());
         Topology topology = Topology.of(SlotTableRule.ofSlots(SlotTableRule.MAX_SLOTS), List.of(node));
-        String written = TopologyDocument.write(topology, DocumentFormat.YAML);
-        assertThat(written).contains("{ id: a, slots: \"0-1048575\" }");
-        assertThat(parse(written)).isEqualTo(topology);
+        String yaml = TopologyDocument.write(topology, DocumentFormat.YAML);
+        assertThat(yaml).contains("{ id: a, slots: \"0-1048575\" }");
+        assertThat(parse(yaml)).isEqualTo(topology);
     }
 
     @Test

@@ -40,10 +40,11 @@ class PointLimitsTest {
     private static void assertReadRejected(int nodes, PointField field, List<Position> points, String message) {
         MappingWriter fields = new MappingWriter(DocumentFormat.JSON);
         field.write(points, fields);
-        String named = fields.lines().get(0);
+        String pointsField = fields.lines().get(0);
         String document = IntStream.range(0, nodes)
-                .mapToObj(i -> "{ \"id\": " + i + ", " + named + " }")
+                .mapToObj(i -> "{ \"id\": " + i + ", " + pointsField + " }")
                 .collect(Collectors.joining(",\n", "{ \"clockwise\": 1, \"nodes\": [\n", "\n] }"));
+        // The error points to the field's value in the last node. Nodes start at line 2, one per line.
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.parse(document, "topology.json"))
                 .withMessage("topology.json:" + (nodes + 1) + ":"

@@ -37,23 +37,23 @@ class ReplicationFormatTest {
     @ParameterizedTest
     @EnumSource
     void everyMemberStateRoundTrips(DocumentFormat format) {
-        List<Revision> all = new ArrayList<>(List.of(BASE_REVISION));
+        List<Revision> revisions = new ArrayList<>(List.of(BASE_REVISION));
         for (Member.State state : EnumSet.complementOf(EnumSet.of(Member.State.IN_SYNC))) {
             for (Member.Missing missing : EnumSet.complementOf(EnumSet.of(Member.Missing.NOTHING))) {
-                all.add(BASE_REVISION.thenMembers(
+                revisions.add(BASE_REVISION.thenMembers(
                         SECTION.with(new Member("c", "1e3", state, Long.MAX_VALUE, missing))));
             }
         }
-        Revision copying = BASE_REVISION
+        Revision copyingRevision = BASE_REVISION
                 .thenCopying(TOPOLOGY.minus("c"))
                 .withReplication(Optional.of(SECTION.movingTo(SECTION.members().subList(0, 2))));
-        all.add(copying);
-        all.add(copying.thenHolding(Instant.EPOCH).thenSwitched());
+        revisions.add(copyingRevision);
+        revisions.add(copyingRevision.thenHolding(Instant.EPOCH).thenSwitched());
 
-        for (Revision revision : all) {
-            Revision read = parse(TopologyDocument.write(revision, format));
-            assertThat(read).isEqualTo(revision);
-            assertThat(read.replicationFits()).isTrue();
+        for (Revision revision : revisions) {
+            Revision parsedRevision = parse(TopologyDocument.write(revision, format));
+            assertThat(parsedRevision).isEqualTo(revision);
+            assertThat(parsedRevision.replicationFits()).isTrue();
         }
     }
 
@@ -72,15 +72,15 @@ class ReplicationFormatTest {
                         .then(TOPOLOGY.with(Node.of("c").withAddress("redis://other:1")))
                         .replicationFits())
                 .isTrue();
-        for (Topology other : List.of(
+        for (Topology changedTopology : List.of(
                 TOPOLOGY.minus("c"),
                 TOPOLOGY.withReplicas(3),
                 TOPOLOGY.with(Node.of("c").withWeight(2)))) {
-            assertThat(BASE_REVISION.then(other).replicationFits()).isFalse();
+            assertThat(BASE_REVISION.then(changedTopology).replicationFits()).isFalse();
         }
-        Replication twice = Replication.of(
+        Replication sectionWithDuplicates = Replication.of(
                 TOPOLOGY, 2, Collections.nCopies(3, SECTION.members().get(0)));
-        assertThat(BASE_REVISION.withReplication(Optional.of(twice)).replicationFits())
+        assertThat(BASE_REVISION.withReplication(Optional.of(sectionWithDuplicates)).replicationFits())
                 .isFalse();
     }
 
@@ -102,11 +102,11 @@ class ReplicationFormatTest {
             })
     void invalidSectionGivesOneLineErrorWithLocation(String pattern, String replacement, String message) {
         for (DocumentFormat format : DocumentFormat.values()) {
-            String good = TopologyDocument.write(BASE_REVISION, format);
-            int start = good.indexOf("replication");
-            String bad = good.substring(0, start) + good.substring(start).replaceFirst(pattern, replacement);
+            String validDocument = TopologyDocument.write(BASE_REVISION, format);
+            int start = validDocument.indexOf("replication");
+            String invalidDocument = validDocument.substring(0, start) + validDocument.substring(start).replaceFirst(pattern, replacement);
 
-            assertThatThrownBy(() -> parse(bad))
+            assertThatThrownBy(() -> parse(invalidDocument))
                     .isInstanceOf(DocumentException.class)
                     .hasMessageMatching("t:\\d+:\\d+: .*")
                     .hasMessageContaining(message);

@@ -29,13 +29,14 @@ class RevisionTest {
                 .toList();
         assertThat(examples).isNotEmpty();
         for (MatchResult example : examples) {
-            Revision copying = Revision.of(Topology.of(Node.of("a")))
+            Revision copyingRevision = Revision.of(Topology.of(Node.of("a")))
                     .thenCopying(TopologyDocument.parse(example.group(1), "example"));
-            byte[] big = "123456789".getBytes(StandardCharsets.UTF_8);
-            Revision pausing = copying.thenPausing(List.of(big, new byte[0]), Instant.EPOCH);
-            assertThat(pausing.held()).containsExactly(0L, 3421780262L);
-            assertThat(pausing.isHeld(big)).isTrue();
-            for (Revision revision : List.of(copying, pausing, copying.thenHolding(Instant.ofEpochMilli(1234567)))) {
+            byte[] heldKey = "123456789".getBytes(StandardCharsets.UTF_8);
+            Revision pausingRevision = copyingRevision.thenPausing(List.of(heldKey, new byte[0]), Instant.EPOCH);
+            // The digests are the CRC-32 values of the empty key and of "123456789".
+            assertThat(pausingRevision.held()).containsExactly(0L, 3421780262L);
+            assertThat(pausingRevision.isHeld(heldKey)).isTrue();
+            for (Revision revision : List.of(copyingRevision, pausingRevision, copyingRevision.thenHolding(Instant.ofEpochMilli(1234567)))) {
                 byte[] document = TopologyDocument.write(revision, format).getBytes(StandardCharsets.UTF_8);
                 assertThat(TopologyDocument.parseRevision(document, "t")).isEqualTo(revision);
             }

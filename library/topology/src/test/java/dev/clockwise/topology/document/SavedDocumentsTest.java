@@ -57,12 +57,12 @@ class SavedDocumentsTest {
     private void assertBothReadersAccept(byte[] document) throws IOException {
         Path file = Files.write(folder.resolve("saved"), document);
         assertThat(TopologyDocument.read(file)).isEqualTo(EXPECTED);
-        Value first = SettingsDocument.read(file, "settings")
+        Value firstNode = SettingsDocument.read(file, "settings")
                 .require("it", "nodes")
                 .sequence("nodes")
                 .items()
                 .get(0);
-        assertThat(first.mapping("it").require("it", "id").text("id")).isEqualTo("münchen");
+        assertThat(firstNode.mapping("it").require("it", "id").text("id")).isEqualTo("münchen");
     }
 
     @ParameterizedTest
@@ -110,6 +110,7 @@ class SavedDocumentsTest {
 
     @Test
     void invalidUtf8IsAllowedOnlyInComments() throws IOException {
+        // One char per UTF-8 byte, so that the replacements below can insert invalid bytes.
         String bytes = new String(YAML.getBytes(UTF_8), ISO_8859_1);
         assertBothReadersAccept(
                 bytes.replace("two", "tw\u00f6").replace("first", "\u00e9").getBytes(ISO_8859_1));
@@ -157,6 +158,7 @@ class SavedDocumentsTest {
     @ParameterizedTest
     @EnumSource(value = SavedForm.class, names = "NO_LAST_LINE_END", mode = EnumSource.Mode.EXCLUDE)
     void completeFileWithFewerNodesIsNotTreatedAsTruncated(SavedForm form) {
+        // The previous version had 3 nodes, and this document has 2.
         assertThat(TruncationDetector.parse(form.encode(YAML), "t", 3).topology())
                 .isEqualTo(EXPECTED);
     }

@@ -31,7 +31,7 @@ class StoredDocumentsTest {
 
     /** After a header, each block of a file has {@code ## NAME}, the document, its fingerprint and its owners. */
     static List<Stored> stored() throws IOException {
-        List<Stored> all = new ArrayList<>();
+        List<Stored> documents = new ArrayList<>();
         for (String commit : List.of("5b8a27c", "7b8e66b")) {
             try (InputStream in = StoredDocumentsTest.class.getResourceAsStream("/stored/" + commit + ".txt")) {
                 String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
@@ -39,12 +39,12 @@ class StoredDocumentsTest {
                 for (String block : blocks.subList(1, blocks.size())) {
                     String[] parts = block.split("\n=> ", -1);
                     String[] nameAndDocument = parts[0].split("\n", 2);
-                    all.add(new Stored(
+                    documents.add(new Stored(
                             commit + " " + nameAndDocument[0], nameAndDocument[1], parts[1], parts[2].strip()));
                 }
             }
         }
-        return all;
+        return documents;
     }
 
     private static String key(int i) {

@@ -28,15 +28,15 @@ class TagPrefixesDocumentTest {
                 "custom-ring, hash: xxh3_64, label: '{id}-{i}'"
             })
     void prefixesSurviveWritingAndChangeTheFingerprint(String type) {
-        Topology grouped = read("type: " + type + ", tagPrefixes: ['rq:', 'bull:']");
-        assertThat(Placement.of(grouped).keyHash().tagPrefixes()).containsExactly("bull:", "rq:");
+        Topology topologyWithPrefixes = read("type: " + type + ", tagPrefixes: ['rq:', 'bull:']");
+        assertThat(Placement.of(topologyWithPrefixes).keyHash().tagPrefixes()).containsExactly("bull:", "rq:");
         for (DocumentFormat format : DocumentFormat.values()) {
-            assertThat(TopologyDocument.parse(TopologyDocument.write(grouped, format), "t." + format))
-                    .isEqualTo(grouped);
+            assertThat(TopologyDocument.parse(TopologyDocument.write(topologyWithPrefixes, format), "t." + format))
+                    .isEqualTo(topologyWithPrefixes);
         }
         assertThat(read("type: " + type + ", tagPrefixes: []").placementFingerprint())
                 .isEqualTo(read("type: " + type).placementFingerprint())
-                .isNotEqualTo(grouped.placementFingerprint());
+                .isNotEqualTo(topologyWithPrefixes.placementFingerprint());
     }
 
     @Test

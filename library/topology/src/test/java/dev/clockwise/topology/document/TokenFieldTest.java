@@ -14,7 +14,7 @@ class TokenFieldTest {
     private static final Place PLACE = new Place("t.yaml", 1, 1);
     private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-    private static String written(List<Position> points) {
+    private static String encode(List<Position> points) {
         MappingWriter fields = new MappingWriter(DocumentFormat.JSON);
         TokenField.TOKENS.write(points, fields);
         String line = fields.lines().get(0);
@@ -26,7 +26,7 @@ class TokenFieldTest {
         return TokenField.TOKENS.read("tokens", new Scalar(text, true, PLACE));
     }
 
-    private static List<Position> points(SplittableRandom random) {
+    private static List<Position> randomPoints(SplittableRandom random) {
         return random.longs(random.nextInt(40))
                 .distinct()
                 .mapToObj(Position::of)
@@ -52,8 +52,8 @@ class TokenFieldTest {
     @Test
     void anyPointsRoundTrip() {
         Property.check("tokens", 1_000, random -> {
-            List<Position> points = points(random);
-            String text = written(points);
+            List<Position> points = randomPoints(random);
+            String text = encode(points);
             assertThat(text).isEqualTo(referenceBase64(points));
             assertThat(read(text)).isEqualTo(points);
             assertThat(read(text + "=".repeat((4 - text.length() % 4) % 4))).isEqualTo(points);
@@ -64,7 +64,7 @@ class TokenFieldTest {
     @Test
     void mutatedTextIsRejectedOrUnambiguous() {
         Property.check("changed tokens", 5_000, random -> {
-            StringBuilder text = new StringBuilder(written(points(random)));
+            StringBuilder text = new StringBuilder(encode(randomPoints(random)));
             for (int i = 1 + random.nextInt(3); i > 0; i--) {
                 int at = random.nextInt(text.length() + 1);
                 char letter = (ALPHABET + "=-_ ,\n\u00e9").charAt(random.nextInt(ALPHABET.length() + 7));
@@ -91,7 +91,7 @@ class TokenFieldTest {
     @Test
     void tokenOrderIsIrrelevant() {
         List<Position> points = List.of(Position.of(7), Position.of(1L << 63));
-        assertThat(written(points)).isEqualTo("AAAAAAAAAAeAAAAAAAAAAA");
+        assertThat(encode(points)).isEqualTo("AAAAAAAAAAeAAAAAAAAAAA");
         assertThat(read("gAAAAAAAAAAAAAAAAAAABw")).containsExactlyInAnyOrderElementsOf(points);
     }
 }

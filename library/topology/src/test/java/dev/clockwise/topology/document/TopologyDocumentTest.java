@@ -95,7 +95,7 @@ class TopologyDocumentTest {
 
     @Test
     void acceptsAnyStyleAndFieldOrder() {
-        String spread = """
+        String restyledYaml = """
                 # A comment.
                 ---
                 nodes:
@@ -116,9 +116,9 @@ class TopologyDocumentTest {
                 clockwise: 1
                 ...
                 """;
-        assertThat(parse(spread)).isEqualTo(TOPOLOGY);
-        assertThat(parse(spread.replace("\n", "\r\n"))).isEqualTo(TOPOLOGY);
-        assertThat(parse("\ufeff" + spread)).isEqualTo(TOPOLOGY);
+        assertThat(parse(restyledYaml)).isEqualTo(TOPOLOGY);
+        assertThat(parse(restyledYaml.replace("\n", "\r\n"))).isEqualTo(TOPOLOGY);
+        assertThat(parse("\ufeff" + restyledYaml)).isEqualTo(TOPOLOGY);
         assertThat(parse("\ufeff" + JSON)).isEqualTo(TOPOLOGY);
         assertThat(parse(" \n\t" + JSON)).isEqualTo(TOPOLOGY);
     }
@@ -209,45 +209,45 @@ class TopologyDocumentTest {
     @ParameterizedTest
     @EnumSource(DocumentFormat.class)
     void rejectsWritingTopologyThatCannotBeReadBack(DocumentFormat format) {
-        Topology misplaced = Topology.of(Node.of("a").withPoints(List.of(Position.of(1))));
+        Topology ringWithUnusedPoints = Topology.of(Node.of("a").withPoints(List.of(Position.of(1))));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> TopologyDocument.write(misplaced, format))
+                .isThrownBy(() -> TopologyDocument.write(ringWithUnusedPoints, format))
                 .withMessageContaining("node \"a\" must not have points");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TopologyDocument.write(Topology.of(new UnknownRule(), List.of()), format))
                 .withMessageContaining("does not support placement type unknown");
-        Topology beyond = Topology.of(
+        Topology ringWithOutOfRangePoint = Topology.of(
                 RingRule.TOKENS, List.of(Node.of("a").withWeight(0).withPoints(List.of(new Position(1, 0)))));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> TopologyDocument.write(beyond, format))
+                .isThrownBy(() -> TopologyDocument.write(ringWithOutOfRangePoint, format))
                 .withMessage("points of node \"a\" must be below the size of the space, 2^64 (was"
                         + " 18446744073709551616): lower them; nothing was written");
     }
 
     @Test
     void drainedNodesArePreserved() {
-        Topology drained = parse("clockwise: 1\nnodes: [ { id: A }, { id: B }, { id: C, weight: 0 } ]");
-        Topology without = parse("clockwise: 1\nnodes: [ { id: A }, { id: B } ]");
-        assertThat(drained.node("C")).isPresent();
-        assertThat(drained.placementFingerprint()).isEqualTo(without.placementFingerprint());
-        assertThat(drained.documentFingerprint()).isNotEqualTo(without.documentFingerprint());
-        Topology none = parse("clockwise: 1\nnodes: [ { id: A, weight: 0 } ]");
-        assertThat(none.nodes()).noneMatch(Node::isActive);
-        assertThat(Placement.of(none).owner("key").isNone()).isTrue();
+        Topology topologyWithDrainedC = parse("clockwise: 1\nnodes: [ { id: A }, { id: B }, { id: C, weight: 0 } ]");
+        Topology topologyWithoutC = parse("clockwise: 1\nnodes: [ { id: A }, { id: B } ]");
+        assertThat(topologyWithDrainedC.node("C")).isPresent();
+        assertThat(topologyWithDrainedC.placementFingerprint()).isEqualTo(topologyWithoutC.placementFingerprint());
+        assertThat(topologyWithDrainedC.documentFingerprint()).isNotEqualTo(topologyWithoutC.documentFingerprint());
+        Topology fullyDrainedTopology = parse("clockwise: 1\nnodes: [ { id: A, weight: 0 } ]");
+        assertThat(fullyDrainedTopology.nodes()).noneMatch(Node::isActive);
+        assertThat(Placement.of(fullyDrainedTopology).owner("key").isNone()).isTrue();
     }
 
     @Test
     void nodeOrderIsIrrelevant() {
         List<Integer> order = new ArrayList<>(IntStream.range(0, 10).boxed().toList());
-        Topology first = parse(document(order));
+        Topology expected = parse(document(order));
         Random random = new Random(5);
         for (int i = 0; i < 50; i++) {
             Collections.shuffle(order, random);
-            Topology shuffled = parse(document(order));
-            assertThat(shuffled).isEqualTo(first);
-            assertThat(shuffled.documentFingerprint()).isEqualTo(first.documentFingerprint());
-            assertThat(TopologyDocument.write(shuffled, DocumentFormat.YAML))
-                    .isEqualTo(TopologyDocument.write(first, DocumentFormat.YAML));
+            Topology shuffledTopology = parse(document(order));
+            assertThat(shuffledTopology).isEqualTo(expected);
+            assertThat(shuffledTopology.documentFingerprint()).isEqualTo(expected.documentFingerprint());
+            assertThat(TopologyDocument.write(shuffledTopology, DocumentFormat.YAML))
+                    .isEqualTo(TopologyDocument.write(expected, DocumentFormat.YAML));
         }
     }
 
@@ -263,9 +263,9 @@ class TopologyDocumentTest {
 
     @Test
     void aNewAddressMovesNothing() {
-        Topology moved = parse(YAML.replace("10.0.0.1", "10.0.0.9"));
-        assertThat(moved.placementFingerprint()).isEqualTo(TOPOLOGY.placementFingerprint());
-        assertThat(moved.documentFingerprint()).isNotEqualTo(TOPOLOGY.documentFingerprint());
+        Topology readdressedTopology = parse(YAML.replace("10.0.0.1", "10.0.0.9"));
+        assertThat(readdressedTopology.placementFingerprint()).isEqualTo(TOPOLOGY.placementFingerprint());
+        assertThat(readdressedTopology.documentFingerprint()).isNotEqualTo(TOPOLOGY.documentFingerprint());
     }
 
     @Test

@@ -41,22 +41,22 @@ class TopologyFormatTest {
             Topology topology = TopologyDocument.parse(document, "topology-v1.md");
             assertThat(topology.nodes()).isNotEmpty();
         }
-        Topology first = TopologyDocument.parse(yaml.get(0), "topology-v1.md");
-        assertThat(TopologyDocument.write(first, DocumentFormat.YAML)).isEqualTo(yaml.get(0));
+        Topology firstExample = TopologyDocument.parse(yaml.get(0), "topology-v1.md");
+        assertThat(TopologyDocument.write(firstExample, DocumentFormat.YAML)).isEqualTo(yaml.get(0));
         Topology tokens = TopologyDocument.parse(yaml.get(1), "topology-v1.md");
         assertThat(tokens.rule()).isEqualTo(RingRule.TOKENS);
         assertThat(tokens.nodes().get(0).points()).containsExactly(Position.of(12), Position.of(1L << 62));
         assertThat(tokens.nodes().get(1).points()).containsExactly(Position.of(1L << 63));
         assertThat(TopologyDocument.write(tokens, DocumentFormat.YAML)).isEqualTo(yaml.get(1));
-        for (String planned : yaml.subList(2, 6)) {
-            Topology topology = TopologyDocument.parse(planned, "topology-v1.md");
-            assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(planned);
+        for (String example : yaml.subList(2, 6)) {
+            Topology topology = TopologyDocument.parse(example, "topology-v1.md");
+            assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(example);
         }
-        for (String attributed : yaml.subList(8, 11)) {
-            Topology topology = TopologyDocument.parse(attributed, "topology-v1.md");
-            assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(attributed);
+        for (String exampleWithAttributes : yaml.subList(8, 11)) {
+            Topology topology = TopologyDocument.parse(exampleWithAttributes, "topology-v1.md");
+            assertThat(TopologyDocument.write(topology, DocumentFormat.YAML)).isEqualTo(exampleWithAttributes);
         }
-        assertThat(blocks("json")).containsExactly(TopologyDocument.write(first, DocumentFormat.JSON));
+        assertThat(blocks("json")).containsExactly(TopologyDocument.write(firstExample, DocumentFormat.JSON));
     }
 
     @Test

@@ -39,10 +39,10 @@ class FileContentionTest {
         Files.writeString(file, TopologyDocument.write(Topology.of(Node.of("first")), DocumentFormat.YAML));
     }
 
-    private void assertNodes(int added) {
-        Topology last = TopologyDocument.read(file);
-        assertThat(last.nodes()).hasSize(1 + added);
-        assertThat(last.epoch()).as("one epoch for each node").isEqualTo(1 + added);
+    private void assertNodes(int addedNodes) {
+        Topology finalTopology = TopologyDocument.read(file);
+        assertThat(finalTopology.nodes()).hasSize(1 + addedNodes);
+        assertThat(finalTopology.epoch()).as("one epoch for each node").isEqualTo(1 + addedNodes);
     }
 
     @Test
@@ -58,6 +58,7 @@ class FileContentionTest {
             }
             assertThat(process.waitFor()).isZero();
         }
+        // Three processes add 15 nodes each.
         assertThat(epochs).as("no epoch was won twice").hasSize(45).doesNotHaveDuplicates();
         assertNodes(45);
     }
@@ -73,9 +74,9 @@ class FileContentionTest {
                 process.destroyForcibly().waitFor();
             }
             try (StoreSource source = TopologySource.open(file)) {
-                long before = source.current().topology().epoch();
+                long epochBefore = source.current().topology().epoch();
                 assertThat(Contender.add(source, Node.of("after-" + prefix)).version())
-                        .isEqualTo(before + 1);
+                        .isEqualTo(epochBefore + 1);
             }
             try (Stream<Path> files = Files.list(directory)) {
                 assertThat(files.map(path -> path.getFileName().toString()))
@@ -88,12 +89,12 @@ class FileContentionTest {
     void concurrentThreadsLoseNoUpdatesAndReadersSeeCompleteFiles() {
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntil(done));
-        try (StoreSource first = TopologySource.open(file);
-                StoreSource second = TopologySource.open(file)) {
+        try (StoreSource firstSource = TopologySource.open(file);
+                StoreSource secondSource = TopologySource.open(file)) {
             CompletableFuture.allOf(IntStream.range(0, 4)
                             .mapToObj(thread -> CompletableFuture.runAsync(
                                     () -> {
-                                        StoreSource source = thread % 2 == 0 ? first : second;
+                                        StoreSource source = thread % 2 == 0 ? firstSource : secondSource;
                                         for (int i = 0; i < 15; i++) {
                                             Contender.add(source, Node.of("t" + thread + "-" + i));
                                         }
@@ -105,6 +106,7 @@ class FileContentionTest {
             done.set(true);
         }
         assertThat(reader.join()).isPositive();
+        // Four threads add 15 nodes each.
         assertNodes(60);
     }
 

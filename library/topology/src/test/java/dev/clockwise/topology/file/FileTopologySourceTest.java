@@ -34,7 +34,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests file-specific behavior beyond the source contract: auxiliary files and the detection of manual edits. */
+/**
+ * Tests file-specific behavior beyond the source contract: auxiliary files and the detection of manual edits. Each test
+ * starts with a file at version 7 that has the nodes a and b and is polled once per simulated second.
+ */
 class FileTopologySourceTest {
 
     private final SteppedScheduler scheduler = new SteppedScheduler();
@@ -60,13 +63,13 @@ class FileTopologySourceTest {
         source.close();
     }
 
-    private static Revision at(long epoch) {
+    private static Revision revisionAt(long epoch) {
         return Revision.of(Topology.of(Node.of("a"), Node.of("b").withAddress("host:" + epoch))
                 .withEpoch(epoch));
     }
 
     private static String document(long epoch) {
-        return TopologyDocument.write(at(epoch), DocumentFormat.YAML);
+        return TopologyDocument.write(revisionAt(epoch), DocumentFormat.YAML);
     }
 
     /** Puts a whole new file in place, as editors do. */
@@ -76,12 +79,12 @@ class FileTopologySourceTest {
     }
 
     private CompletionStage<Revision> propose(long epoch) {
-        CompletionStage<Revision> stage = source.propose(epoch - 1, at(epoch), "test");
+        CompletionStage<Revision> stage = source.propose(epoch - 1, revisionAt(epoch), "test");
         scheduler.run();
         return stage;
     }
 
-    private List<String> names() throws IOException {
+    private List<String> fileNames() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(path -> path.getFileName().toString()).sorted().toList();
         }
@@ -91,23 +94,23 @@ class FileTopologySourceTest {
     void changeIsAdoptedAfterTwoIdenticalPolls() throws IOException {
         replace(document(8));
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(7));
+        assertThat(source.current()).isEqualTo(revisionAt(7));
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(8));
+        assertThat(source.current()).isEqualTo(revisionAt(8));
     }
 
     @Test
     void fileIsNotAdoptedWhileBeingWritten() throws IOException {
-        String whole = document(8);
-        Files.writeString(file, whole.substring(0, whole.indexOf("  - { id: b")));
+        String fullDocument = document(8);
+        Files.writeString(file, fullDocument.substring(0, fullDocument.indexOf("  - { id: b")));
         pollOnce();
-        Files.writeString(file, whole);
+        Files.writeString(file, fullDocument);
         pollOnce();
         assertThat(source.current())
                 .as("one node of two would have been a valid topology")
-                .isEqualTo(at(7));
+                .isEqualTo(revisionAt(7));
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(8));
+        assertThat(source.current()).isEqualTo(revisionAt(8));
         assertThat(listener.versions()).containsExactly(7L, 8L);
         assertThat(listener.problems()).isEmpty();
     }
@@ -128,43 +131,45 @@ class FileTopologySourceTest {
 
     @Test
     void rejectsFileTruncatedAtBlockBoundary() throws IOException {
-        String whole = " ".repeat(4095 - document(8).indexOf("  - { id: b")) + "\n" + document(8);
-        Files.writeString(file, whole.substring(0, 4096));
+        // Pad the document so that its first 4,096 bytes end just before node b, and are valid on their own.
+        String fullDocument = " ".repeat(4095 - document(8).indexOf("  - { id: b")) + "\n" + document(8);
+        Files.writeString(file, fullDocument.substring(0, 4096));
         pollRepeatedly();
-        assertThat(source.current()).isEqualTo(at(7));
+        assertThat(source.current()).isEqualTo(revisionAt(7));
         assertThat(listener.problems()).singleElement().asString().contains("appears truncated", "4096 bytes");
         assertThat(propose(9)).isCompletedExceptionally();
         assertThatThrownBy(() -> TopologySource.open(file)).hasMessageContaining("appears truncated");
-        Files.writeString(file, whole);
+        Files.writeString(file, fullDocument);
         pollRepeatedly();
         assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
     void fewerNodesRequireFinalNewline() throws IOException {
-        String cut = "clockwise: 1\nepoch: 8\nnodes:\n  - id: a\n    address: host:63";
-        Files.writeString(file, cut);
+        String truncatedDocument = "clockwise: 1\nepoch: 8\nnodes:\n  - id: a\n    address: host:63";
+        Files.writeString(file, truncatedDocument);
         pollRepeatedly();
         assertThat(listener.problems()).singleElement().asString().contains("appears truncated");
-        Files.writeString(file, cut + "79\n");
+        Files.writeString(file, truncatedDocument + "79\n");
         pollRepeatedly();
         assertThat(listener.versions()).containsExactly(7L, 8L);
     }
 
     @Test
     void publishedFileNeverAppearsTruncated() {
-        Revision next = at(8);
+        Revision next = revisionAt(8);
+        // Find a document whose length is a multiple of 1,024 bytes, which a reader would take for truncation.
         for (int i = 0; TopologyDocument.write(next, DocumentFormat.YAML).length() % 1024 != 0; i++) {
             Node[] nodes = new Node[1 + i / 50];
             for (int n = 0; n < nodes.length; n++) {
                 nodes[n] = Node.of(n == 0 ? "a".repeat(1 + i % 50) : "node" + n);
             }
-            next = at(7).then(Topology.of(nodes));
+            next = revisionAt(7).then(Topology.of(nodes));
         }
         source.propose(7, next, "test");
         scheduler.run();
-        try (StoreSource other = TopologySource.open(file)) {
-            assertThat(other.current()).isEqualTo(next);
+        try (StoreSource otherSource = TopologySource.open(file)) {
+            assertThat(otherSource.current()).isEqualTo(next);
         }
     }
 
@@ -177,28 +182,28 @@ class FileTopologySourceTest {
         assertThat(listener.problems()).singleElement().asString().contains("permission denied");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(8));
+        assertThat(source.current()).isEqualTo(revisionAt(8));
     }
 
     /** A symlink loop fails even for root. It exists only during one read, so polling sees no change. */
     @Test
     void failedReadIsRetriedEvenIfFileAppearsUnchanged() throws IOException {
-        SteppedScheduler reads = new SteppedScheduler();
+        SteppedScheduler readScheduler = new SteppedScheduler();
         RecordingListener otherListener = new RecordingListener();
-        try (StoreSource other = StoreSource.builder(new FileStore(file, Duration.ofSeconds(1), scheduler))
-                .scheduler(reads)
+        try (StoreSource otherSource = StoreSource.builder(new FileStore(file, Duration.ofSeconds(1), scheduler))
+                .scheduler(readScheduler)
                 .open()) {
-            other.watch(otherListener);
+            otherSource.watch(otherListener);
             replace(document(8));
             pollRepeatedly();
-            Path aside = Files.move(file, directory.resolve("aside"));
+            Path movedFile = Files.move(file, directory.resolve("aside"));
             Files.createSymbolicLink(file, file);
-            reads.run();
+            readScheduler.run();
             assertThat(otherListener.problems()).singleElement().asString().contains("cannot be read");
-            Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(movedFile, file, StandardCopyOption.ATOMIC_MOVE);
             pollRepeatedly();
-            reads.advance(Duration.ofSeconds(1));
-            assertThat(other.current()).isEqualTo(at(8));
+            readScheduler.advance(Duration.ofSeconds(1));
+            assertThat(otherSource.current()).isEqualTo(revisionAt(8));
         }
     }
 
@@ -221,12 +226,12 @@ class FileTopologySourceTest {
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
         pollOnce();
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(8));
+        assertThat(source.current()).isEqualTo(revisionAt(8));
         Files.writeString(file, document(9));
         Files.setLastModifiedTime(file, FileTime.fromMillis(2));
         pollOnce();
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(9));
+        assertThat(source.current()).isEqualTo(revisionAt(9));
     }
 
     @Test
@@ -239,11 +244,11 @@ class FileTopologySourceTest {
                 .singleElement()
                 .satisfies(problem ->
                         assertThat(problem).hasMessage(file + ": cannot be read: no such file: check the path"));
-        assertThat(source.current()).isEqualTo(at(7));
+        assertThat(source.current()).isEqualTo(revisionAt(7));
         replace(document(8));
         pollOnce();
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(8));
+        assertThat(source.current()).isEqualTo(revisionAt(8));
     }
 
     /** Reading a pipe would block until something writes to it, which would stop polling. */
@@ -254,9 +259,9 @@ class FileTopologySourceTest {
         Path pipe = directory.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                 .isZero();
-        for (Path other : List.of(Path.of("/dev/null"), pipe)) {
+        for (Path specialFile : List.of(Path.of("/dev/null"), pipe)) {
             Files.delete(file);
-            Files.createSymbolicLink(file, other);
+            Files.createSymbolicLink(file, specialFile);
             for (int i = 0; i < 5; i++) {
                 pollOnce();
             }
@@ -272,7 +277,7 @@ class FileTopologySourceTest {
         replace(document(8));
         pollOnce();
         pollOnce();
-        assertThat(source.current()).isEqualTo(at(8));
+        assertThat(source.current()).isEqualTo(revisionAt(8));
     }
 
     @Test
@@ -292,9 +297,9 @@ class FileTopologySourceTest {
     void pollsOncePerInterval() throws IOException {
         replace(document(8));
         scheduler.advance(Duration.ofMillis(999));
-        assertThat(source.current()).isEqualTo(at(7));
+        assertThat(source.current()).isEqualTo(revisionAt(7));
         scheduler.advance(Duration.ofMillis(1001));
-        assertThat(source.current()).isEqualTo(at(8));
+        assertThat(source.current()).isEqualTo(revisionAt(8));
     }
 
     @Test
@@ -313,9 +318,9 @@ class FileTopologySourceTest {
 
     @Test
     void writeLeavesOnlyLockAndHistoryFiles() throws IOException {
-        assertThat(propose(8)).isCompletedWithValue(at(8));
+        assertThat(propose(8)).isCompletedWithValue(revisionAt(8));
         assertThat(Files.readString(file)).isEqualTo(document(8));
-        assertThat(names()).containsExactly(".topology.yaml.history", ".topology.yaml.lock", "topology.yaml");
+        assertThat(fileNames()).containsExactly(".topology.yaml.history", ".topology.yaml.lock", "topology.yaml");
     }
 
     @Test
@@ -327,8 +332,8 @@ class FileTopologySourceTest {
                 "topology.yaml.1.tmp")) {
             Files.writeString(directory.resolve(name), "half a docum");
         }
-        assertThat(propose(8)).isCompletedWithValue(at(8));
-        assertThat(names())
+        assertThat(propose(8)).isCompletedWithValue(revisionAt(8));
+        assertThat(fileNames())
                 .containsExactly(
                         ".topology.yaml.5.123.tmp",
                         ".topology.yaml.history",
@@ -350,13 +355,13 @@ class FileTopologySourceTest {
 
     @Test
     void writePreservesSymbolicLinkAndReplacesTarget() throws IOException {
-        Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
-        Path target = Files.writeString(elsewhere.resolve("real.yaml"), document(7));
+        Path otherDirectory = Files.createDirectory(directory.resolve("elsewhere"));
+        Path target = Files.writeString(otherDirectory.resolve("real.yaml"), document(7));
         Path link = Files.createSymbolicLink(directory.resolve("link.yaml"), target);
-        try (StoreSource linked = open(link)) {
-            linked.propose(7, at(8), "test");
+        try (StoreSource linkedSource = open(link)) {
+            linkedSource.propose(7, revisionAt(8), "test");
             scheduler.run();
-            assertThat(linked.current()).isEqualTo(at(8));
+            assertThat(linkedSource.current()).isEqualTo(revisionAt(8));
         }
         assertThat(Files.isSymbolicLink(link)).isTrue();
         assertThat(Files.readString(target)).isEqualTo(document(8));
@@ -371,13 +376,13 @@ class FileTopologySourceTest {
         }
         Files.createSymbolicLink(mount.resolve("..data"), Path.of("v7"));
         Path link = Files.createSymbolicLink(mount.resolve("t.yaml"), Path.of("..data", "t.yaml"));
-        try (StoreSource mounted = open(link)) {
+        try (StoreSource mountedSource = open(link)) {
             Files.createSymbolicLink(mount.resolve("data2"), Path.of("v8"));
             Files.move(mount.resolve("data2"), mount.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
             pollOnce();
             pollOnce();
-            assertThat(mounted.current()).isEqualTo(at(8));
-            CompletionStage<Revision> stage = mounted.propose(8, at(9), "test");
+            assertThat(mountedSource.current()).isEqualTo(revisionAt(8));
+            CompletionStage<Revision> stage = mountedSource.propose(8, revisionAt(9), "test");
             scheduler.run();
             assertThatThrownBy(() -> stage.toCompletableFuture().join())
                     .hasMessageContainingAll("ConfigMap", "kubectl");
@@ -387,52 +392,52 @@ class FileTopologySourceTest {
 
     @Test
     void jsonStaysJson() throws IOException {
-        replace("\ufeff" + TopologyDocument.write(at(7), DocumentFormat.JSON));
-        assertThat(propose(8)).isCompletedWithValue(at(8));
-        assertThat(Files.readString(file)).isEqualTo(TopologyDocument.write(at(8), DocumentFormat.JSON));
+        replace("\ufeff" + TopologyDocument.write(revisionAt(7), DocumentFormat.JSON));
+        assertThat(propose(8)).isCompletedWithValue(revisionAt(8));
+        assertThat(Files.readString(file)).isEqualTo(TopologyDocument.write(revisionAt(8), DocumentFormat.JSON));
     }
 
     @Test
     void aProposalWaitsForTheLock() throws Exception {
-        LockFile held = LockFile.tryAcquire(file.toRealPath());
-        assertThat(held).isNotNull();
+        LockFile lock = LockFile.tryAcquire(file.toRealPath());
+        assertThat(lock).isNotNull();
         try (StoreSource longTimeoutSource = StoreSource.builder(new FileStore(file, Duration.ofDays(1), scheduler))
                 .scheduler(scheduler)
                 .open()) {
-            CompletionStage<Revision> stage = longTimeoutSource.propose(7, at(8), "test");
+            CompletionStage<Revision> stage = longTimeoutSource.propose(7, revisionAt(8), "test");
             Thread writer = new Thread(scheduler::run);
             writer.start();
             while (writer.isAlive() && writer.getState() != Thread.State.TIMED_WAITING) {
                 writer.join(1);
             }
             assertThat(stage).isNotDone();
-            held.close();
+            lock.close();
             writer.join();
-            assertThat(stage).isCompletedWithValue(at(8));
+            assertThat(stage).isCompletedWithValue(revisionAt(8));
         }
     }
 
     @Test
     void proposalTimesOutIfLockIsNeverReleased() throws IOException {
-        try (LockFile held = LockFile.tryAcquire(file.toRealPath())) {
-            assertThat(held).isNotNull();
+        try (LockFile lock = LockFile.tryAcquire(file.toRealPath())) {
+            assertThat(lock).isNotNull();
             CompletionStage<Revision> stage = propose(8);
             scheduler.advance(Duration.ofSeconds(11));
             assertThatThrownBy(() -> stage.toCompletableFuture().join())
                     .hasCauseInstanceOf(DocumentException.class)
                     .hasMessageContaining("another process has held .topology.yaml.lock for 0 s");
         }
-        assertThat(source.current()).isEqualTo(at(7));
+        assertThat(source.current()).isEqualTo(revisionAt(7));
     }
 
     @Test
     void aProposalThatWaitsFailsWhenTheSourceIsClosed() throws IOException {
-        try (LockFile held = LockFile.tryAcquire(file.toRealPath())) {
-            assertThat(held).isNotNull();
-            CompletionStage<Revision> waiting = source.read();
-            CompletionStage<Revision> queued = source.propose(7, at(8), "test");
+        try (LockFile lock = LockFile.tryAcquire(file.toRealPath())) {
+            assertThat(lock).isNotNull();
+            CompletionStage<Revision> pendingRead = source.read();
+            CompletionStage<Revision> pendingProposal = source.propose(7, revisionAt(8), "test");
             source.close();
-            for (CompletionStage<Revision> stage : List.of(waiting, queued)) {
+            for (CompletionStage<Revision> stage : List.of(pendingRead, pendingProposal)) {
                 assertThatThrownBy(() -> stage.toCompletableFuture().join())
                         .hasCauseInstanceOf(IllegalStateException.class)
                         .hasMessageContaining("is closed: open it again");
@@ -443,14 +448,15 @@ class FileTopologySourceTest {
     }
 
     @Test
-    void aDirectoryThatCannotBeWrittenLeavesTheFileAsItIs() throws IOException {
+    void failureToOpenTheLockFileLeavesTheFileUnchanged() throws IOException {
+        // A directory in place of the lock file makes the write fail, even for root.
         Files.createDirectory(directory.resolve(".topology.yaml.lock"));
         CompletionStage<Revision> stage = propose(8);
         assertThatThrownBy(() -> stage.toCompletableFuture().join())
                 .hasCauseInstanceOf(DocumentException.class)
                 .hasMessageContaining("topology.yaml: cannot be replaced: ")
                 .hasMessageContaining("; the file is unchanged");
-        assertThat(source.current()).isEqualTo(at(7));
+        assertThat(source.current()).isEqualTo(revisionAt(7));
         assertThat(Files.readString(file)).isEqualTo(document(7));
     }
 
@@ -466,10 +472,10 @@ class FileTopologySourceTest {
 
     @Test
     void startsItsOwnThreadUnlessGivenAScheduler() throws Exception {
-        try (StoreSource own = StoreSource.builder(new FileStore(file, Duration.ofMillis(10), null))
+        try (StoreSource sourceWithOwnThread = StoreSource.builder(new FileStore(file, Duration.ofMillis(10), null))
                 .open()) {
-            assertThat(own.propose(7, at(8), "test").toCompletableFuture().get())
-                    .isEqualTo(at(8));
+            assertThat(sourceWithOwnThread.propose(7, revisionAt(8), "test").toCompletableFuture().get())
+                    .isEqualTo(revisionAt(8));
         }
     }
 }

@@ -22,9 +22,9 @@ class RedactedAddressTest {
         "redis://host:1?password=secret, redis://host:1",
         "rediss://u:p#secret@host:1/0, rediss://host:1/0"
     })
-    void secretsAreLeftOut(String address, String shown) {
-        assertThat(RedactedAddress.of(address)).isEqualTo(shown);
-        assertThat(RedactedAddress.of(Node.of("a").withAddress(address))).isEqualTo(shown);
+    void secretsAreLeftOut(String address, String redactedAddress) {
+        assertThat(RedactedAddress.of(address)).isEqualTo(redactedAddress);
+        assertThat(RedactedAddress.of(Node.of("a").withAddress(address))).isEqualTo(redactedAddress);
     }
 
     @Test

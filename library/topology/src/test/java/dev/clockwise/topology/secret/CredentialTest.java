@@ -102,27 +102,28 @@ class CredentialTest {
         tls.close();
         write(Files.readString(files.resolve("stranger.pem")));
         poll(tls, 2);
-        List<ClientTls> both = tls.candidates();
-        tls.onAccepted("a", both, 0);
-        tls.onAccepted("b", both, 1);
+        List<ClientTls> newAndOldCa = tls.candidates();
+        // The last argument is the index of the candidate that worked: the new CA for a, and the old one for b.
+        tls.onAccepted("a", newAndOldCa, 0);
+        tls.onAccepted("b", newAndOldCa, 1);
         assertThat(tls.problems()).singleElement().asString().startsWith("connections to b fail");
         poll(tls, Credential.RETENTION_POLLS);
-        assertThat(tls.candidates()).isEqualTo(both);
-        tls.onAccepted("b", both, 0);
+        assertThat(tls.candidates()).isEqualTo(newAndOldCa);
+        tls.onAccepted("b", newAndOldCa, 0);
         poll(tls, Credential.RETENTION_POLLS);
-        assertThat(tls.candidates()).containsExactly(both.get(0));
+        assertThat(tls.candidates()).containsExactly(newAndOldCa.get(0));
     }
 
     @Test
     @Tag("long")
     void pollingStartsAtTheFirstUse() throws IOException {
-        Credential<String> unused = Credential.password(write("old"));
-        Credential<String> used = Credential.password(write("old"));
+        Credential<String> unusedPassword = Credential.password(write("old"));
+        Credential<String> usedPassword = Credential.password(write("old"));
         write("new");
-        await().until(() -> used.current().equals("new"));
-        assertThat(unused.current()).isEqualTo("old");
-        used.close();
-        unused.close();
+        await().until(() -> usedPassword.current().equals("new"));
+        assertThat(unusedPassword.current()).isEqualTo("old");
+        usedPassword.close();
+        unusedPassword.close();
     }
 
     @Test
@@ -137,8 +138,8 @@ class CredentialTest {
 
     @Test
     void expiredCertificateIsAProblem() throws IOException {
-        Reloadable.Expiring expired = () -> Map.of(Path.of("a.crt"), Instant.EPOCH, Path.of("b.crt"), Instant.MAX);
-        assertThat(Reloadable.open("a certificate", List.of(), () -> expired).problems())
+        Reloadable.Expiring expiryTimes = () -> Map.of(Path.of("a.crt"), Instant.EPOCH, Path.of("b.crt"), Instant.MAX);
+        assertThat(Reloadable.open("a certificate", List.of(), () -> expiryTimes).problems())
                 .containsExactly("the certificate in a.crt expired at 1970-01-01T00:00:00Z");
     }
 }

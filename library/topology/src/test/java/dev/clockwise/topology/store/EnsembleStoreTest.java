@@ -42,23 +42,23 @@ class EnsembleStoreTest {
     @AutoClose
     private final FaultProxy proxy;
 
-    private final Store direct;
-    private final EnsembleStore proxied;
+    private final Store directStore;
+    private final EnsembleStore proxiedStore;
     private final Store.Content initialContent;
 
     EnsembleStoreTest(String scheme) throws Exception {
         ensemble = Ensemble.start(scheme, 1);
         proxy = FaultProxy.start(ensemble.ports().get(0));
-        direct = open(ensemble.storeUri("/site"));
-        proxied = (EnsembleStore) open(ensemble.storeUri(List.of(proxy.port()), "/site"));
-        write(direct, null, 1, "first");
-        initialContent = proxied.read().orElseThrow();
+        directStore = open(ensemble.storeUri("/site"));
+        proxiedStore = (EnsembleStore) open(ensemble.storeUri(List.of(proxy.port()), "/site"));
+        write(directStore, null, 1, "first");
+        initialContent = proxiedStore.read().orElseThrow();
     }
 
     @AfterEach
     void closeStoresBeforeEnsemble() {
-        proxied.close();
-        direct.close();
+        proxiedStore.close();
+        directStore.close();
     }
 
     static boolean write(Store store, Store.@Nullable Content expected, long version, String text) {
@@ -71,24 +71,24 @@ class EnsembleStoreTest {
         // responses total 249 bytes, so a limit of 290 lets those through but not the whole response to the write.
         proxy.setFault(NetworkFault.stallAfter(ensemble.scheme().equals("zk") ? 290 : 1));
         CompletableFuture<Boolean> proxiedWrite =
-                CompletableFuture.supplyAsync(() -> write(proxied, initialContent, 2, "ours"));
-        await().atMost(TIMEOUT).until(() -> direct.versions().contains(2L));
-        assertThat(write(direct, direct.read().orElseThrow(), 3, "later")).isTrue();
+                CompletableFuture.supplyAsync(() -> write(proxiedStore, initialContent, 2, "ours"));
+        await().atMost(TIMEOUT).until(() -> directStore.versions().contains(2L));
+        assertThat(write(directStore, directStore.read().orElseThrow(), 3, "later")).isTrue();
         assertThat(proxiedWrite).isNotDone();
         proxy.setFault(NetworkFault.REFUSING);
         proxy.setFault(NetworkFault.NONE);
 
         assertThat(proxiedWrite.get()).isTrue();
-        assertThat(direct.read().orElseThrow().bytes()).asString(UTF_8).isEqualTo("later");
+        assertThat(directStore.read().orElseThrow().bytes()).asString(UTF_8).isEqualTo("later");
     }
 
     @Test
     void writeWithLostResponseConflictsIfAnotherWriterWon() throws Exception {
-        write(direct, initialContent, 2, "theirs");
+        write(directStore, initialContent, 2, "theirs");
         proxy.setFault(NetworkFault.resetAfter(1));
         int connectionsBefore = proxy.acceptedCount();
         CompletableFuture<Boolean> proxiedWrite =
-                CompletableFuture.supplyAsync(() -> write(proxied, initialContent, 2, "ours"));
+                CompletableFuture.supplyAsync(() -> write(proxiedStore, initialContent, 2, "ours"));
         await().atMost(TIMEOUT).until(() -> proxy.acceptedCount() > connectionsBefore);
         proxy.setFault(NetworkFault.NONE);
 
@@ -109,10 +109,10 @@ class EnsembleStoreTest {
         };
         // Calling tryWatch directly starts no background polling, so only the watch can report a change.
         Callable<Boolean> watchReportsChanges = () -> {
-            proxied.tryWatch(watcher);
+            proxiedStore.tryWatch(watcher);
             for (int i = 0; i < 3; i++) {
                 int changesBefore = changeCount.get();
-                write(direct, direct.read().orElseThrow(), 2, "again");
+                write(directStore, directStore.read().orElseThrow(), 2, "again");
                 await().pollInterval(Duration.ofMillis(5))
                         .atMost(Duration.ofMillis(300))
                         .until(() -> changeCount.get() > changesBefore);
@@ -122,7 +122,7 @@ class EnsembleStoreTest {
         await().atMost(TIMEOUT).ignoreExceptions().until(watchReportsChanges);
         proxy.setFault(NetworkFault.DROP_REPLIES);
         for (int i = 0; i < 10; i++) {
-            write(direct, direct.read().orElseThrow(), 2, "unheard");
+            write(directStore, directStore.read().orElseThrow(), 2, "unheard");
         }
         proxy.setFault(NetworkFault.NONE); // Connections that dropped replies stay broken, so the store must open a new
         // one.
@@ -132,9 +132,9 @@ class EnsembleStoreTest {
 
     @Test
     void oversizedChangeGivesSpecificError() {
-        assertThatThrownBy(() -> write(direct, initialContent, 2, "x".repeat(800_000)))
+        assertThatThrownBy(() -> write(directStore, initialContent, 2, "x".repeat(800_000)))
                 .hasMessageContaining("too large");
-        assertThat(direct.versions()).containsExactly(1L);
+        assertThat(directStore.versions()).containsExactly(1L);
     }
 
     @Test
@@ -142,9 +142,9 @@ class EnsembleStoreTest {
         proxy.setFault(NetworkFault.resetAfter(1));
         int connectionsBefore = proxy.acceptedCount();
         CompletableFuture<Boolean> proxiedWrite =
-                CompletableFuture.supplyAsync(() -> write(proxied, initialContent, 2, "ours"));
+                CompletableFuture.supplyAsync(() -> write(proxiedStore, initialContent, 2, "ours"));
         await().atMost(TIMEOUT).until(() -> proxy.acceptedCount() > connectionsBefore);
-        proxied.close();
+        proxiedStore.close();
 
         assertThatThrownBy(proxiedWrite::get).hasMessageContaining("may or may not have been applied");
     }

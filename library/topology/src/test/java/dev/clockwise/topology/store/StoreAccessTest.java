@@ -103,12 +103,13 @@ class StoreAccessTest {
                         "127.0.0.1:" + ensemble.ports().get(0), new RetryNTimes(3, 100))) {
             admin.start();
             admin.create()
-                    .withACL(Arrays.asList(right("router", ZooDefs.Perms.READ), right("operator", ZooDefs.Perms.ALL)))
+                    .withACL(Arrays.asList(acl("router", ZooDefs.Perms.READ), acl("operator", ZooDefs.Perms.ALL)))
                     .forPath("/clockwise");
             assertOnlyOperatorCanWrite(ensemble, "ZooKeeper denied access");
         }
     }
 
+    /** Rewrites a secret file and polls twice, because a change applies only after two identical polls. */
     private static void rewrite(Store store, Path file, String content) throws IOException {
         Files.writeString(file, content);
         store.secretFiles().forEach(Reloadable::poll);
@@ -119,7 +120,7 @@ class StoreAccessTest {
         return store.secretFiles().stream().flatMap(Reloadable::problems).toList();
     }
 
-    private static Store asRoot(Ensemble ensemble, Path passwordFile) {
+    private static Store openAsRoot(Ensemble ensemble, Path passwordFile) {
         return open(ensemble.storeUri("/site").replace("://", "://root@") + "?password-file=" + passwordFile);
     }
 
@@ -129,18 +130,18 @@ class StoreAccessTest {
         try (Ensemble ensemble = ZooKeeperEnsemble.start(1);
                 CuratorFramework admin = CuratorFrameworkFactory.newClient(
                         "127.0.0.1:" + ensemble.ports().get(0), new RetryNTimes(3, 100));
-                Store store = asRoot(ensemble, file)) {
+                Store store = openAsRoot(ensemble, file)) {
             admin.start();
             admin.create()
                     .withACL(Arrays.asList(
-                            right("root", ZooDefs.Perms.ALL), new ACL(ZooDefs.Perms.ADMIN, new Id("world", "anyone"))))
+                            acl("root", ZooDefs.Perms.ALL), new ACL(ZooDefs.Perms.ADMIN, new Id("world", "anyone"))))
                     .forPath("/site");
             assertThat(store.read()).isPresent();
             rewrite(store, file, "next");
             assertThat(store.read()).isPresent();
-            Id next = new Id("digest", DigestAuthenticationProvider.generateDigest("root:next"));
+            Id rotatedLogin = new Id("digest", DigestAuthenticationProvider.generateDigest("root:next"));
             admin.setACL()
-                    .withACL(Arrays.asList(new ACL(ZooDefs.Perms.ALL, next)))
+                    .withACL(Arrays.asList(new ACL(ZooDefs.Perms.ALL, rotatedLogin)))
                     .forPath("/site");
             assertThat(store.read()).isPresent();
         }
@@ -151,7 +152,7 @@ class StoreAccessTest {
     void etcdPasswordRotates(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("password"), "s3cret");
         try (EtcdEnsemble ensemble = EtcdEnsemble.start(1);
-                Store store = asRoot(ensemble, file)) {
+                Store store = openAsRoot(ensemble, file)) {
             enableAuth(ensemble);
             assertThat(write(store, null, 1, "one")).isTrue();
             rewrite(store, file, "next");
@@ -175,7 +176,7 @@ class StoreAccessTest {
         ensemble.call("auth/enable", "{}");
     }
 
-    private static ACL right(String user, int permissions) throws GeneralSecurityException {
+    private static ACL acl(String user, int permissions) throws GeneralSecurityException {
         return new ACL(permissions, new Id("digest", DigestAuthenticationProvider.generateDigest(user + ":s3cret")));
     }
 
@@ -183,7 +184,7 @@ class StoreAccessTest {
     @Tag("long")
     void authenticatesToEtcd() throws Exception {
         try (EtcdEnsemble ensemble = EtcdEnsemble.start(1);
-                Store router = as("router:s3cret@", ensemble)) {
+                Store router = openAs("router:s3cret@", ensemble)) {
             for (String user : List.of("root", "router", "operator")) {
                 ensemble.call("auth/user/add", "{\"name\":\"" + user + "\",\"password\":\"s3cret\"}");
                 ensemble.call("auth/role/add", "{\"name\":\"" + user + "\"}");
@@ -209,53 +210,53 @@ class StoreAccessTest {
     @Test
     @Tag("long")
     void etcdStoreLogsInAndWatchesAgainAfterARestore() throws Exception {
-        try (EtcdEnsemble original = EtcdEnsemble.start(1);
-                EtcdEnsemble restored = EtcdEnsemble.start(1);
-                FaultProxy proxy = FaultProxy.start(original.ports().get(0));
+        try (EtcdEnsemble originalEtcd = EtcdEnsemble.start(1);
+                EtcdEnsemble restoredEtcd = EtcdEnsemble.start(1);
+                FaultProxy proxy = FaultProxy.start(originalEtcd.ports().get(0));
                 Store router = open("etcd://root:s3cret@127.0.0.1:" + proxy.port() + "/clockwise/site");
-                Store operator = as("root:s3cret@", restored)) {
+                Store operator = openAs("root:s3cret@", restoredEtcd)) {
             for (int i = 0; i < 200; i++) {
-                original.call("kv/put", "{\"key\":\"AQ==\"}");
+                originalEtcd.call("kv/put", "{\"key\":\"AQ==\"}");
             }
-            enableAuth(original);
-            enableAuth(restored);
-            AtomicReference<String> streamed = new AtomicReference<>("");
+            enableAuth(originalEtcd);
+            enableAuth(restoredEtcd);
+            AtomicReference<String> streamedDocument = new AtomicReference<>("");
             router.watch(new Store.Watcher() {
                 @Override
                 public void onChange() {}
 
                 @Override
-                public void onWritten(Store.Content written) {
-                    streamed.set(new String(written.bytes(), StandardCharsets.UTF_8));
+                public void onWritten(Store.Content content) {
+                    streamedDocument.set(new String(content.bytes(), StandardCharsets.UTF_8));
                 }
 
                 @Override
                 public void onAway(StoreException problem) {}
             });
-            awaitStreamed(router, streamed, "original");
+            awaitStreamed(router, streamedDocument, "original");
 
-            proxy.setTarget(restored.ports().get(0));
+            proxy.setTarget(restoredEtcd.ports().get(0));
             proxy.setFaultOnExisting(NetworkFault.STALLED);
 
             await().atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
                     .until(() -> router.read().isEmpty());
-            awaitStreamed(operator, streamed, "restored");
+            awaitStreamed(operator, streamedDocument, "restored");
         }
     }
 
     /** Writes a document until the watch stream, as opposed to a poll, has delivered it. */
-    private static void awaitStreamed(Store writer, AtomicReference<String> streamed, String document) {
+    private static void awaitStreamed(Store writer, AtomicReference<String> streamedDocument, String document) {
         await().pollInterval(Duration.ofMillis(500))
                 .atMost(Duration.ofSeconds(30))
-                .until(() -> write(writer, writer.read().orElse(null), 1, document) && document.equals(streamed.get()));
+                .until(() -> write(writer, writer.read().orElse(null), 1, document) && document.equals(streamedDocument.get()));
     }
 
     @Test
     @Tag("long")
     void etcdReportsAWriteProblemDuringItsSpaceAlarmButNotWhileUnreachable() throws Exception {
         try (EtcdEnsemble ensemble = EtcdEnsemble.start(1);
-                Store store = as("", ensemble)) {
+                Store store = openAs("", ensemble)) {
             assertThat(store.writeProblem()).isEmpty();
 
             ensemble.call("maintenance/alarm", "{\"action\":\"ACTIVATE\",\"memberID\":1,\"alarm\":\"NOSPACE\"}");
@@ -270,31 +271,31 @@ class StoreAccessTest {
         }
     }
 
-    private static Store as(String login, Ensemble ensemble) {
+    private static Store openAs(String login, Ensemble ensemble) {
         return open(ensemble.storeUri("/clockwise/site").replace("://", "://" + login));
     }
 
     private static void assertOnlyOperatorCanWrite(Ensemble ensemble, String refusal) {
-        try (Store operator = as("operator:s3cret@", ensemble);
-                Store router = as("router:s3cret@", ensemble)) {
+        try (Store operator = openAs("operator:s3cret@", ensemble);
+                Store router = openAs("router:s3cret@", ensemble)) {
             assertThat(write(operator, null, 1, "one")).isTrue();
-            Store.Content read = router.read().orElseThrow();
+            Store.Content initialContent = router.read().orElseThrow();
             assertThat(operator.mayReplace()).isTrue();
             assertThat(router.mayReplace()).isFalse();
             assertThat(router.writeProblem().orElseThrow()).contains(refusal).doesNotContain("s3cret");
             assertThat(router.read().orElseThrow().stamp())
                     .as("the probes have written nothing")
-                    .isEqualTo(read.stamp());
+                    .isEqualTo(initialContent.stamp());
             assertThat(router.versions()).containsExactly(1L);
             assertThat(router.entry(1)).isPresent();
-            assertThatThrownBy(() -> write(router, read, 2, "two"))
+            assertThatThrownBy(() -> write(router, initialContent, 2, "two"))
                     .hasMessageContaining(refusal)
                     .hasMessageNotContaining("s3cret");
         }
         for (String login : List.of("", "operator:s3cret-wrong@")) {
-            try (Store stranger = as(login, ensemble)) {
-                assertThatThrownBy(stranger::read).hasMessageContaining(refusal).hasMessageNotContaining("s3cret");
-                assertThatThrownBy(() -> stranger.entry(1)).hasMessageContaining(refusal);
+            try (Store unauthorizedStore = openAs(login, ensemble)) {
+                assertThatThrownBy(unauthorizedStore::read).hasMessageContaining(refusal).hasMessageNotContaining("s3cret");
+                assertThatThrownBy(() -> unauthorizedStore.entry(1)).hasMessageContaining(refusal);
             }
         }
     }
@@ -335,10 +336,10 @@ class StoreAccessTest {
         String member = "127.0.0.1:" + ports.get(0);
         try (RunningPeer server = new RunningPeer("etcd")) {
             // The gateway is a client of its own server. This file must hold no keys.
-            String both = Files.readString(pem("server")) + Files.readString(pem("client"));
+            String combinedPem = Files.readString(pem("server")) + Files.readString(pem("client"));
             Files.writeString(
                     server.directory().resolve("trusted.pem"),
-                    both.replaceAll("(?s)-+BEGIN PRIVATE.*?END PRIVATE KEY-+", ""));
+                    combinedPem.replaceAll("(?s)-+BEGIN PRIVATE.*?END PRIVATE KEY-+", ""));
             server.start(
                     () -> listens(ports.get(0)),
                     List.of(
@@ -355,19 +356,19 @@ class StoreAccessTest {
     }
 
     private static void assertMutualTlsIsEnforced(String name) {
-        String right = name + "?ca=" + pem("server") + "&identity=" + pem("client");
-        try (Store store = open(right)) {
+        String validAddress = name + "?ca=" + pem("server") + "&identity=" + pem("client");
+        try (Store store = open(validAddress)) {
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
                     .until(() -> store.read().isEmpty());
             assertThat(write(store, null, 1, "one")).isTrue();
         }
-        for (String wrong : List.of(
-                right.replace("server.pem", "stranger.pem"),
-                right.replace("client.pem", "stranger.pem"),
-                right.replace("127.0.0.1", "localhost"))) {
-            try (EnsembleStore store = (EnsembleStore) open(wrong)) {
-                assertThatThrownBy(() -> store.tryRead("/site"), wrong).isInstanceOf(IOException.class);
+        for (String invalidAddress : List.of(
+                validAddress.replace("server.pem", "stranger.pem"),
+                validAddress.replace("client.pem", "stranger.pem"),
+                validAddress.replace("127.0.0.1", "localhost"))) {
+            try (EnsembleStore store = (EnsembleStore) open(invalidAddress)) {
+                assertThatThrownBy(() -> store.tryRead("/site"), invalidAddress).isInstanceOf(IOException.class);
             }
         }
     }

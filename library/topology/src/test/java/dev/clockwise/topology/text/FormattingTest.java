@@ -12,8 +12,8 @@ class FormattingTest {
 
     @ParameterizedTest
     @CsvSource({"96, 96 B", "131072, 128 KiB", "9640, 9.4 KiB", "5368709120, 5 GiB", "1610612736, 1.5 GiB"})
-    void formatsByteSizes(long bytes, String shown) {
-        assertThat(Formatting.bytes(bytes)).isEqualTo(shown);
+    void formatsByteSizes(long bytes, String expected) {
+        assertThat(Formatting.bytes(bytes)).isEqualTo(expected);
     }
 
     @Test

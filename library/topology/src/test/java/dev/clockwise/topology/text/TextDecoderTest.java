@@ -32,28 +32,28 @@ class TextDecoderTest {
     @ParameterizedTest
     @EnumSource
     void slowPipeDecodesLikeFile(SavedForm form) throws IOException {
-        byte[] saved = form.encode(TEXT);
-        assertThat(TextDecoder.open(slow(saved)).readAllBytes())
-                .isEqualTo(TextDecoder.open(new ByteArrayInputStream(saved)).readAllBytes());
+        byte[] savedBytes = form.encode(TEXT);
+        assertThat(TextDecoder.open(oneBytePerRead(savedBytes)).readAllBytes())
+                .isEqualTo(TextDecoder.open(new ByteArrayInputStream(savedBytes)).readAllBytes());
     }
 
     @Test
     void allMembersOfAGzipStreamAreRead() throws IOException {
-        InputStream two =
-                new SequenceInputStream(slow(SavedForm.GZIP.encode("a\n")), slow(SavedForm.GZIP.encode("b\n")));
-        assertThat(TextDecoder.open(two).readAllBytes()).asString(UTF_8).isEqualTo("a\nb\n");
+        InputStream twoMemberStream =
+                new SequenceInputStream(oneBytePerRead(SavedForm.GZIP.encode("a\n")), oneBytePerRead(SavedForm.GZIP.encode("b\n")));
+        assertThat(TextDecoder.open(twoMemberStream).readAllBytes()).asString(UTF_8).isEqualTo("a\nb\n");
     }
 
     @Test
     void theFirstLineArrivesWithoutWaitingForMore() throws IOException {
-        InputStream waiting = new ByteArrayInputStream("k\n".getBytes(UTF_8)) {
+        InputStream streamWithOneLine = new ByteArrayInputStream("k\n".getBytes(UTF_8)) {
             @Override
             public synchronized int read(byte[] into, int offset, int length) {
                 assertThat(available()).as("bytes at hand").isPositive();
                 return super.read(into, offset, length);
             }
         };
-        assertThat(TextDecoder.open(waiting).read(new byte[100])).isEqualTo(2);
+        assertThat(TextDecoder.open(streamWithOneLine).read(new byte[100])).isEqualTo(2);
     }
 
     @Test
@@ -81,32 +81,32 @@ class TextDecoderTest {
 
     @Test
     void sizeLimitAppliesToDecompressedText() throws IOException {
-        byte[] packed = SavedForm.GZIP.encode("x".repeat(100_000));
-        assertThat(TextDecoder.decode(packed, 100_000)).hasSize(100_000);
+        byte[] gzipBytes = SavedForm.GZIP.encode("x".repeat(100_000));
+        assertThat(TextDecoder.decode(gzipBytes, 100_000)).hasSize(100_000);
         assertThatIOException()
-                .isThrownBy(() -> TextDecoder.decode(packed, 99_999))
+                .isThrownBy(() -> TextDecoder.decode(gzipBytes, 99_999))
                 .withMessageContaining("at most 99999 bytes");
     }
 
     @Test
     void unreadableInputGivesSpecificError() {
-        byte[] packed = SavedForm.GZIP.encode(TEXT);
-        assertRefused(Arrays.copyOf(packed, packed.length / 2), "gzip data is corrupt or truncated");
-        assertRefused(Arrays.copyOf(packed, 5), "gzip data is corrupt or truncated");
-        assertRefused(SavedForm.gzip(packed), "twice with gzip");
+        byte[] gzipBytes = SavedForm.GZIP.encode(TEXT);
+        assertRefused(Arrays.copyOf(gzipBytes, gzipBytes.length / 2), "gzip data is corrupt or truncated");
+        assertRefused(Arrays.copyOf(gzipBytes, 5), "gzip data is corrupt or truncated");
+        assertRefused(SavedForm.gzip(gzipBytes), "twice with gzip");
         assertRefused(Arrays.copyOf(SavedForm.POWERSHELL.encode(TEXT), 21), "starts as UTF-16LE");
         assertRefused("PK\003\004 sheet".getBytes(ISO_8859_1), "zip archive or a spreadsheet");
         assertRefused(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0}, "zstd");
     }
 
-    private static void assertRefused(byte[] saved, String cause) {
+    private static void assertRefused(byte[] savedBytes, String cause) {
         assertThatIOException()
-                .isThrownBy(() -> TextDecoder.decode(saved, 1 << 20))
+                .isThrownBy(() -> TextDecoder.decode(savedBytes, 1 << 20))
                 .withMessageContaining(cause);
     }
 
     /** Returns a stream that yields one byte per read and always reports none available. */
-    private static InputStream slow(byte[] bytes) {
+    private static InputStream oneBytePerRead(byte[] bytes) {
         return new ByteArrayInputStream(bytes) {
             @Override
             public synchronized int read(byte[] into, int offset, int length) {

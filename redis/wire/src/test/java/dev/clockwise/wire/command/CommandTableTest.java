@@ -27,7 +27,7 @@ class CommandTableTest {
         return spec;
     }
 
-    private static CommandSpec known(String... words) {
+    private static CommandSpec requireSpec(String... words) {
         CommandSpec spec = find(TABLE, words);
         assertThat(spec).as(words[0]).isNotNull();
         return spec;
@@ -80,6 +80,7 @@ class CommandTableTest {
             }
         }
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(rounds);
+        // Two passes, and the six requests have 1 + 1 + 1 + 3 + 2 + 1 = 9 keys.
         assertThat(keys).isEqualTo(2L * rounds * 9);
         requests.forEach(Request::release);
     }
@@ -99,10 +100,10 @@ class CommandTableTest {
         for (CommandSpec spec : TABLE.specs()) {
             String[] words = spec.name().split("[|]", -1);
             for (int size = words.length; size < Math.abs(spec.arity()); size++) {
-                requests.add(padded(words, size));
+                requests.add(padToSize(words, size));
             }
             if (spec.arity() > 0) {
-                requests.add(padded(words, spec.arity() + 1));
+                requests.add(padToSize(words, spec.arity() + 1));
             }
         }
         try (RedisServer server = RedisServer.start();
@@ -121,20 +122,20 @@ class CommandTableTest {
         assertThat(requests).hasSizeGreaterThan(400);
     }
 
-    private static String[] padded(String[] words, int size) {
-        List<String> all = new ArrayList<>(List.of(words));
-        while (all.size() < size) {
-            all.add("a" + all.size());
+    private static String[] padToSize(String[] words, int size) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        while (arguments.size() < size) {
+            arguments.add("a" + arguments.size());
         }
-        return all.toArray(String[]::new);
+        return arguments.toArray(String[]::new);
     }
 
     @Test
     void classifiesCommandsByEffectOnKeys() {
-        assertThat(known("get", "k").kind()).isEqualTo(CommandKind.READ);
-        assertThat(known("del", "k").kind()).isEqualTo(CommandKind.DELETE);
-        assertThat(known("incr", "k").kind()).isEqualTo(CommandKind.MODIFY);
-        assertThat(known("ping").kind()).isEqualTo(CommandKind.KEYLESS);
+        assertThat(requireSpec("get", "k").kind()).isEqualTo(CommandKind.READ);
+        assertThat(requireSpec("del", "k").kind()).isEqualTo(CommandKind.DELETE);
+        assertThat(requireSpec("incr", "k").kind()).isEqualTo(CommandKind.MODIFY);
+        assertThat(requireSpec("ping").kind()).isEqualTo(CommandKind.KEYLESS);
         assertThat(kind("set", "k", "v")).isEqualTo(CommandKind.OVERWRITE);
         assertThat(kind("set", "k", "v", "EX", "10")).isEqualTo(CommandKind.OVERWRITE);
         assertThat(kind("set", "nx", "get", "Nx")).isEqualTo(CommandKind.MODIFY);
@@ -143,37 +144,37 @@ class CommandTableTest {
 
     private static CommandKind kind(String... words) {
         Request request = request(words);
-        CommandKind kind = known(words).kind(request);
+        CommandKind kind = requireSpec(words).kind(request);
         request.release();
         return kind;
     }
 
     @Test
     void routingModeDependsOnRequestOptions() {
-        assertThat(treatment("xread", "streams", "block", "0")).isEqualTo(RoutingMode.KEYED);
-        assertThat(treatment("xread", "count", "1", "Block", "0", "streams", "k", "0"))
+        assertThat(routingModeOf("xread", "streams", "block", "0")).isEqualTo(RoutingMode.KEYED);
+        assertThat(routingModeOf("xread", "count", "1", "Block", "0", "streams", "k", "0"))
                 .isEqualTo(RoutingMode.BLOCKING);
-        assertThat(treatment("blpop", "k", "0")).isEqualTo(RoutingMode.BLOCKING);
-        assertThat(treatment("client", "list")).isEqualTo(RoutingMode.LOCAL);
-        assertThat(treatment("cluster", "info")).isEqualTo(RoutingMode.REFUSED);
-        assertThat(known("acl", "list").refusalError())
+        assertThat(routingModeOf("blpop", "k", "0")).isEqualTo(RoutingMode.BLOCKING);
+        assertThat(routingModeOf("client", "list")).isEqualTo(RoutingMode.LOCAL);
+        assertThat(routingModeOf("cluster", "info")).isEqualTo(RoutingMode.REFUSED);
+        assertThat(requireSpec("acl", "list").refusalError())
                 .isEqualTo("ERR command 'acl|list' is refused: users are defined in the router's configuration");
     }
 
-    private static RoutingMode treatment(String... words) {
+    private static RoutingMode routingModeOf(String... words) {
         Request request = request(words);
-        RoutingMode treatment = known(words).routingMode(request);
+        RoutingMode mode = requireSpec(words).routingMode(request);
         request.release();
-        return treatment;
+        return mode;
     }
 
     @Test
     void multiNodeCommandsHaveExpectedStepAndAggregation() {
         for (CommandSpec spec : TABLE.specs()) {
-            boolean several = spec.routingMode() == RoutingMode.SPLIT || spec.routingMode() == RoutingMode.EVERY;
+            boolean usesSeveralNodes = spec.routingMode() == RoutingMode.SPLIT || spec.routingMode() == RoutingMode.EVERY;
             assertThat(spec.aggregation() != ReplyAggregation.NONE)
                     .as(spec.name())
-                    .isEqualTo(several);
+                    .isEqualTo(usesSeveralNodes);
             if (spec.routingMode() == RoutingMode.SPLIT) {
                 assertThat(spec.keyStep()).as(spec.name()).isEqualTo(spec.name().equals("mset") ? 2 : 1);
             }
@@ -192,22 +193,24 @@ class CommandTableTest {
         return new Value.Number(number);
     }
 
-    private static Value command(String name, String flag, int first, Value... specs) {
+    /** Builds one entry of a COMMAND reply, for a command that takes at least one argument. */
+    private static Value command(String name, String flag, int firstKeyIndex, Value... specs) {
         Value flags = list(text(flag));
-        Value none = list();
+        Value emptyList = list();
         return list(
                 text(name),
                 number(-2),
                 flags,
-                number(first),
-                number(first),
+                number(firstKeyIndex),
+                number(firstKeyIndex),
                 number(1),
-                none,
-                none,
+                emptyList,
+                emptyList,
                 list(specs),
                 list());
     }
 
+    /** Builds a key specification in which every argument from {@code index} on is a key. */
     private static Value spec(int index) {
         Value start = list(text("type"), text("index"), text("spec"), list(text("index"), number(index)));
         Value range = list(text("lastkey"), number(-1), text("keystep"), number(1), text("limit"), number(0));
@@ -217,7 +220,7 @@ class CommandTableTest {
 
     @Test
     void unknownCommandsAreLearned() {
-        CommandTable learned = TABLE.learn(
+        CommandTable learnedTable = TABLE.learn(
                 list(
                         command("JSON.MGET", "readonly", 1, spec(1)),
                         command("ft.search", "readonly", 0),
@@ -233,63 +236,63 @@ class CommandTableTest {
                         command("bad.place", "readonly", 1, spec(-1)),
                         text("nonsense")),
                 "a");
-        assertThat(learned.specs().size() - TABLE.specs().size()).isEqualTo(7);
-        assertThat(find(learned, "ts.merge", "a")).hasToString("ts.merge (REFUSED)");
-        assertThat(find(learned, "json.mget", "a", "b")).hasToString("json.mget (KEYED)");
-        assertThat(find(learned, "Old.Get", "a")).hasToString("old.get (KEYED)");
-        assertThat(find(learned, "get", "a")).isSameAs(known("get", "a"));
-        assertThat(find(learned, "config", "new")).hasToString("config|new (REFUSED)");
-        assertThat(find(learned, "orphan", "sub")).isNull();
-        CommandSpec search = find(learned, "FT.SEARCH", "index");
+        assertThat(learnedTable.specs().size() - TABLE.specs().size()).isEqualTo(7);
+        assertThat(find(learnedTable, "ts.merge", "a")).hasToString("ts.merge (REFUSED)");
+        assertThat(find(learnedTable, "json.mget", "a", "b")).hasToString("json.mget (KEYED)");
+        assertThat(find(learnedTable, "Old.Get", "a")).hasToString("old.get (KEYED)");
+        assertThat(find(learnedTable, "get", "a")).isSameAs(requireSpec("get", "a"));
+        assertThat(find(learnedTable, "config", "new")).hasToString("config|new (REFUSED)");
+        assertThat(find(learnedTable, "orphan", "sub")).isNull();
+        CommandSpec search = find(learnedTable, "FT.SEARCH", "index");
         assertThat(search).isNotNull();
         assertThat(search.refusalError())
                 .isEqualTo("ERR command 'ft.search' is refused: it has no keys, and its effect is unknown");
-        CommandSpec wait = find(learned, "WAITAOF");
+        CommandSpec wait = find(learnedTable, "WAITAOF");
         assertThat(wait).isNotNull();
         assertThat(wait.note()).startsWith("node connections are shared");
-        CommandSpec drop = find(learned, "FT.DROP", "index");
+        CommandSpec drop = find(learnedTable, "FT.DROP", "index");
         assertThat(drop).isNotNull();
         assertThat(drop.note()).startsWith("it is an administrative command");
-        assertThat(learned.learn(list(command("ft.search", "readonly", 0)), "b"))
-                .isSameAs(learned);
+        assertThat(learnedTable.learn(list(command("ft.search", "readonly", 0)), "b"))
+                .isSameAs(learnedTable);
         assertThat(TABLE.learn(new Value.Error("NOPERM"), "a")).isSameAs(TABLE);
         assertThat(find(TABLE, "json.mget", "a")).isNull();
     }
 
     @Test
     void conflictingKeySpecsRejectCommandAndNameBothNodes() {
-        CommandTable one = TABLE.learn(list(command("foo.set", "write", 1, spec(1))), "a");
-        assertThat(one.learn(list(command("foo.set", "write", 1, spec(1))), "b"))
-                .isSameAs(one);
-        CommandTable both = one.learn(list(command("FOO.SET", "write", 2, spec(2))), "b");
-        CommandSpec spec = find(both, "foo.set", "k");
+        CommandTable tableFromNodeA = TABLE.learn(list(command("foo.set", "write", 1, spec(1))), "a");
+        assertThat(tableFromNodeA.learn(list(command("foo.set", "write", 1, spec(1))), "b"))
+                .isSameAs(tableFromNodeA);
+        CommandTable mergedTable = tableFromNodeA.learn(list(command("FOO.SET", "write", 2, spec(2))), "b");
+        CommandSpec spec = find(mergedTable, "foo.set", "k");
         assertThat(spec).isNotNull();
         assertThat(spec.refusalError())
                 .isEqualTo("ERR command 'foo.set' is refused: nodes 'a' and 'b' disagree about where its keys are");
-        assertThat(both.learn(list(command("foo.set", "write", 1, spec(1))), "c"))
-                .isSameAs(both);
-        assertThat(both.learnedCount()).isEqualTo(1);
+        assertThat(mergedTable.learn(list(command("foo.set", "write", 1, spec(1))), "c"))
+                .isSameAs(mergedTable);
+        assertThat(mergedTable.learnedCount()).isEqualTo(1);
     }
 
     @Test
     void otherConflictsResolveToSaferSpec() {
-        Value reads = list(text("foo.get"), number(3), list(text("readonly")), number(1), number(1), number(1));
-        Value writes = list(text("foo.get"), number(-2), list(text("write")), number(1), number(1), number(1));
-        for (List<Value> order : List.of(List.of(reads, writes), List.of(writes, reads))) {
-            CommandTable both = TABLE.learn(list(order.get(0)), "a").learn(list(order.get(1)), "b");
-            CommandSpec spec = find(both, "foo.get", "k");
+        Value readOnlyEntry = list(text("foo.get"), number(3), list(text("readonly")), number(1), number(1), number(1));
+        Value writeEntry = list(text("foo.get"), number(-2), list(text("write")), number(1), number(1), number(1));
+        for (List<Value> order : List.of(List.of(readOnlyEntry, writeEntry), List.of(writeEntry, readOnlyEntry))) {
+            CommandTable mergedTable = TABLE.learn(list(order.get(0)), "a").learn(list(order.get(1)), "b");
+            CommandSpec spec = find(mergedTable, "foo.get", "k");
             assertThat(spec).isNotNull();
             assertThat(spec).hasToString("foo.get (KEYED)");
             assertThat(spec.kind()).isEqualTo(CommandKind.MODIFY);
             assertThat(spec.arity()).isEqualTo(-2);
-            assertThat(both.learn(list(order.get(0)), "c")).isSameAs(both);
+            assertThat(mergedTable.learn(list(order.get(0)), "c")).isSameAs(mergedTable);
         }
     }
 
     @Test
     void learnedSubcommandsDoNotShadowArguments() {
-        CommandTable learned = TABLE.learn(list(command("get|k", "write", 2, spec(2))), "a");
-        assertThat(learned).isSameAs(TABLE);
+        CommandTable learnedTable = TABLE.learn(list(command("get|k", "write", 2, spec(2))), "a");
+        assertThat(learnedTable).isSameAs(TABLE);
         CommandTable foo = TABLE.learn(list(command("foo", "write", 1, spec(1))), "a");
         assertThat(foo.learn(list(command("foo|k", "write", 2, spec(2))), "b")).isSameAs(foo);
         CommandTable bar =
@@ -301,14 +304,14 @@ class CommandTableTest {
 
     @Test
     void learnedCommandCountIsBounded() {
-        Value[] many = new Value[2 * CommandTable.MAX_LEARNED];
-        for (int i = 0; i < many.length; i++) {
-            many[i] = command("foo" + i, "write", 1, spec(1));
+        Value[] commands = new Value[2 * CommandTable.MAX_LEARNED];
+        for (int i = 0; i < commands.length; i++) {
+            commands[i] = command("foo" + i, "write", 1, spec(1));
         }
-        CommandTable learned = TABLE.learn(list(many), "a");
-        assertThat(learned.learnedCount()).isEqualTo(CommandTable.MAX_LEARNED);
-        assertThat(learned.specs()).hasSize(TABLE.specs().size() + CommandTable.MAX_LEARNED);
-        assertThat(find(learned, "foo0", "k")).hasToString("foo0 (KEYED)");
-        assertThat(find(learned, "foo" + CommandTable.MAX_LEARNED, "k")).isNull();
+        CommandTable learnedTable = TABLE.learn(list(commands), "a");
+        assertThat(learnedTable.learnedCount()).isEqualTo(CommandTable.MAX_LEARNED);
+        assertThat(learnedTable.specs()).hasSize(TABLE.specs().size() + CommandTable.MAX_LEARNED);
+        assertThat(find(learnedTable, "foo0", "k")).hasToString("foo0 (KEYED)");
+        assertThat(find(learnedTable, "foo" + CommandTable.MAX_LEARNED, "k")).isNull();
     }
 }

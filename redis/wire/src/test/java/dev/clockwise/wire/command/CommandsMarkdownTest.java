@@ -83,30 +83,30 @@ class CommandsMarkdownTest {
     private static String page() {
         CommandTable table = CommandTable.redis7();
         StringBuilder page = new StringBuilder(HEAD);
-        Map<String, List<String>> refused = new TreeMap<>();
-        Map<List<String>, List<String>> served = new LinkedHashMap<>();
+        Map<String, List<String>> namesByRefusal = new TreeMap<>();
+        Map<List<String>, List<String>> namesByColumns = new LinkedHashMap<>();
         for (CommandSpec spec : table.specs()) {
             // The table marks WAIT as rejected, but the replicated backend supports it, so its row is hard-coded.
             if (table.isContainer(spec) || spec.name().equals("wait")) {
                 continue;
             }
             if (spec.routingMode() == RoutingMode.REFUSED) {
-                refused.computeIfAbsent(spec.note(), reason -> new ArrayList<>())
+                namesByRefusal.computeIfAbsent(spec.note(), reason -> new ArrayList<>())
                         .add(name(spec));
             } else {
-                String gather = spec.aggregation() == ReplyAggregation.NONE
+                String aggregation = spec.aggregation() == ReplyAggregation.NONE
                         ? ""
                         : spec.aggregation().description();
-                served.computeIfAbsent(
-                                List.of(kind(spec), spec.routingMode().description(), gather, spec.note()),
-                                way -> new ArrayList<>())
+                namesByColumns.computeIfAbsent(
+                                List.of(kind(spec), spec.routingMode().description(), aggregation, spec.note()),
+                                columns -> new ArrayList<>())
                         .add(name(spec));
             }
         }
-        served.forEach(
-                (way, names) -> row(page, String.join(", ", names), way.get(0), way.get(1), way.get(2), way.get(3)));
+        namesByColumns.forEach(
+                (columns, names) -> row(page, String.join(", ", names), columns.get(0), columns.get(1), columns.get(2), columns.get(3)));
         page.append(REFUSED);
-        refused.forEach((reason, names) -> row(page, String.join(", ", names), reason));
+        namesByRefusal.forEach((reason, names) -> row(page, String.join(", ", names), reason));
         return page.toString();
     }
 

@@ -61,7 +61,7 @@ class KeysTest {
     }
 
     private void compare(CommandSpec spec, SplittableRandom random, RedisClient client) {
-        String[] words = words(spec, random);
+        String[] words = randomRequest(spec, random);
         String description = Arrays.toString(words);
         List<String> actual = keys(words);
         String[] getKeysCommand = new String[words.length + 2];
@@ -86,12 +86,12 @@ class KeysTest {
         }
     }
 
-    private static String[] words(CommandSpec spec, SplittableRandom random) {
+    private static String[] randomRequest(CommandSpec spec, SplittableRandom random) {
         List<String> words = new ArrayList<>(List.of(spec.name().split("[|]", -1)));
         int minLength = Math.abs(spec.arity());
         int targetLength = spec.arity() < 0 ? minLength + random.nextInt(7) : minLength;
         if (spec.name().startsWith("xread")) {
-            return stream(spec, random);
+            return randomStreamRead(spec, random);
         }
         if (spec.name().equals("pfmerge")) {
             targetLength++; // Redis reports no keys for PFMERGE without sources, but still runs it.
@@ -130,7 +130,7 @@ class KeysTest {
         };
     }
 
-    private static String[] stream(CommandSpec spec, SplittableRandom random) {
+    private static String[] randomStreamRead(CommandSpec spec, SplittableRandom random) {
         List<String> words = new ArrayList<>(List.of(spec.name()));
         if (random.nextBoolean()) {
             words.addAll(List.of("count", "5"));
@@ -142,7 +142,7 @@ class KeysTest {
             words.addAll(List.of("GROUP", "group", "consumer"));
         }
         words.add("STREAMS");
-        for (int rest = 2 + random.nextInt(6); rest > 0; rest--) {
+        for (int remainingArguments = 2 + random.nextInt(6); remainingArguments > 0; remainingArguments--) {
             words.add("a" + words.size());
         }
         return words.toArray(String[]::new);

@@ -55,15 +55,15 @@ class RedisFileTest {
     @Test
     void policiesReferToKnownCommandsAndCoverKeylessOnes() throws IOException {
         Path file = Generated.path(FOLDER + "treatments.tsv");
-        List<String> handled = Files.readAllLines(file).stream()
+        List<String> commandsWithPolicy = Files.readAllLines(file).stream()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.substring(0, line.indexOf('\t')))
                 .toList();
-        assertThat(handled).doesNotHaveDuplicates();
+        assertThat(commandsWithPolicy).doesNotHaveDuplicates();
         Set<String> names = CommandTable.redis7().specs().stream()
                 .map(CommandSpec::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(handled).filteredOn(name -> !names.contains(name)).hasSameElementsAs(NEWER_COMMANDS);
+        assertThat(commandsWithPolicy).filteredOn(name -> !names.contains(name)).hasSameElementsAs(NEWER_COMMANDS);
         assertThat(CommandTable.redis7().specs())
                 .filteredOn(spec -> spec.note().contains("its effect is unknown")
                         || spec.note().contains("cannot be determined from the request"))

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 @Tag("cpu-bound")
 class FragmentedInputTest {
 
-    private static final Limits SMALL = new Limits(60, 5, 20);
+    /** At most 60 bytes per frame, 5 arguments and 20 bytes per line, so that short inputs reach the limits. */
+    private static final Limits SMALL_LIMITS = new Limits(60, 5, 20);
 
     private static final List<String> REQUESTS = List.of(
             "*1\r\n",
@@ -62,7 +63,7 @@ class FragmentedInputTest {
     /** Concatenates random parts, and sometimes mutates one byte. */
     static byte[] bytes(SplittableRandom random, List<String> parts) {
         StringBuilder text = new StringBuilder();
-        for (int left = random.nextInt(1, 12); left > 0; left--) {
+        for (int remainingParts = random.nextInt(1, 12); remainingParts > 0; remainingParts--) {
             text.append(parts.get(random.nextInt(parts.size())));
         }
         byte[] bytes = Escaped.latin(text.toString());
@@ -82,16 +83,16 @@ class FragmentedInputTest {
         AtomicInteger frames = new AtomicInteger();
         Property.check("requests are the same in any pieces", 5_000, random -> {
             byte[] bytes = bytes(random, REQUESTS);
-            Outcome whole = Outcome.ofRequests(SMALL, bytes);
-            assertThat(Outcome.ofRequests(SMALL, bytes, Outcome.everywhere(bytes)))
-                    .isEqualTo(whole);
+            Outcome unfragmentedOutcome = Outcome.ofRequests(SMALL_LIMITS, bytes);
+            assertThat(Outcome.ofRequests(SMALL_LIMITS, bytes, Outcome.everywhere(bytes)))
+                    .isEqualTo(unfragmentedOutcome);
             for (int cut = 1; cut < bytes.length; cut++) {
-                assertThat(Outcome.ofRequests(SMALL, bytes, cut)).isEqualTo(whole);
+                assertThat(Outcome.ofRequests(SMALL_LIMITS, bytes, cut)).isEqualTo(unfragmentedOutcome);
             }
-            assertThat(Outcome.ofRequests(SMALL, bytes, cuts(random, bytes.length)))
-                    .isEqualTo(whole);
-            errors.addAndGet(whole.isError() ? 1 : 0);
-            frames.addAndGet(whole.frames().size());
+            assertThat(Outcome.ofRequests(SMALL_LIMITS, bytes, cuts(random, bytes.length)))
+                    .isEqualTo(unfragmentedOutcome);
+            errors.addAndGet(unfragmentedOutcome.isError() ? 1 : 0);
+            frames.addAndGet(unfragmentedOutcome.frames().size());
         });
         assertThat(errors).hasValueGreaterThan(1_000);
         assertThat(frames).hasValueGreaterThan(1_000);
@@ -108,7 +109,7 @@ class FragmentedInputTest {
             }
             text.setCharAt(random.nextInt(text.length()), "01$-\r\n".charAt(random.nextInt(6)));
             byte[] bytes = Escaped.latin(text.toString());
-            Limits limits = random.nextBoolean() ? SMALL : Limits.DEFAULT;
+            Limits limits = random.nextBoolean() ? SMALL_LIMITS : Limits.DEFAULT;
 
             assertThat(Outcome.ofReplies(limits, bytes, Outcome.everywhere(bytes)))
                     .isEqualTo(Outcome.ofReplies(limits, bytes))
@@ -122,16 +123,16 @@ class FragmentedInputTest {
         AtomicInteger frames = new AtomicInteger();
         Property.check("replies are the same in any pieces", 5_000, random -> {
             byte[] bytes = bytes(random, REPLIES);
-            Outcome whole = Outcome.ofReplies(SMALL, bytes);
-            assertThat(Outcome.ofReplies(SMALL, bytes, Outcome.everywhere(bytes)))
-                    .isEqualTo(whole);
+            Outcome unfragmentedOutcome = Outcome.ofReplies(SMALL_LIMITS, bytes);
+            assertThat(Outcome.ofReplies(SMALL_LIMITS, bytes, Outcome.everywhere(bytes)))
+                    .isEqualTo(unfragmentedOutcome);
             for (int cut = 1; cut < bytes.length; cut++) {
-                assertThat(Outcome.ofReplies(SMALL, bytes, cut)).isEqualTo(whole);
+                assertThat(Outcome.ofReplies(SMALL_LIMITS, bytes, cut)).isEqualTo(unfragmentedOutcome);
             }
-            assertThat(Outcome.ofReplies(SMALL, bytes, cuts(random, bytes.length)))
-                    .isEqualTo(whole);
-            errors.addAndGet(whole.isError() ? 1 : 0);
-            frames.addAndGet(whole.frames().size());
+            assertThat(Outcome.ofReplies(SMALL_LIMITS, bytes, cuts(random, bytes.length)))
+                    .isEqualTo(unfragmentedOutcome);
+            errors.addAndGet(unfragmentedOutcome.isError() ? 1 : 0);
+            frames.addAndGet(unfragmentedOutcome.frames().size());
         });
         assertThat(errors).hasValueGreaterThan(1_000);
         assertThat(frames).hasValueGreaterThan(1_000);

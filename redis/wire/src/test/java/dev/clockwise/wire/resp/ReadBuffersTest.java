@@ -23,46 +23,48 @@ class ReadBuffersTest {
 
     @Test
     void compactingSmallSliceReleasesParentBuffer() {
-        ByteBuf whole =
+        ByteBuf parentBuffer =
                 ByteBufAllocator.DEFAULT.ioBuffer(ReadBuffers.MAX_READ_BYTES).writeZero(3000);
-        ByteBuf slice = whole.readRetainedSlice(3000);
+        ByteBuf slice = parentBuffer.readRetainedSlice(3000);
         assertThat(ReadBuffers.retainedBytes(slice)).isEqualTo(ReadBuffers.MAX_READ_BYTES);
-        ByteBuf tight = ReadBuffers.compact(slice);
-        assertThat(ReadBuffers.retainedBytes(tight)).isEqualTo(3000);
-        assertThat(whole.release()).isTrue();
-        tight.release();
+        ByteBuf compactedBuffer = ReadBuffers.compact(slice);
+        assertThat(ReadBuffers.retainedBytes(compactedBuffer)).isEqualTo(3000);
+        assertThat(parentBuffer.release()).isTrue();
+        compactedBuffer.release();
     }
 
     @Test
     void bufferGrowsGeometricallyUpToLimit() {
-        ByteBuf joined = join(bytes(1000), 10, 1_000_000);
-        assertThat(joined.readableBytes()).isEqualTo(1010);
-        assertThat(joined.capacity()).isBetween(2000, 2100);
-        joined.release();
+        ByteBuf joinedBuffer = join(bytes(1000), 10, 1_000_000);
+        assertThat(joinedBuffer.readableBytes()).isEqualTo(1010);
+        assertThat(joinedBuffer.capacity()).isBetween(2000, 2100);
+        joinedBuffer.release();
 
-        ByteBuf close = join(bytes(900_000), 10, 1_000_000);
-        assertThat(close.capacity()).isBetween(1_000_000, 1_100_000);
-        close.release();
+        ByteBuf bufferNearLimit = join(bytes(900_000), 10, 1_000_000);
+        assertThat(bufferNearLimit.capacity()).isBetween(1_000_000, 1_100_000);
+        bufferNearLimit.release();
     }
 
     @Test
     void receivedBytesFitEvenAboveLimit() {
-        ByteBuf joined = join(bytes(900), 600, 1000);
-        assertThat(joined.readableBytes()).isEqualTo(1500);
-        joined.release();
+        ByteBuf joinedBuffer = join(bytes(900), 600, 1000);
+        assertThat(joinedBuffer.readableBytes()).isEqualTo(1500);
+        joinedBuffer.release();
     }
 
     @Test
     void aFewBytesAreNotChargedAWholeReadBuffer() {
-        ByteBuf shared = ByteBufAllocator.DEFAULT
+        // The extra reference makes the buffer shared, until copyIfSmall releases that reference.
+        ByteBuf sharedBuffer = ByteBufAllocator.DEFAULT
                 .ioBuffer(ReadBuffers.MAX_READ_BYTES)
                 .writeZero(10)
                 .retain();
-        assertThat(ReadBuffers.exclusiveBytes(shared)).isEqualTo(10);
-        ByteBuf kept = ReadBuffers.copyIfSmall(shared);
-        assertThat(kept.readableBytes()).isEqualTo(10);
-        assertThat(ReadBuffers.exclusiveBytes(kept)).isEqualTo(2048);
-        assertThat(ReadBuffers.exclusiveBytes(shared)).isEqualTo(ReadBuffers.MAX_READ_BYTES);
-        assertThat(shared.release() && kept.release()).isTrue();
+        assertThat(ReadBuffers.exclusiveBytes(sharedBuffer)).isEqualTo(10);
+        ByteBuf copy = ReadBuffers.copyIfSmall(sharedBuffer);
+        assertThat(copy.readableBytes()).isEqualTo(10);
+        // The copy is in a small buffer of 2 KiB.
+        assertThat(ReadBuffers.exclusiveBytes(copy)).isEqualTo(2048);
+        assertThat(ReadBuffers.exclusiveBytes(sharedBuffer)).isEqualTo(ReadBuffers.MAX_READ_BYTES);
+        assertThat(sharedBuffer.release() && copy.release()).isTrue();
     }
 }

@@ -48,13 +48,13 @@ class RedisRepliesTest {
 
     /** Returns the reply types, and asserts that the frames cover all bytes regardless of fragmentation. */
     private static String types(byte[] bytes) {
-        Outcome whole = Outcome.ofReplies(Limits.DEFAULT, bytes);
-        assertThat(whole.end()).isEqualTo(Outcome.DONE);
-        assertThat(String.join("", whole.frames())).isEqualTo(Escaped.of(bytes));
+        Outcome unfragmentedOutcome = Outcome.ofReplies(Limits.DEFAULT, bytes);
+        assertThat(unfragmentedOutcome.end()).isEqualTo(Outcome.DONE);
+        assertThat(String.join("", unfragmentedOutcome.frames())).isEqualTo(Escaped.of(bytes));
         assertThat(Outcome.ofReplies(Limits.DEFAULT, bytes, Outcome.everywhere(bytes)))
-                .isEqualTo(whole);
+                .isEqualTo(unfragmentedOutcome);
         int[] cuts = FragmentedInputTest.cuts(new SplittableRandom(1), bytes.length);
-        assertThat(Outcome.ofReplies(Limits.DEFAULT, bytes, cuts)).isEqualTo(whole);
+        assertThat(Outcome.ofReplies(Limits.DEFAULT, bytes, cuts)).isEqualTo(unfragmentedOutcome);
         StringBuilder types = new StringBuilder();
         ReplyReader reader = new ReplyReader(Limits.DEFAULT);
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
@@ -67,6 +67,7 @@ class RedisRepliesTest {
         return types.toString();
     }
 
+    /** Takes pairs of a command and the RESP type bytes of the replies that it causes. */
     private void assertTypes(String... commandsAndTypes) throws IOException {
         List<String> commands = new ArrayList<>();
         StringBuilder types = new StringBuilder();

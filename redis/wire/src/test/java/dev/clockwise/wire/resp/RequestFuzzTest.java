@@ -14,15 +14,16 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class RequestFuzzTest {
 
+    /** At most 4 KiB per frame, 64 arguments and 256 bytes per request line. */
     private static final Limits LIMITS = new Limits(1 << 12, 64, 1 << 8);
 
     @FuzzTest(maxDuration = "", maxExecutions = 200_000)
     void anyBytes(byte[] bytes) {
-        Outcome whole = Outcome.ofRequests(LIMITS, bytes);
-        assertThat(Outcome.ofRequests(LIMITS, bytes, Outcome.everywhere(bytes))).isEqualTo(whole);
+        Outcome unfragmentedOutcome = Outcome.ofRequests(LIMITS, bytes);
+        assertThat(Outcome.ofRequests(LIMITS, bytes, Outcome.everywhere(bytes))).isEqualTo(unfragmentedOutcome);
         int[] cuts = FragmentedInputTest.cuts(new SplittableRandom(bytes.length), bytes.length);
-        assertThat(Outcome.ofRequests(LIMITS, bytes, cuts)).isEqualTo(whole);
-        for (String frame : whole.frames()) {
+        assertThat(Outcome.ofRequests(LIMITS, bytes, cuts)).isEqualTo(unfragmentedOutcome);
+        for (String frame : unfragmentedOutcome.frames()) {
             assertThat(Outcome.ofRequests(Limits.DEFAULT, Escaped.bytes(frame)).frames())
                     .containsExactly(frame);
         }

@@ -69,7 +69,7 @@ class RoundTripTest {
                 }
                 yield new Value.Nothing();
             }
-            default -> writeMany(random, out, isResp3, depth, kind);
+            default -> writeAggregate(random, out, isResp3, depth, kind);
         };
     }
 
@@ -78,7 +78,7 @@ class RoundTripTest {
         out.out().writeCharSequence(line + "\r\n", StandardCharsets.US_ASCII);
     }
 
-    private static Value writeMany(SplittableRandom random, RespWriter out, boolean isResp3, int depth, int kind) {
+    private static Value writeAggregate(SplittableRandom random, RespWriter out, boolean isResp3, int depth, int kind) {
         int count = random.nextInt(4);
         byte type = '*';
         if (kind == 9) {
@@ -109,8 +109,8 @@ class RoundTripTest {
 
     /** Returns the last error line, without its type byte. */
     private static String lastError(ByteBuf out) {
-        String all = out.toString(StandardCharsets.UTF_8);
-        return all.substring(all.lastIndexOf("\r\n-") < 0 ? 1 : all.lastIndexOf("\r\n-") + 3, all.length() - 2);
+        String output = out.toString(StandardCharsets.UTF_8);
+        return output.substring(output.lastIndexOf("\r\n-") < 0 ? 1 : output.lastIndexOf("\r\n-") + 3, output.length() - 2);
     }
 
     private static String word(SplittableRandom random) {
@@ -127,35 +127,36 @@ class RoundTripTest {
             boolean isResp3 = random.nextBoolean();
             UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
             ByteBuf in = memory.buffer();
-            int before = random.nextBoolean() ? 0 : random.nextInt(9);
-            in.writeZero(before).skipBytes(before);
+            int skippedBytes = random.nextBoolean() ? 0 : random.nextInt(9);
+            in.writeZero(skippedBytes).skipBytes(skippedBytes);
             int from = in.writerIndex();
             Value value =
                     write(random, new RespWriter(in, isResp3 ? RespWriter.RESP3 : RespWriter.RESP2), isResp3, DEPTH);
-            ByteBuf written = in.copy(from, in.writerIndex() - from);
+            ByteBuf writtenBytes = in.copy(from, in.writerIndex() - from);
+            // Start a second reply, which the reader must leave as a partial frame.
             in.writeByte('+');
 
             ReplyReader reader = new ReplyReader(Limits.DEFAULT);
             ByteBuf frame = read(reader, in);
-            assertThat(frame).isEqualTo(written);
+            assertThat(frame).isEqualTo(writtenBytes);
             assertThat(reader.type()).isEqualTo(frame.getByte(frame.readerIndex()));
-            assertThat(reader.isPush()).isEqualTo(value instanceof Value.Values many && many.type() == '>');
+            assertThat(reader.isPush()).isEqualTo(value instanceof Value.Values aggregate && aggregate.type() == '>');
             assertThat(ValueParser.parse(frame)).isEqualTo(value);
-            if (value instanceof Value.Values many && many.type() != '%') {
+            if (value instanceof Value.Values aggregate && aggregate.type() != '%') {
                 assertThat(ValueParser.elements(frame).stream().map(ValueParser::parse))
-                        .isEqualTo(many.values());
+                        .isEqualTo(aggregate.values());
             } else if (reader.type() == '*') {
                 assertThat(ValueParser.elements(frame)).as("of no array").isEmpty();
             } else {
                 assertThat(ValueParser.elements(frame)).containsExactly(frame);
             }
-            assertThat(frame.readableBytes()).as("indices stay").isEqualTo(written.readableBytes());
+            assertThat(frame.readableBytes()).as("indices stay").isEqualTo(writtenBytes.readableBytes());
             assertThat(reader.read(in)).isNull();
             assertThat(reader.hasPartialFrame(in)).isTrue();
 
             assertThat(frame.refCnt()).as("a slice shares the memory").isEqualTo(in.refCnt());
             frame.release();
-            written.release();
+            writtenBytes.release();
             assertThat(in.release()).isTrue();
             assertThat(memory.metric().usedHeapMemory()).isZero();
         });
@@ -175,19 +176,19 @@ class RoundTripTest {
                 arguments[i] = new byte[random.nextInt(12)];
                 random.nextBytes(arguments[i]);
             }
-            Request written = RequestReader.encodeRequest(UnpooledByteBufAllocator.DEFAULT, arguments);
+            Request encodedRequest = RequestReader.encodeRequest(UnpooledByteBufAllocator.DEFAULT, arguments);
             RequestReader reader = new RequestReader(Limits.DEFAULT);
-            Request read = reader.read(written.frame());
-            assertThat(read).isNotNull();
-            assertThat(read.argumentCount()).isEqualTo(arguments.length);
+            Request parsedRequest = reader.read(encodedRequest.frame());
+            assertThat(parsedRequest).isNotNull();
+            assertThat(parsedRequest.argumentCount()).isEqualTo(arguments.length);
             for (int i = 0; i < arguments.length; i++) {
-                assertThat(read.argument(i)).isEqualTo(Unpooled.wrappedBuffer(arguments[i]));
-                assertThat(read.length(i)).isEqualTo(arguments[i].length);
+                assertThat(parsedRequest.argument(i)).isEqualTo(Unpooled.wrappedBuffer(arguments[i]));
+                assertThat(parsedRequest.length(i)).isEqualTo(arguments[i].length);
             }
-            assertThat(reader.hasPartialFrame(written.frame())).isFalse();
-            read.release();
-            written.release();
-            assertThat(written.frame().refCnt()).isZero();
+            assertThat(reader.hasPartialFrame(encodedRequest.frame())).isFalse();
+            parsedRequest.release();
+            encodedRequest.release();
+            assertThat(encodedRequest.frame().refCnt()).isZero();
         });
     }
 
@@ -198,6 +199,7 @@ class RoundTripTest {
         assertThat(request.argumentEquals(0, "get")).isTrue();
         assertThat(request.argumentEquals(0, "set")).isFalse();
         assertThat(request.argumentEquals(0, "getx")).isFalse();
+        // '@' and '`' differ only in the bit that distinguishes upper case from lower case letters.
         assertThat(request.argumentEquals(1, "`")).isFalse();
         request.release();
     }
@@ -214,8 +216,8 @@ class RoundTripTest {
         byte[] bytes = Escaped.bytes("*1\\r\\n\\{200000*|0\\r\\n}|1\\r\\n+a\\r\\n*1\\r\\n:2\\r\\n:1\\r\\n");
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
         ByteBuf frame = read(new ReplyReader(Limits.DEFAULT), in);
-        Value one = new Value.Values((byte) '*', List.of(new Value.Number(1)));
-        assertThat(ValueParser.parse(frame)).isEqualTo(one);
+        Value expected = new Value.Values((byte) '*', List.of(new Value.Number(1)));
+        assertThat(ValueParser.parse(frame)).isEqualTo(expected);
         assertThat(ValueParser.elements(frame)).hasSize(1);
         assertThat(ValueParser.parse(ValueParser.elements(frame).get(0))).isEqualTo(new Value.Number(1));
         frame.release();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Runs the introductory examples of the documentation. */
-class FirstLinesTest {
+/** Tests the basic API, including the introductory examples of the documentation. */
+class BasicApiTest {
 
     @Test
     void quickStartExampleWorks() {
@@ -43,7 +43,7 @@ class FirstLinesTest {
     }
 
     @Test
-    void settingAnAttributeCreatesNodeWithSameId() {
+    void weightMayBeADecimalString() {
         assertThat(Node.of("cache-1").withWeight("2.5").weight()).isEqualTo("2.5");
     }
 
@@ -68,9 +68,9 @@ class FirstLinesTest {
         assertThat(node.withWeight(0.1 + 0.2)).isEqualTo(node.withWeight("0.3"));
         assertThat(node.withWeight(2.0 / 3)).isEqualTo(node.withWeight("0.666666667"));
         assertThat(node.withWeight(0.0)).isEqualTo(node.withWeight(0));
-        for (double bad : new double[] {Double.NaN, Double.POSITIVE_INFINITY, -1, 1e-12, -1e-12, 1e300}) {
+        for (double invalidWeight : new double[] {Double.NaN, Double.POSITIVE_INFINITY, -1, 1e-12, -1e-12, 1e300}) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> node.withWeight(bad))
+                    .isThrownBy(() -> node.withWeight(invalidWeight))
                     .withMessageStartingWith("weight of node \"a\" must be");
         }
     }

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Invalid input must give a one-line error with the location, what was expected and what was found. */
 @Tag("long")
-class FaultsTest {
+class InvalidConfigurationTest {
 
-    private static final int GARBAGE = 1 << 19;
+    private static final int GARBAGE_LENGTH = 1 << 19;
     private static final List<String> ONE_OF_EACH_KIND =
             List.of("\n", "a", "[", "- a\n", "upstream a { ", "backend a\n", "{\"pools\":", "&a [*a,");
 
@@ -26,30 +26,30 @@ class FaultsTest {
     record ErrorCase(String importer, String text, String line) {}
 
     static List<ErrorCase> refused() {
-        List<ErrorCase> refused = new ArrayList<>();
+        List<ErrorCase> errorCases = new ArrayList<>();
         List<String> text = new ArrayList<>();
         String importer = "";
         for (String line : Samples.text("faults.txt").lines().toList()) {
             if (line.startsWith("|")) {
                 text.add(line.length() > 1 ? line.substring(2) : "");
             } else if (line.startsWith("= ")) {
-                refused.add(new ErrorCase(importer, String.join("\n", text) + "\n", line.substring(2)));
+                errorCases.add(new ErrorCase(importer, String.join("\n", text) + "\n", line.substring(2)));
                 text.clear();
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 importer = line;
             }
         }
-        return refused;
+        return errorCases;
     }
 
     @ParameterizedTest
     @MethodSource("refused")
-    void malformedConfigurationGivesOneLineError(ErrorCase refused) {
-        Format importer = Format.named(refused.importer()).orElseThrow();
-        ConfigText source = Samples.ofText(refused.text());
+    void malformedConfigurationGivesOneLineError(ErrorCase errorCase) {
+        Format importer = Format.named(errorCase.importer()).orElseThrow();
+        ConfigText source = Samples.ofText(errorCase.text());
         assertThatThrownBy(() -> importer.read(source).forEach(Pool::topology))
                 .isInstanceOf(DocumentException.class)
-                .hasMessage(refused.line());
+                .hasMessage(errorCase.line());
     }
 
     @Test
@@ -81,7 +81,7 @@ class FaultsTest {
     @MethodSource("garbageOfEachKind")
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // catches hangs and quadratic running time
     void longGarbageIsHandledInTime(String piece) {
-        ConfigText source = Samples.ofText(piece.repeat(GARBAGE / piece.length()));
+        ConfigText source = Samples.ofText(piece.repeat(GARBAGE_LENGTH / piece.length()));
         for (Format importer : Format.values()) {
             boolean unused = importer.recognizes(source);
             readOrRefuse(importer, source);
@@ -89,7 +89,7 @@ class FaultsTest {
         for (String head : List.of("", "apiVersion: v1\nkind: ConfigMap\ndata:\n", "a: |\n")) {
             try {
                 var unused = ConfigurationReader.read(
-                        Samples.ofText(head + piece.repeat(GARBAGE / 8 / piece.length())), null);
+                        Samples.ofText(head + piece.repeat(GARBAGE_LENGTH / 8 / piece.length())), null);
             } catch (DocumentException e) {
                 assertThat(e.getMessage()).startsWith("t").matches("\\P{Cntrl}*");
             }

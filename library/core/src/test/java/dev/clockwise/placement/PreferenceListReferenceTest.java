@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Compares optimized and cached preference lists with a reference that ranks all nodes and then spreads the zones. */
-class ShortListsTest {
+class PreferenceListReferenceTest {
 
     private static final int[] COPIES = {0, 1, 2, 3, 4, 5, 10, 20, 64, 65, 100};
 
@@ -47,7 +47,7 @@ class ShortListsTest {
     }
 
     /** The nodes by their rank within their zone, then in the given order. */
-    private static List<Node> spread(List<Node> order) {
+    private static List<Node> spreadAcrossZones(List<Node> order) {
         Map<String, Integer> sizes = new HashMap<>();
         Map<Node, Integer> ranks = new HashMap<>();
         for (Node node : order) {
@@ -63,18 +63,18 @@ class ShortListsTest {
         List<Node> order = new ArrayList<>(PlainRanking.of(placement.topology().nodes(), number));
         order.remove(owner);
         order.add(0, owner);
-        return spread(order);
+        return spreadAcrossZones(order);
     }
 
     /** Requests each list length, starting at a random one so that any length can be the first to be cached. */
-    private static void assertLists(Placement placement, long position, List<Node> whole, SplittableRandom random) {
-        int first = random.nextInt(COPIES.length);
+    private static void assertLists(Placement placement, long position, List<Node> fullList, SplittableRandom random) {
+        int startIndex = random.nextInt(COPIES.length);
         for (int i = 0; i < COPIES.length; i++) {
-            int copies = COPIES[(first + i) % COPIES.length];
-            List<Node> expected = whole.subList(0, Math.min(copies, whole.size()));
-            Node[] into = new Node[copies];
-            assertThat(placement.ownersAt(position, into)).isEqualTo(expected.size());
-            assertThat(into).isEqualTo(Arrays.copyOf(expected.toArray(), copies));
+            int copies = COPIES[(startIndex + i) % COPIES.length];
+            List<Node> expected = fullList.subList(0, Math.min(copies, fullList.size()));
+            Node[] actual = new Node[copies];
+            assertThat(placement.ownersAt(position, actual)).isEqualTo(expected.size());
+            assertThat(actual).isEqualTo(Arrays.copyOf(expected.toArray(), copies));
             PreferenceList list = placement.ownersAt(Position.of(position), copies);
             assertThat(list).isEqualTo(expected);
             assertThat(list.requested()).isEqualTo(copies);
@@ -109,7 +109,7 @@ class ShortListsTest {
             List<Node> nodes = nodes(random);
             Placement placement = Placement.of(Topology.of(RendezvousRule.NATIVE, nodes));
             for (long position : random.longs(5).toArray()) {
-                assertLists(placement, position, spread(PlainRanking.of(nodes, position)), random);
+                assertLists(placement, position, spreadAcrossZones(PlainRanking.of(nodes, position)), random);
             }
         });
     }
@@ -117,13 +117,13 @@ class ShortListsTest {
     @Test
     void jumpListsMatchReference() {
         Property.check("lists of jump are the plain ones", 60, random -> {
-            List<Node> listed = new ArrayList<>();
+            List<Node> orderedNodes = new ArrayList<>();
             nodes(random)
-                    .forEach(node -> listed.add(node.withAttribute(Listing.ORDER, Integer.toString(listed.size()))));
-            Placement placement = Placement.of(Topology.of(JumpRule.NATIVE, listed));
+                    .forEach(node -> orderedNodes.add(node.withAttribute(Listing.ORDER, Integer.toString(orderedNodes.size()))));
+            Placement placement = Placement.of(Topology.of(JumpRule.NATIVE, orderedNodes));
             for (long position : random.longs(5).toArray()) {
-                Collections.rotate(listed, -listed.indexOf(placement.ownerAt(position)));
-                assertLists(placement, position, spread(listed), random);
+                Collections.rotate(orderedNodes, -orderedNodes.indexOf(placement.ownerAt(position)));
+                assertLists(placement, position, spreadAcrossZones(orderedNodes), random);
             }
         });
     }
@@ -132,9 +132,9 @@ class ShortListsTest {
     void threadsThatFillTheSameSlotsAgree() throws Exception {
         int threads = 4;
         Topology topology = Topology.of(SlotsRule.ofBits(10), nodes(new SplittableRandom(1)));
-        Placement plain = Placement.of(topology);
+        Placement referencePlacement = Placement.of(topology);
         List<List<Node>> expected = IntStream.range(0, 1 << 10)
-                .mapToObj(slot -> referenceList(plain, ((Slots) plain.ownership()).owner(slot), slot)
+                .mapToObj(slot -> referenceList(referencePlacement, ((Slots) referencePlacement.ownership()).owner(slot), slot)
                         .subList(0, 3))
                 .toList();
         ExecutorService pool = Executors.newFixedThreadPool(threads);
@@ -162,14 +162,16 @@ class ShortListsTest {
     void listCacheIsBoundedAndIncludedInFootprint() {
         List<Node> nodes =
                 IntStream.range(0, 10).mapToObj(i -> Node.of("n" + i)).toList();
+        // For each of the 2^16 slots, the cache has two bytes per node after the owner: 2 nodes, or at most 9.
         assertThat(bytesOfLists(Topology.of(SlotsRule.NATIVE, nodes), 3)).isEqualTo(Footprint.array(2 << 16, 2));
         assertThat(bytesOfLists(Topology.of(SlotsRule.NATIVE, nodes), 64)).isEqualTo(Footprint.array(9 << 16, 2));
+        // The cache is limited to 16 MiB, which is too small for even one node per slot with 2^24 slots.
         assertThat(bytesOfLists(Topology.of(SlotsRule.ofBits(24), nodes), 3)).isZero();
-        Topology large = Topology.of(SlotsRule.ofBits(20), nodes);
-        assertThat(bytesOfLists(large, 10)).isEqualTo(Footprint.array(16 << 20, 1));
-        Placement capped = Placement.of(large.withReplicas(10));
-        List<Node> last = referenceList(capped, capped.ownerAt(-1L), (1 << 20) - 1);
-        assertLists(capped, -1L, last, new SplittableRandom(1));
+        Topology largeTopology = Topology.of(SlotsRule.ofBits(20), nodes);
+        assertThat(bytesOfLists(largeTopology, 10)).isEqualTo(Footprint.array(16 << 20, 1));
+        Placement placementAtCacheLimit = Placement.of(largeTopology.withReplicas(10));
+        List<Node> lastSlotList = referenceList(placementAtCacheLimit, placementAtCacheLimit.ownerAt(-1L), (1 << 20) - 1);
+        assertLists(placementAtCacheLimit, -1L, lastSlotList, new SplittableRandom(1));
     }
 
     private static long bytesOfLists(Topology topology, int replicas) {

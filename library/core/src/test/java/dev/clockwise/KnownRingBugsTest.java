@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * Regression cases for bugs that other hash rings have shipped. Most use the ketama rule: the MD5 of {@code id-i} gives
  * 4 points, one per little-endian 32-bit word.
  */
-class FieldCasesTest {
+class KnownRingBugsTest {
 
     private static final RingRule KETAMA = ketama(4, 160);
     private static final List<byte[]> USERS = Keys.users(20_000);
@@ -51,13 +51,13 @@ class FieldCasesTest {
                         .toArray(String[]::new));
     }
 
-    /** Returns the share of keys whose owners differ, after mapping IDs with {@code respelled}. */
-    private static Share remappedShare(Placement a, Placement b, UnaryOperator<String> respelled) {
-        long differ = USERS.stream()
+    /** Returns the share of keys whose owners differ, after mapping IDs with {@code idMapping}. */
+    private static Share remappedShare(Placement a, Placement b, UnaryOperator<String> idMapping) {
+        long remappedKeys = USERS.stream()
                 .filter(key ->
-                        !respelled.apply(a.owner(key).id()).equals(b.owner(key).id()))
+                        !idMapping.apply(a.owner(key).id()).equals(b.owner(key).id()))
                 .count();
-        return Share.of(differ, USERS.size());
+        return Share.of(remappedKeys, USERS.size());
     }
 
     /** When two servers share a point, neither may be dropped, regardless of insertion order. */
@@ -76,10 +76,11 @@ class FieldCasesTest {
 
         private void assertShared(long point, String winner, String loser) {
             Placement ring = place(KETAMA, winner, loser);
-            Placement reversed = place(KETAMA, loser, winner);
+            Placement reversedRing = place(KETAMA, loser, winner);
             assertThat(ring.ownerAt(point).id()).isEqualTo(winner);
-            assertThat(reversed.ownerAt(point).id()).isEqualTo(winner);
-            assertThat(Movement.between(ring, reversed).moved()).isEqualTo(Share.ZERO);
+            assertThat(reversedRing.ownerAt(point).id()).isEqualTo(winner);
+            assertThat(Movement.between(ring, reversedRing).moved()).isEqualTo(Share.ZERO);
+            // Two nodes have 160 points each, and two of those points share a position.
             assertThat(ring.footprint().points()).isEqualTo(320);
             assertThat(((Partition) ring.ownership()).cells() - 1)
                     .as("positions")
@@ -92,35 +93,35 @@ class FieldCasesTest {
             assertThat(ring.ownersAt(Position.of(point), 2))
                     .extracting(Node::id)
                     .containsExactly(winner, loser);
-            Placement third = ring.plus(Node.of("10.0.0.1:11211"));
-            assertThat(third.minus(winner).ownerAt(point).id()).isEqualTo(loser);
-            assertThat(third.minus(loser).ownerAt(point).id()).isEqualTo(winner);
+            Placement ringWithThirdNode = ring.plus(Node.of("10.0.0.1:11211"));
+            assertThat(ringWithThirdNode.minus(winner).ownerAt(point).id()).isEqualTo(loser);
+            assertThat(ringWithThirdNode.minus(loser).ownerAt(point).id()).isEqualTo(winner);
             assertThat(ring.minus(winner).ownerAt(point).id()).isEqualTo(loser);
-            Placement again = ring.minus(winner).plus(Node.of(winner));
-            assertThat(Movement.between(ring, again).moved()).isEqualTo(Share.ZERO);
-            assertThat(again.ownerAt(point).id()).isEqualTo(winner);
+            Placement ringAfterRejoin = ring.minus(winner).plus(Node.of(winner));
+            assertThat(Movement.between(ring, ringAfterRejoin).moved()).isEqualTo(Share.ZERO);
+            assertThat(ringAfterRejoin.ownerAt(point).id()).isEqualTo(winner);
         }
     }
 
     /** An implementation that uses only three of the four digest words agrees on only 80% of keys. */
     @Test
     void usingTwelveOfSixteenDigestBytesRemapsAFifthOfKeys() {
-        Share differ = remappedShare(
+        Share movedShare = remappedShare(
                 eightNodes(KETAMA, id -> id), eightNodes(ketama(3, 120), id -> id), UnaryOperator.identity());
-        assertThat(differ.toPercent(1)).isEqualTo("21.8 %");
+        assertThat(movedShare.toPercent(1)).isEqualTo("21.8 %");
     }
 
     @Nested
     class WeightZero {
-        private final Topology active = Topology.of(KETAMA, List.of(Node.of("A"), Node.of("B")));
-        private final Topology drained = active.plus(Node.of("C").withWeight(0));
+        private final Topology topologyWithoutC = Topology.of(KETAMA, List.of(Node.of("A"), Node.of("B")));
+        private final Topology topologyWithDrainedC = topologyWithoutC.plus(Node.of("C").withWeight(0));
 
         @Test
         void drainedNodeOwnsNothingButStaysInTopology() {
-            Placement ring = Placement.of(drained);
-            assertThat(Movement.between(Placement.of(active), ring).moved()).isEqualTo(Share.ZERO);
+            Placement ring = Placement.of(topologyWithDrainedC);
+            assertThat(Movement.between(Placement.of(topologyWithoutC), ring).moved()).isEqualTo(Share.ZERO);
             assertThat(USERS).noneMatch(key -> ring.owner(key).id().equals("C"));
-            assertThat(drained.node("C")).isPresent();
+            assertThat(topologyWithDrainedC.node("C")).isPresent();
             assertThat(Balance.of(ring).nodes())
                     .filteredOn(each -> each.node().id().equals("C"))
                     .allMatch(each -> each.share().isZero() && each.ideal().isZero())
@@ -129,22 +130,22 @@ class FieldCasesTest {
 
         @Test
         void keysHaveNoOwnerIfAllNodesAreDrained() {
-            Topology none =
-                    drained.with(Node.of("A").withWeight(0)).with(Node.of("B").withWeight(0));
-            assertThat(Placement.of(none).owner("user:1")).isSameAs(Node.NONE);
-            assertThat(Placement.of(none).owners("user:1", 2)).isEmpty();
+            Topology fullyDrainedTopology =
+                    topologyWithDrainedC.with(Node.of("A").withWeight(0)).with(Node.of("B").withWeight(0));
+            assertThat(Placement.of(fullyDrainedTopology).owner("user:1")).isSameAs(Node.NONE);
+            assertThat(Placement.of(fullyDrainedTopology).owners("user:1", 2)).isEmpty();
         }
 
         @Test
         void undrainedNodeRegainsItsKeys() {
-            Placement three = place(KETAMA, "A", "B", "C");
-            Placement back = Placement.of(drained.with(Node.of("C")));
-            assertThat(Movement.between(three, back).moved()).isEqualTo(Share.ZERO);
+            Placement threeNodeRing = place(KETAMA, "A", "B", "C");
+            Placement undrainedRing = Placement.of(topologyWithDrainedC.with(Node.of("C")));
+            assertThat(Movement.between(threeNodeRing, undrainedRing).moved()).isEqualTo(Share.ZERO);
         }
 
         @Test
         void aFailedUpdateChangesNothing() {
-            Placement ring = Placement.of(drained);
+            Placement ring = Placement.of(topologyWithDrainedC);
             List<Node> before = USERS.stream().map(ring::owner).toList();
             assertThatIllegalArgumentException().isThrownBy(() -> ring.plus(Node.of("A")));
             assertThatIllegalArgumentException().isThrownBy(() -> ring.minus("D"));
@@ -159,22 +160,22 @@ class FieldCasesTest {
         List<Node> nodes =
                 IntStream.range(0, 10).mapToObj(i -> Node.of("node-" + i)).toList();
         for (PlacementRule rule : List.of(RingRule.NATIVE, KETAMA, ModuloRule.NATIVE)) {
-            Placement sorted = Placement.of(Topology.of(rule, nodes));
+            Placement referencePlacement = Placement.of(Topology.of(rule, nodes));
             for (int seed = 0; seed < 50; seed++) {
-                List<Node> permuted = new ArrayList<>(nodes);
-                Collections.shuffle(permuted, new Random(seed));
-                Placement bulk = Placement.of(Topology.of(rule, permuted));
-                Topology grown = Topology.of(rule, List.of());
-                for (Node node : permuted) {
-                    grown = grown.plus(node);
+                List<Node> shuffledNodes = new ArrayList<>(nodes);
+                Collections.shuffle(shuffledNodes, new Random(seed));
+                Placement bulkPlacement = Placement.of(Topology.of(rule, shuffledNodes));
+                Topology grownTopology = Topology.of(rule, List.of());
+                for (Node node : shuffledNodes) {
+                    grownTopology = grownTopology.plus(node);
                 }
-                Placement oneByOne = Placement.of(grown.withEpoch(1));
-                for (Placement other : List.of(bulk, oneByOne)) {
-                    assertThat(other.topology()).isEqualTo(sorted.topology());
+                Placement incrementalPlacement = Placement.of(grownTopology.withEpoch(1));
+                for (Placement other : List.of(bulkPlacement, incrementalPlacement)) {
+                    assertThat(other.topology()).isEqualTo(referencePlacement.topology());
                     assertThat(other.topology().documentFingerprint())
-                            .isEqualTo(sorted.topology().documentFingerprint());
+                            .isEqualTo(referencePlacement.topology().documentFingerprint());
                     for (byte[] key : USERS.subList(0, 100)) {
-                        assertThat(other.owners(key, 3)).isEqualTo(sorted.owners(key, 3));
+                        assertThat(other.owners(key, 3)).isEqualTo(referencePlacement.owners(key, 3));
                     }
                 }
             }
@@ -219,30 +220,30 @@ class FieldCasesTest {
 
         @Test
         void omittingThePortRemapsMostKeys() {
-            UnaryOperator<String> bare = id -> id.replace(":11211", "");
-            Share differ = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, bare), bare);
-            assertThat(differ.toPercent(1)).isEqualTo("86.6 %");
+            UnaryOperator<String> removePort = id -> id.replace(":11211", "");
+            Share movedShare = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, removePort), removePort);
+            assertThat(movedShare.toPercent(1)).isEqualTo("86.6 %");
         }
 
         @Test
         void prefixingTheHostNameRemapsMostKeys() {
-            UnaryOperator<String> named = id -> "cache" + id.charAt(7) + "/" + id;
-            Share differ = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, named), named);
-            assertThat(differ.toPercent(1)).isEqualTo("88.5 %");
+            UnaryOperator<String> prependHostName = id -> "cache" + id.charAt(7) + "/" + id;
+            Share movedShare = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, prependHostName), prependHostName);
+            assertThat(movedShare.toPercent(1)).isEqualTo("88.5 %");
         }
     }
 
     @Nested
     class Edges {
         private final Placement ring = eightNodes(KETAMA, id -> id);
-        private final Movement still = Movement.between(ring, ring);
+        private final Movement emptyMovement = Movement.between(ring, ring);
 
         @Test
         void theLowestPointOwnsBothEndsOfTheSpace() {
-            String lowest = "10.0.0.6:11211";
-            assertThat(ring.ownerAt(0).id()).isEqualTo(lowest);
-            assertThat(ring.ownerAt(791_605).id()).isEqualTo(lowest);
-            assertThat(ring.ownerAt((1L << 32) - 1).id()).isEqualTo(lowest);
+            String lowestPointOwner = "10.0.0.6:11211";
+            assertThat(ring.ownerAt(0).id()).isEqualTo(lowestPointOwner);
+            assertThat(ring.ownerAt(791_605).id()).isEqualTo(lowestPointOwner);
+            assertThat(ring.ownerAt((1L << 32) - 1).id()).isEqualTo(lowestPointOwner);
             assertThat(ring.explainAt(Position.of(0), 1).walk().get(0).position())
                     .isEqualTo(Position.of(791_605));
         }
@@ -260,7 +261,7 @@ class FieldCasesTest {
 
         @Test
         void oneArcWrapsAndAllAgreeWithLookup() {
-            assertThat(still.arcs())
+            assertThat(emptyMovement.arcs())
                     .filteredOn(arc -> arc.from().compareTo(arc.to()) > 0)
                     .singleElement()
                     .satisfies(arc -> {
@@ -268,7 +269,7 @@ class FieldCasesTest {
                         assertThat(arc.to()).isEqualTo(Position.of(791_605));
                     });
             Set<Long> starts = new HashSet<>();
-            for (Arc arc : still.arcs()) {
+            for (Arc arc : emptyMovement.arcs()) {
                 assertThat(starts.add(arc.from().low())).isTrue();
                 assertThat(ring.ownerAt(arc.from())).isEqualTo(arc.before());
                 assertThat(ring.ownerAt(arc.to())).isEqualTo(arc.before());
@@ -302,16 +303,16 @@ class FieldCasesTest {
         }
 
         @Test
-        void sixNodesInThreeZonesLoseOne() {
+        void losingOneOfThreeZonesDegradesLists() {
             Node[] nodes = IntStream.range(0, 6)
                     .mapToObj(i -> Node.of("n" + i).withZone("z" + i % 3))
                     .toArray(Node[]::new);
             Placement ring = Placement.ring(nodes);
-            Placement left = ring.minus("n1").minus("n4");
+            Placement twoZoneRing = ring.minus("n1").minus("n4");
             for (byte[] key : USERS.subList(0, 200)) {
                 assertThat(ring.owners(key, 3).isDegraded()).isFalse();
                 assertThat(ring.owners(key, 3)).extracting(Node::zone).containsExactlyInAnyOrder("z0", "z1", "z2");
-                PreferenceList list = left.owners(key, 3);
+                PreferenceList list = twoZoneRing.owners(key, 3);
                 assertThat(list).hasSize(3).doesNotHaveDuplicates();
                 assertThat(list.zones()).isEqualTo(2);
                 assertThat(list.isDegraded()).isTrue();
@@ -338,26 +339,26 @@ class FieldCasesTest {
     void ringStaysConsistentThroughAThousandUpdates() {
         SplittableRandom random = new SplittableRandom(45_212);
         Placement ring = Placement.ring("warm");
-        Placement second = ring.plus(Node.of("second"));
-        assertThat(Movement.between(ring, second).moved().toDouble()).isBetween(0.4, 0.6);
-        ring = second;
+        Placement twoNodeRing = ring.plus(Node.of("second"));
+        assertThat(Movement.between(ring, twoNodeRing).moved().toDouble()).isBetween(0.4, 0.6);
+        ring = twoNodeRing;
         for (int update = 0; update < 1_000; update++) {
             long epoch = ring.topology().epoch();
             List<Node> nodes = ring.topology().nodes();
-            Node any = nodes.get(random.nextInt(nodes.size()));
+            Node randomNode = nodes.get(random.nextInt(nodes.size()));
             int draw = random.nextInt(3);
             if (draw == 0 || nodes.size() < 3) {
                 ring = ring.plus(Node.of("n" + update));
             } else if (draw == 1 || nodes.size() > 12) {
-                ring = ring.minus(any.id());
+                ring = ring.minus(randomNode.id());
             } else {
-                ring = ring.with(any.withWeight(random.nextInt(3)));
+                ring = ring.with(randomNode.withWeight(random.nextInt(3)));
             }
             assertThat(ring.topology().epoch()).isEqualTo(epoch + 1);
             if (update % 25 == 0) {
-                Placement rebuilt = Placement.of(
+                Placement rebuiltRing = Placement.of(
                         Topology.of(RingRule.NATIVE, ring.topology().nodes()));
-                assertThat(Movement.between(rebuilt, ring).moved()).isEqualTo(Share.ZERO);
+                assertThat(Movement.between(rebuiltRing, ring).moved()).isEqualTo(Share.ZERO);
             }
         }
     }

@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** If an address appears in the wrong field, the error must not reveal its password. */
-class ShownAddressTest {
+class PasswordInErrorMessageTest {
 
     @ParameterizedTest
     @ValueSource(
