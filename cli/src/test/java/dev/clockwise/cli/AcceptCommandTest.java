@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AcceptCommandTest {
 
     private static final int FOREIGN_KEYS = 50;
-    private static final String UNKNOWN = "not known to belong to this fleet";
+    private static final String UNKNOWN_SERVER_MESSAGE = "not known to belong to this fleet";
 
     @RegisterExtension
     final Resources resources = new Resources();
@@ -49,7 +49,7 @@ class AcceptCommandTest {
 
         for (String command :
                 List.of("recover --yes", "move --remove b --yes --force", "audit --remove --trust-file --yes")) {
-            assertRefused(command, UNKNOWN);
+            assertRefused(command, UNKNOWN_SERVER_MESSAGE);
         }
         assertThat(site.run(1, "accept a").text()).contains("has 50 keys", "a resync overwrites or deletes");
         assertThat(site.callNode("a", "DBSIZE")).isEqualTo(":" + FOREIGN_KEYS + "\r\n");
@@ -78,8 +78,8 @@ class AcceptCommandTest {
         await().untilAsserted(() -> assertThat(status(router).text())
                 .contains("unverified server", "clockwise accept -t " + site.file + " a"));
 
-        assertRefused("move --remove a --yes --force", UNKNOWN);
-        assertRefused("audit --remove --yes", UNKNOWN);
+        assertRefused("move --remove a --yes --force", UNKNOWN_SERVER_MESSAGE);
+        assertRefused("audit --remove --yes", UNKNOWN_SERVER_MESSAGE);
         assertThat(site.callNode("a", "KEYS foreign*")).startsWith("*" + FOREIGN_KEYS);
 
         site.run(0, "accept a --yes");
@@ -94,7 +94,7 @@ class AcceptCommandTest {
         }
         replaceWithForeignServer("a");
 
-        assertRefused("audit --remove --trust-file --yes", UNKNOWN);
+        assertRefused("audit --remove --trust-file --yes", UNKNOWN_SERVER_MESSAGE);
         assertThat(site.callNode("a", "DBSIZE")).isEqualTo(":" + FOREIGN_KEYS + "\r\n");
     }
 
@@ -115,12 +115,12 @@ class AcceptCommandTest {
 
     @Test
     void serverThatAMoveHasRetiredCanBeReusedForAnotherNode() throws Exception {
-        RoutedFile running = startRouterAndAwaitMarks();
-        String retired = site.revision().topology().node("a").orElseThrow().address();
+        RoutedFile runningRouter = startRouterAndAwaitMarks();
+        String retiredAddress = site.revision().topology().node("a").orElseThrow().address();
         site.run(0, "move --yes --replace a=" + site.start("new"));
-        site.run(0, "move --yes --replace b=" + retired);
+        site.run(0, "move --yes --replace b=" + retiredAddress);
 
-        for (RoutedFile router : List.of(running, RoutedFile.start(site.file, resources))) {
+        for (RoutedFile router : List.of(runningRouter, RoutedFile.start(site.file, resources))) {
             await().until(() -> status(router).code() == 0);
             try (TestClient client = router.connect()) {
                 assertThat(client.call("DBSIZE")).isEqualTo(":" + ReplicatedSite.KEYS + "\r\n");
@@ -131,21 +131,22 @@ class AcceptCommandTest {
     @Test
     void foreignServerAtARetiredAddressIsNotTakenForLeftovers() throws Exception {
         startRouterAndAwaitMarks();
-        Node retired = site.revision().topology().node("a").orElseThrow();
+        Node retiredNode = site.revision().topology().node("a").orElseThrow();
         site.run(0, "move --yes --replace a=" + site.start("new"));
         site.kill("a");
-        RedisServer foreign =
-                resources.add(RedisServer.start(NodeAddress.of(retired).port(), "--dir", saveForeignKeys()));
+        RedisServer foreignServer =
+                resources.add(RedisServer.start(NodeAddress.of(retiredNode).port(), "--dir", saveForeignKeys()));
 
         CommandRun run = CommandRun.of("move", "-t", site.file.toString(), "--yes", "--reverse");
 
-        assertThat(resources.add(foreign.connect()).call("KEYS foreign*")).startsWith("*" + FOREIGN_KEYS);
+        assertThat(resources.add(foreignServer.connect()).call("KEYS foreign*")).startsWith("*" + FOREIGN_KEYS);
         assertThat(run.text().replaceAll("\\s+", " ")).contains("new to this fleet and not empty");
     }
 
     @Test
     void keysThatAppearAtATargetDuringThePromptAreKept() throws Exception {
         String target = site.start("new");
+        // Write keys to the target when the command reads the answer, which is after the preflight check.
         InputStream lateAnswer = new InputStream() {
             private final InputStream answer = new ByteArrayInputStream("yes\n".getBytes(StandardCharsets.UTF_8));
 
@@ -207,8 +208,8 @@ class AcceptCommandTest {
     /** Returns a directory with the snapshot of an unrelated server. */
     private String saveForeignKeys() throws Exception {
         String directory = Files.createDirectory(folder.resolve("foreign")).toString();
-        try (RedisServer foreign = RedisServer.start("--dir", directory);
-                TestClient client = foreign.connect()) {
+        try (RedisServer foreignServer = RedisServer.start("--dir", directory);
+                TestClient client = foreignServer.connect()) {
             for (int i = 0; i < FOREIGN_KEYS; i++) {
                 client.call("SET foreign" + i + " x");
             }

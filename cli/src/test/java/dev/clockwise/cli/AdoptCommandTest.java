@@ -20,16 +20,16 @@ class AdoptCommandTest {
 
     @Test
     void adoptedRingIsVerifiedAndWritten() {
-        Path out = folder.resolve("adopted.yaml");
-        CommandRun run = CommandRun.of("adopt", SESSIONS, "--out", out.toString());
+        Path outputFile = folder.resolve("adopted.yaml");
+        CommandRun run = CommandRun.of("adopt", SESSIONS, "--out", outputFile.toString());
         assertThat(run.code()).isZero();
         assertThat(run.err()).isEmpty();
         assertThat(run.text())
-                .isEqualTo("every key keeps its node (exact)\nwritten to " + out
+                .isEqualTo("every key keeps its node (exact)\nwritten to " + outputFile
                         + ": custom-ring of 293 points, epoch 2\n");
-        assertThat(out).content().doesNotContain("maxPoints");
-        Topology adopted = TopologyDocument.read(out);
-        assertThat(adopted.node("session-3").orElseThrow().address()).isEqualTo("10.0.0.3:6379");
+        assertThat(outputFile).content().doesNotContain("maxPoints");
+        Topology adoptedTopology = TopologyDocument.read(outputFile);
+        assertThat(adoptedTopology.node("session-3").orElseThrow().address()).isEqualTo("10.0.0.3:6379");
     }
 
     @Test
@@ -41,10 +41,10 @@ class AdoptCommandTest {
                   - { id: "10.0.0.1", order: 0 }
                   - { id: "10.0.0.2", order: 1 }
                 """);
-        Path out = folder.resolve("adopted.yaml");
-        CommandRun run = CommandRun.of("adopt", table.toString(), "--out", out.toString());
+        Path outputFile = folder.resolve("adopted.yaml");
+        CommandRun run = CommandRun.of("adopt", table.toString(), "--out", outputFile.toString());
         assertThat(run.text())
-                .isEqualTo("every key keeps its node (exact)\nwritten to " + out
+                .isEqualTo("every key keeps its node (exact)\nwritten to " + outputFile
                         + ": slot-table of 16,384 slots, epoch 2\n");
     }
 
@@ -60,9 +60,9 @@ class AdoptCommandTest {
 
     @Test
     void writeErrorDoesNotClaimAMissingFileIsUnchanged() throws IOException {
-        Path nowhere = folder.resolve("nowhere/x.yaml");
-        assertThat(CommandRun.of("adopt", SESSIONS, "--out", nowhere.toString()).err())
-                .isEqualTo("clockwise adopt: could not write " + nowhere
+        Path fileInMissingDirectory = folder.resolve("nowhere/x.yaml");
+        assertThat(CommandRun.of("adopt", SESSIONS, "--out", fileInMissingDirectory.toString()).err())
+                .isEqualTo("clockwise adopt: could not write " + fileInMissingDirectory
                         + " (its directory does not exist): no file was written\n");
         assertThat(CommandRun.of("adopt", SESSIONS, "--out", folder.toString()).err())
                 .isEqualTo(

@@ -43,6 +43,7 @@ class AuditReplicasTest {
         site.close();
     }
 
+    /** Sends a command directly to a node that stores its key: 0 is the primary, and 1 is the replica. */
     private String callHolder(int holder, String command) {
         return site.callNode(site.holders(command.split(" ", -1)[1]).get(holder), command);
     }
@@ -53,17 +54,18 @@ class AuditReplicasTest {
         callHolder(0, "HSET same a 1 b 2");
         callHolder(1, "HSET same b 2 a 1");
         List.of(0, 1).forEach(holder -> callHolder(holder, "SETRANGE big 300000 x"));
+        // The site's 200 keys, plus "same" and "big".
         assertThat(site.run(0, "audit").text()).contains("0 stray keys", "0 keys differ", "202 compared");
         callHolder(1, "DEL k1");
         callHolder(1, "SET k2 other");
         callHolder(1, "EXPIRE k3 1000");
         callHolder(0, "DEL k4");
         callHolder(1, "SETRANGE big 299999 y");
-        String stranger = Stream.of("a", "b", "c")
+        String nonHolderId = Stream.of("a", "b", "c")
                 .filter(id -> !site.holders("k5").contains(id))
                 .findFirst()
                 .orElseThrow();
-        site.callNode(stranger, "SET k5 old");
+        site.callNode(nonHolderId, "SET k5 old");
 
         assertThat(site.run(1, "audit").text())
                 .contains(
@@ -92,11 +94,12 @@ class AuditReplicasTest {
         assertThat(site.run(2, "audit --repair --yes --trust-file").err())
                 .contains("was flushed", "0 keys were repaired");
         site.kill("a");
-        Revision present = site.revision();
-        Replication section = present.replication().orElseThrow();
-        Revision failed =
-                present.thenMembers(section.withFailed(section.member("a").orElseThrow(), present.version() + 1));
-        Files.writeString(site.file, TopologyDocument.write(failed, DocumentFormat.YAML));
+        Revision currentRevision = site.revision();
+        Replication replication = currentRevision.replication().orElseThrow();
+        Revision revisionAfterFailover =
+                currentRevision.thenMembers(
+                        replication.withFailed(replication.member("a").orElseThrow(), currentRevision.version() + 1));
+        Files.writeString(site.file, TopologyDocument.write(revisionAfterFailover, DocumentFormat.YAML));
         site.callNode(
                 "b",
                 "SET "
@@ -121,7 +124,8 @@ class AuditReplicasTest {
         int port = site.startRouter();
         AtomicBoolean stopped = new AtomicBoolean();
         CompletableFuture<Void> writes =
-                CompletableFuture.runAsync(() -> write(port, stopped), task -> new Thread(task, "writes").start());
+                CompletableFuture.runAsync(() -> incrementCounters(port, stopped), task -> new Thread(task, "writes")
+                        .start());
         try {
             IntStream.range(0, 5).forEach(round -> site.run(0, "audit"));
         } finally {
@@ -138,7 +142,7 @@ class AuditReplicasTest {
         assertThat(site.run(0, "audit --repair --yes").text()).contains("Repaired 1 key.");
     }
 
-    private static void write(int port, AtomicBoolean stopped) {
+    private static void incrementCounters(int port, AtomicBoolean stopped) {
         try (TestClient client = new TestClient(port)) {
             while (!stopped.get()) {
                 for (int i = 0; i < 50; i++) {

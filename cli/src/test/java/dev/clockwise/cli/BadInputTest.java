@@ -163,8 +163,8 @@ class BadInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"balance --nodes a", "plan --nodes a --add b", "compare --nodes a"})
     void aKeyBeyondTheLimitInAFileIsRefusedWithItsLine(String arguments) throws IOException {
-        byte[] before = "key\n".repeat(200_000).getBytes(StandardCharsets.UTF_8);
-        byte[] bytes = Arrays.copyOf(before, before.length + KeyReader.MAX_KEY_BYTES + 10);
+        byte[] validLines = "key\n".repeat(200_000).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = Arrays.copyOf(validLines, validLines.length + KeyReader.MAX_KEY_BYTES + 10);
         bytes[bytes.length - 2] = '\n';
         Path keys = Files.write(folder.resolve("keys.txt"), bytes);
         CommandRun run = CommandRun.of((arguments + " --keys " + keys).split(" ", -1));
@@ -204,14 +204,15 @@ class BadInputTest {
     void inputFilesAreNeverOverwritten() throws IOException {
         String keys = ExampleFiles.keys(folder);
         Path topology = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a }]\n");
-        for (String[] pair : new String[][] {
+        for (String[] optionAndFile : new String[][] {
             {"--cold", keys}, {"--html", topology.toString()}, {"--html", folder + "/./keys.txt"},
         }) {
             CommandRun run =
-                    CommandRun.of("plan", "-t", topology.toString(), "--add", "b", "--keys", keys, pair[0], pair[1]);
+                    CommandRun.of("plan", "-t", topology.toString(), "--add", "b", "--keys", keys, optionAndFile[0],
+                            optionAndFile[1]);
             assertThat(run.err())
                     .isEqualTo(
-                            "clockwise plan: " + pair[0] + " file " + Path.of(pair[1])
+                            "clockwise plan: " + optionAndFile[0] + " file " + Path.of(optionAndFile[1])
                                     + " is already used as an input or output: specify a different file; nothing was written\n");
             assertThat(run.code()).isEqualTo(2);
         }
@@ -227,10 +228,11 @@ class BadInputTest {
     @Test
     void allFilesAreWrittenOrNone() throws IOException {
         Path page = folder.resolve("page.html");
-        String[][] rest = {{"--save", folder.resolve("no/x.yaml").toString()}, {"-n", "0"}};
-        for (String[] wrong : rest) {
+        String[][] invalidOptions = {{"--save", folder.resolve("no/x.yaml").toString()}, {"-n", "0"}};
+        for (String[] invalidOption : invalidOptions) {
             CommandRun run =
-                    CommandRun.of("plan", "--nodes", "a", "--add", "b", "--html", page.toString(), wrong[0], wrong[1]);
+                    CommandRun.of("plan", "--nodes", "a", "--add", "b", "--html", page.toString(), invalidOption[0],
+                            invalidOption[1]);
             assertThat(run.code()).isEqualTo(2);
             try (Stream<Path> files = Files.list(folder)) {
                 assertThat(files).isEmpty();

@@ -41,18 +41,19 @@ class BalanceCommandTest {
         }
         assertThat(ids).containsExactly("a=1", "b=2.5", "c=0");
         assertThat(sum).isEqualTo(BigInteger.ONE.shiftLeft(64));
-        double a = json.get("nodes").get(0).get("share").asDouble() * 3.5;
-        double b = json.get("nodes").get(1).get("share").asDouble() * 3.5 / 2.5;
-        assertThat(json.get("maxOverMean").asDouble()).isCloseTo(Math.max(a, b), within(1e-12));
-        assertThat(json.get("minOverMean").asDouble()).isCloseTo(Math.min(a, b), within(1e-12));
+        // A node's load is its share divided by its fraction of the total weight, 1 + 2.5 = 3.5.
+        double loadOfA = json.get("nodes").get(0).get("share").asDouble() * 3.5;
+        double loadOfB = json.get("nodes").get(1).get("share").asDouble() * 3.5 / 2.5;
+        assertThat(json.get("maxOverMean").asDouble()).isCloseTo(Math.max(loadOfA, loadOfB), within(1e-12));
+        assertThat(json.get("minOverMean").asDouble()).isCloseTo(Math.min(loadOfA, loadOfB), within(1e-12));
     }
 
     /** Unlike a regular file, a named pipe cannot report how many bytes are available. */
     @Test
     void keysOfANamedPipeAreCounted() throws Exception {
         Path pipe = folder.resolve("pipe");
-        Process made = new ProcessBuilder("mkfifo", pipe.toString()).start();
-        assertThat(made.waitFor()).isZero();
+        Process mkfifo = new ProcessBuilder("mkfifo", pipe.toString()).start();
+        assertThat(mkfifo.waitFor()).isZero();
         Thread writer = new Thread(() -> {
             try {
                 Files.writeString(pipe, "a\nb\nc\n");
@@ -85,6 +86,7 @@ class BalanceCommandTest {
         json.get("nodes").forEach(node -> counts.add(node.get("keys").asInt()));
         assertThat(counts).containsExactly(25188, 25157, 24060, 25595);
         assertThat(json.get("counted").get("keys").asInt()).isEqualTo(100_000);
+        // The largest count over the mean: 25,595 / 25,000.
         assertThat(json.get("counted").get("maxOverMean").asDouble()).isCloseTo(1.0238, within(1e-9));
         assertThat(json.get("counted").get("method").asString()).isEqualTo("counted");
     }
@@ -103,8 +105,8 @@ class BalanceCommandTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err()).isEqualTo("warning: no node has a weight above 0, so no key has an owner\n");
         assertThat(run.json().get("nodes").get(0).get("share").asDouble()).isZero();
-        CommandRun text = CommandRun.of("balance", "--nodes", "a=0");
-        assertThat(text.code()).isEqualTo(1);
-        assertThat(text.err()).isEqualTo(run.err());
+        CommandRun textRun = CommandRun.of("balance", "--nodes", "a=0");
+        assertThat(textRun.code()).isEqualTo(1);
+        assertThat(textRun.err()).isEqualTo(run.err());
     }
 }

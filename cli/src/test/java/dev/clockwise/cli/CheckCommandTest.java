@@ -52,23 +52,24 @@ class CheckCommandTest {
                 .allSatisfy(zone ->
                         assertThat(zone.get("unwritableShare").asDouble()).isZero());
 
-        Path twoZones = Files.writeString(folder.resolve("two-zones.yaml"), """
+        Path twoZoneFile = Files.writeString(folder.resolve("two-zones.yaml"), """
                 clockwise: 1
                 replicas: 3
                 nodes: [{ id: a, zone: big }, { id: b, zone: big }, { id: c, zone: small }]
                 """);
-        assertThat(CommandRun.of("check", "-t", twoZones.toString()).text())
+        assertThat(CommandRun.of("check", "-t", twoZoneFile.toString()).text())
                 .containsPattern("big +2 +0.0 % +100.0 %")
                 .containsPattern("small +1 +0.0 % +0.0 %");
-        Files.writeString(twoZones, Files.readString(twoZones).replace("replicas: 3", "replicas: 1"));
-        assertThat(CommandRun.of("check", "-t", twoZones.toString(), "--json")
+        Files.writeString(twoZoneFile, Files.readString(twoZoneFile).replace("replicas: 3", "replicas: 1"));
+        // Zone "big" has two of the three nodes, so it owns about 2/3 of the keys.
+        assertThat(CommandRun.of("check", "-t", twoZoneFile.toString(), "--json")
                         .json()
                         .at("/zoneLoss/0/unavailableShare")
                         .asDouble())
                 .isBetween(0.6, 0.73);
     }
 
-    private CommandRun checkBalancedFleet(String... more) {
+    private CommandRun checkBalancedFleet(String... extraArguments) {
         List<String> arguments = new ArrayList<>(List.of(
                 "check",
                 "-t",
@@ -79,7 +80,7 @@ class CheckCommandTest {
                 "store-a1=16,store-a2=17,store-b1=17",
                 "--load",
                 "store-b2=17,store-c1=17,store-c2=16"));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         return CommandRun.of(arguments.toArray(String[]::new));
     }
 
@@ -97,10 +98,10 @@ class CheckCommandTest {
         CommandRun run = CommandRun.of(command);
         assertThat(run.code()).isZero();
         assertThat(run.lines()).contains("one-copy (accepted)").endsWith("No findings, 4 accepted.");
-        CommandRun rest = CommandRun.of("check", "--nodes", "a,b,c", "--accept", "one-copy", "--json");
-        assertThat(rest.code()).isEqualTo(1);
-        assertThat(rest.json().get("count").asInt()).isEqualTo(3);
-        assertThat(rest.json().get("findings").get(0).get("accepted").asBoolean())
+        CommandRun partlyAcceptedRun = CommandRun.of("check", "--nodes", "a,b,c", "--accept", "one-copy", "--json");
+        assertThat(partlyAcceptedRun.code()).isEqualTo(1);
+        assertThat(partlyAcceptedRun.json().get("count").asInt()).isEqualTo(3);
+        assertThat(partlyAcceptedRun.json().get("findings").get(0).get("accepted").asBoolean())
                 .isTrue();
     }
 
@@ -174,6 +175,7 @@ class CheckCommandTest {
         CommandRun run = CommandRun.of(
                 "check", "-t", document, "--load", "cache-1=40,cache-2=20,cache-3=20,cache-4=20", "--json");
         JsonNode load = run.json().get("load");
+        // The highest load over the mean: 40 / 25.
         assertThat(load.get("maxOverMean").asDouble()).isCloseTo(1.6, within(1e-12));
         String command = load.get("command").asString();
         assertThat(command).startsWith("clockwise plan -t '" + folder + "/it'\\''s.yaml' --weight cache-1=");
@@ -298,9 +300,10 @@ class CheckCommandTest {
     }
 
     @Test
-    void nodesBehindSentinelHaveCopies(@TempDir Path place) throws IOException {
+    void nodesBehindSentinelHaveCopies(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(
-                place.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: q, address: 'redis-sentinel://127.0.0.1:1/q' }]");
+                directory.resolve("t.yaml"),
+                        "clockwise: 1\nnodes: [{ id: q, address: 'redis-sentinel://127.0.0.1:1/q' }]");
         assertThat(CommandRun.of("check", "-t", file.toString()).text())
                 .contains("no-load-check")
                 .doesNotContain("one-copy");

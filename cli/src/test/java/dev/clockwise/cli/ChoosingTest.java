@@ -27,17 +27,18 @@ class ChoosingTest {
     @Test
     void documentedNumbersMatchCommandOutput() throws IOException {
         String text = Files.readString(ExampleFiles.root().resolve("docs/guides/choosing-a-placement.md"));
-        Map<String, JsonNode> ten = placements(text, 10);
-        Map<String, JsonNode> hundred = placements(text, 100);
+        Map<String, JsonNode> placementsOf10Nodes = placements(text, 10);
+        Map<String, JsonNode> placementsOf100Nodes = placements(text, 100);
         List<List<String>> rows = rows(text, "figures");
-        assertThat(rows).extracting(row -> row.get(0)).containsAll(ten.keySet()).containsAll(hundred.keySet());
+        assertThat(rows).extracting(row -> row.get(0)).containsAll(placementsOf10Nodes.keySet())
+                .containsAll(placementsOf100Nodes.keySet());
         for (List<String> row : rows) {
             List<String> figures = new ArrayList<>(List.of(row.get(0)));
-            List<String> few = figures(ten.get(row.get(0)));
-            List<String> many = figures(hundred.get(row.get(0)));
-            for (int i = 0; i < few.size(); i++) {
-                figures.add(few.get(i));
-                figures.add(many.get(i));
+            List<String> figuresOf10Nodes = figures(placementsOf10Nodes.get(row.get(0)));
+            List<String> figuresOf100Nodes = figures(placementsOf100Nodes.get(row.get(0)));
+            for (int i = 0; i < figuresOf10Nodes.size(); i++) {
+                figures.add(figuresOf10Nodes.get(i));
+                figures.add(figuresOf100Nodes.get(i));
             }
             assertThat(row).isEqualTo(figures);
         }
@@ -72,11 +73,11 @@ class ChoosingTest {
             return List.of(NONE, NONE, NONE, NONE);
         }
         JsonNode join = placement.get("join");
-        double needless = share(join.get("needless")) / share(join.get("ideal"));
+        double needlessRatio = share(join.get("needless")) / share(join.get("ideal"));
         return List.of(
                 Formatting.ratio(placement.get("balance").get("maxOverMean").asDouble()),
                 Formatting.ratio(placement.get("loss").get("maxOverMean").asDouble()),
-                String.format(Locale.ROOT, "%.1f %%", 100 * needless),
+                String.format(Locale.ROOT, "%.1f %%", 100 * needlessRatio),
                 Formatting.bytes(placement.get("bytes").asLong()));
     }
 

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(StateFolder.class)
 class ClientCertificateTest {
 
-    private static final Path FILES =
+    private static final Path TLS_FILES =
             Path.of("../redis/server/src/test/resources/tls").toAbsolutePath();
-    private static final String CERTIFICATE = FILES.resolve("server.crt").toString();
-    private static final String KEY = FILES.resolve("server.key").toString();
+    private static final String CERTIFICATE = TLS_FILES.resolve("server.crt").toString();
+    private static final String KEY = TLS_FILES.resolve("server.key").toString();
 
-    private static RedisServer server(int tlsPort, String... more) throws Exception {
+    private static RedisServer startTlsServer(int tlsPort, String... extraOptions) throws Exception {
         Stream<String> options = Stream.of(
                 "--tls-port",
                 "" + tlsPort,
@@ -40,10 +40,10 @@ class ClientCertificateTest {
                 CERTIFICATE,
                 "--maxmemory",
                 "100mb");
-        return RedisServer.start(Stream.concat(options, Stream.of(more)).toArray(String[]::new));
+        return RedisServer.start(Stream.concat(options, Stream.of(extraOptions)).toArray(String[]::new));
     }
 
-    private static RouterServer router(Path folder, String topology, String fields) throws Exception {
+    private static RouterServer startRouter(Path folder, String topology, String fields) throws Exception {
         return RouterServer.start(ServerDocument.parse(
                 "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '"
                         + topology + "', nodes: { tls: { ca: " + CERTIFICATE + fields + " } } }]\n",
@@ -58,31 +58,34 @@ class ClientCertificateTest {
         return CommandRun.of(line.split(" ", -1));
     }
 
-    private static RedisServer member(int tlsPort, int busPort) throws Exception {
-        return server(tlsPort, "--cluster-enabled", "yes", "--tls-cluster", "yes", "--cluster-port", "" + busPort);
+    private static RedisServer startClusterMember(int tlsPort, int busPort) throws Exception {
+        return startTlsServer(tlsPort, "--cluster-enabled", "yes", "--tls-cluster", "yes", "--cluster-port", ""
+                + busPort);
     }
 
     @Test
     void aRedisClusterIsServedAndMoved(@TempDir Path folder) throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-port");
         List<Integer> ports = FreePorts.take(4);
-        String name = "cluster://127.0.0.1:" + ports.get(0) + "?tls=true";
-        try (RedisServer first = member(ports.get(0), ports.get(1));
-                RedisServer second = member(ports.get(2), ports.get(3));
-                TestClient direct = first.connect();
-                TestClient joiner = second.connect()) {
-            direct.call("CLUSTER ADDSLOTSRANGE 0 16383");
-            await().until(() -> direct.call("CLUSTER INFO").contains("cluster_state:ok"));
-            try (RouterServer router = router(folder, name, ", certificate: " + CERTIFICATE + ", key: " + KEY);
+        String clusterUri = "cluster://127.0.0.1:" + ports.get(0) + "?tls=true";
+        try (RedisServer sourceServer = startClusterMember(ports.get(0), ports.get(1));
+                RedisServer targetServer = startClusterMember(ports.get(2), ports.get(3));
+                TestClient directClient = sourceServer.connect();
+                TestClient joiner = targetServer.connect()) {
+            directClient.call("CLUSTER ADDSLOTSRANGE 0 16383");
+            await().until(() -> directClient.call("CLUSTER INFO").contains("cluster_state:ok"));
+            try (RouterServer router =
+                    startRouter(folder, clusterUri, ", certificate: " + CERTIFICATE + ", key: " + KEY);
                     TestClient client = connectToRouter(router)) {
                 // The first key is in slot 0, and the second in slot 16383.
                 assertThat(client.call("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
                 CommandRun move =
-                        run("move --yes -t " + name + " --add 127.0.0.1:" + ports.get(2) + "=0.001 --nodes-ca "
+                        run("move --yes -t " + clusterUri + " --add 127.0.0.1:" + ports.get(2) + "=0.001 --nodes-ca "
                                 + CERTIFICATE + " --nodes-certificate " + CERTIFICATE + " --nodes-key " + KEY);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
                 assertThat(move.text())
-                        .contains("To undo: clockwise move -t '" + name + "'", " --nodes-key " + KEY + " --reverse\n");
+                        .contains("To undo: clockwise move -t '" + clusterUri + "'", " --nodes-key " + KEY
+                                + " --reverse\n");
                 assertThat(joiner.call("DBSIZE")).isEqualTo(":1\r\n");
                 assertThat(client.call("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
             }
@@ -95,32 +98,33 @@ class ClientCertificateTest {
         Path file = Files.writeString(
                 folder.resolve("t.yaml"),
                 "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + ports.get(0) + "' }]\n");
-        try (RedisServer first = server(ports.get(0));
-                RedisServer second = server(ports.get(1))) {
-            try (RouterServer router = router(folder, "t.yaml", "");
+        try (RedisServer sourceServer = startTlsServer(ports.get(0));
+                RedisServer targetServer = startTlsServer(ports.get(1))) {
+            try (RouterServer router = startRouter(folder, "t.yaml", "");
                     TestClient client = connectToRouter(router)) {
                 await().untilAsserted(() ->
                         assertThat(client.call("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
             }
-            String trust = " -t " + file + " --nodes-ca " + CERTIFICATE + " --nodes-certificate " + CERTIFICATE;
-            assertThat(run("audit" + trust).err())
+            String tlsOptions = " -t " + file + " --nodes-ca " + CERTIFICATE + " --nodes-certificate " + CERTIFICATE;
+            assertThat(run("audit" + tlsOptions).err())
                     .contains("must be used together, but only --nodes-certificate was given");
-            assertThat(run("audit" + trust + " --nodes-key " + FILES.resolve("other.key"))
+            assertThat(run("audit" + tlsOptions + " --nodes-key " + TLS_FILES.resolve("other.key"))
                             .err())
                     .contains("the private key does not match the certificate");
-            trust += " --nodes-key " + KEY;
-            try (RouterServer router = router(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
+            tlsOptions += " --nodes-key " + KEY;
+            try (RouterServer router = startRouter(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
                     TestClient client = connectToRouter(router)) {
                 assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
-                CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + trust);
+                CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + tlsOptions);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
-                assertThat(move.text().lines()).contains("To undo: clockwise move" + trust + " --reverse");
+                assertThat(move.text().lines()).contains("To undo: clockwise move" + tlsOptions + " --reverse");
                 assertThat(client.call("GET k")).isEqualTo("$1\r\nv\r\n");
-                assertThat(run("audit" + trust).code()).isZero();
+                assertThat(run("audit" + tlsOptions).code()).isZero();
             }
-            try (TestClient old = first.connect();
-                    TestClient now = second.connect()) {
-                assertThat(List.of(old.call("EXISTS k"), now.call("EXISTS k"))).containsExactly(":0\r\n", ":1\r\n");
+            try (TestClient sourceClient = sourceServer.connect();
+                    TestClient targetClient = targetServer.connect()) {
+                assertThat(List.of(sourceClient.call("EXISTS k"), targetClient.call("EXISTS k")))
+                        .containsExactly(":0\r\n", ":1\r\n");
             }
         }
     }
@@ -133,21 +137,21 @@ class ClientCertificateTest {
                 folder.resolve("identity.pem"),
                 Files.readString(Path.of(CERTIFICATE)) + Files.readString(Path.of(KEY)));
         try (RedisServer source = RedisServer.start();
-                RedisServer primary = member(ports.get(0), ports.get(1));
-                TestClient direct = primary.connect()) {
+                RedisServer primary = startClusterMember(ports.get(0), ports.get(1));
+                TestClient directClient = primary.connect()) {
             Path file = Files.writeString(
                     folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: '127.0.0.1:" + source.port() + "' }]\n");
-            direct.call("CLUSTER ADDSLOTSRANGE 0 16383");
-            try (RouterServer router = router(folder, "t.yaml", "");
+            directClient.call("CLUSTER ADDSLOTSRANGE 0 16383");
+            try (RouterServer router = startRouter(folder, "t.yaml", "");
                     TestClient client = connectToRouter(router)) {
-                await().until(() -> direct.call("CLUSTER INFO").contains("cluster_state:ok"));
+                await().until(() -> directClient.call("CLUSTER INFO").contains("cluster_state:ok"));
                 client.call("SET k 1");
                 CommandRun.expecting(
                         0,
                         "move --yes --patience 10 " + file + " cluster://127.0.0.1:" + ports.get(0) + "?ca="
                                 + CERTIFICATE + "&identity=" + identity);
                 assertThat(client.call("INCR k")).isEqualTo(":2\r\n");
-                assertThat(direct.call("GET k")).isEqualTo("$1\r\n2\r\n");
+                assertThat(directClient.call("GET k")).isEqualTo("$1\r\n2\r\n");
             }
         }
     }

@@ -43,6 +43,7 @@ class ClusterAddressChangeTest {
     }
 
     private static String setting(LocalRedis server, String name) throws IOException {
+        // The lines of the reply are the array header, the name's length, the name, the value's length and the value.
         return ask(LocalRedis.HOST, server, "CONFIG GET " + name)
                 .lines()
                 .toList()
@@ -57,15 +58,16 @@ class ClusterAddressChangeTest {
     void memberThatStillReportsItsOldIpIsUsedAtItsNewOne() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs bind-source-addr");
         LocalCluster cluster = resources.add(LocalCluster.start(2, 0));
-        LocalRedis moved = cluster.primaries().get(0);
+        LocalRedis movedMember = cluster.primaries().get(0);
         LocalRedis peer = cluster.primaries().get(1);
-        String newAddress = NEW_IP + ":" + moved.port();
-        ClusterSource running = resources.add(ClusterSource.open(cluster.name()));
-        Files.copy(Path.of(setting(moved, "dir"), "nodes.conf"), folder.resolve("nodes.conf"));
-        String busPort = setting(moved, "cluster-port");
-        moved.close();
+        String newAddress = NEW_IP + ":" + movedMember.port();
+        ClusterSource runningSource = resources.add(ClusterSource.open(cluster.name()));
+        // Restart the member at the new IP with its old nodes.conf, so that it keeps its identity.
+        Files.copy(Path.of(setting(movedMember, "dir"), "nodes.conf"), folder.resolve("nodes.conf"));
+        String busPort = setting(movedMember, "cluster-port");
+        movedMember.close();
         resources.add(LocalRedis.start(
-                moved.port(),
+                movedMember.port(),
                 "--cluster-enabled",
                 "yes",
                 "--cluster-port",
@@ -76,17 +78,17 @@ class ClusterAddressChangeTest {
                 NEW_IP,
                 "--bind-source-addr",
                 NEW_IP));
-        await().until(() -> ask(NEW_IP, moved, "CLUSTER INFO").contains("cluster_state:ok"));
-        await().until(() -> running.current().topology().node(newAddress).isPresent());
+        await().until(() -> ask(NEW_IP, movedMember, "CLUSTER INFO").contains("cluster_state:ok"));
+        await().until(() -> runningSource.current().topology().node(newAddress).isPresent());
 
-        assertThat(await().until(() -> running.view().self(), self -> self.port() == moved.port())
+        assertThat(await().until(() -> runningSource.view().self(), self -> self.port() == movedMember.port())
                         .server())
                 .isEqualTo(newAddress);
         String uri = "cluster://" + newAddress;
         assertThat(resources.add(ClusterSource.open(uri)).current().topology().nodes())
                 .map(Node::id)
                 .containsExactlyInAnyOrder(newAddress, address(peer));
-        assertThat(CommandRun.expecting(1, "check -t " + uri).text()).doesNotContain(address(moved));
+        assertThat(CommandRun.expecting(1, "check -t " + uri).text()).doesNotContain(address(movedMember));
         CommandRun.expecting(0, "move --yes --force -t " + uri + " --weight " + newAddress + "=1.001");
     }
 
@@ -94,28 +96,28 @@ class ClusterAddressChangeTest {
     void removingTheOnlySeedUpdatesTheStoredUri() throws Exception {
         LocalCluster cluster = resources.add(LocalCluster.start(1, 0));
         String seed = address(cluster.startSpare());
-        String other = address(cluster.primaries().get(0));
+        String remainingMember = address(cluster.primaries().get(0));
         CommandRun.expecting(0, "move --yes --force -t " + cluster.name() + " --add " + seed + "=0.001");
         Path file = Files.writeString(
                 folder.resolve("t.yaml"),
                 "clockwise: 1\nnodes: [{ id: c, address: 'cluster://" + seed + "?wait=5s' }]\n");
-        Router stored = resources.add(Router.connect(resources.add(TopologySource.open(file))));
-        Router direct = resources.add(Router.connect(resources.add(ClusterSource.open("cluster://" + seed))));
-        stored.set("b", "kept").join();
-        assertThat(hasStaleSeeds(direct)).isFalse();
+        Router routerFromFile = resources.add(Router.connect(resources.add(TopologySource.open(file))));
+        Router routerFromUri = resources.add(Router.connect(resources.add(ClusterSource.open("cluster://" + seed))));
+        routerFromFile.set("b", "kept").join();
+        assertThat(hasStaleSeeds(routerFromUri)).isFalse();
         assertThat(CommandRun.expecting(1, "move -t cluster://" + seed + " --remove " + seed)
                         .err())
-                .contains("no seed", other);
+                .contains("no seed", remainingMember);
 
         CommandRun.expecting(0, "move --yes --force -t " + file + " --remove " + seed);
 
-        assertThat(file).content().contains("cluster://" + other + "?wait=5s");
+        assertThat(file).content().contains("cluster://" + remainingMember + "?wait=5s");
         await().untilAsserted(() ->
-                assertThat(hasStaleSeeds(direct)).as("%s", direct.health()).isTrue());
-        await().until(() -> !hasStaleSeeds(stored));
-        Router restarted = resources.add(Router.connect(resources.add(TopologySource.open(file))));
-        assertThat(restarted.get("b").join()).asString().contains("kept");
-        assertThat(stored.get("b").join()).asString().contains("kept");
+                assertThat(hasStaleSeeds(routerFromUri)).as("%s", routerFromUri.health()).isTrue());
+        await().until(() -> !hasStaleSeeds(routerFromFile));
+        Router restartedRouter = resources.add(Router.connect(resources.add(TopologySource.open(file))));
+        assertThat(restartedRouter.get("b").join()).asString().contains("kept");
+        assertThat(routerFromFile.get("b").join()).asString().contains("kept");
         assertThat(CommandRun.expecting(1, "move --reverse -t " + file).text()).contains(seed);
     }
 

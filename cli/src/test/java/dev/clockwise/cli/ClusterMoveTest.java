@@ -40,25 +40,25 @@ class ClusterMoveTest {
     private static final int SLOT = 3300;
 
     private LocalCluster cluster;
-    private LocalRedis first;
-    private LocalRedis second;
-    private String name;
-    private List<List<ClusterMember.Range>> table;
+    private LocalRedis firstPrimary;
+    private LocalRedis secondPrimary;
+    private String clusterUri;
+    private List<List<ClusterMember.Range>> initialSlotRanges;
 
     @BeforeAll
     void start() throws Exception {
         cluster = LocalCluster.start(
                 2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "15000");
-        first = cluster.primaries().get(0);
-        second = cluster.primaries().get(1);
-        name = cluster.name().replace("//", "//:" + PASSWORD + "@");
-        table = table();
+        firstPrimary = cluster.primaries().get(0);
+        secondPrimary = cluster.primaries().get(1);
+        clusterUri = cluster.name().replace("//", "//:" + PASSWORD + "@");
+        initialSlotRanges = slotRanges();
     }
 
     @AfterEach
     void assertClusterIsRestored() {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
-        assertThat(table()).isEqualTo(table);
+        assertThat(slotRanges()).isEqualTo(initialSlotRanges);
         assertAgree(cluster.primaries());
     }
 
@@ -67,14 +67,14 @@ class ClusterMoveTest {
         cluster.close();
     }
 
-    private List<List<ClusterMember.Range>> table() {
+    private List<List<ClusterMember.Range>> slotRanges() {
         return cluster.primaries().stream()
                 .map(primary -> view(primary).self().slots())
                 .toList();
     }
 
     private CommandRun run(int code, String verb, String options) {
-        CommandRun run = CommandRun.expecting(code, (verb + " -t " + name + " " + options).strip());
+        CommandRun run = CommandRun.expecting(code, (verb + " -t " + clusterUri + " " + options).strip());
         assertThat(run.text() + run.err()).doesNotContain(PASSWORD);
         return run;
     }
@@ -82,7 +82,7 @@ class ClusterMoveTest {
     /** Stores about this many keys on the first primary. It sends twice as many, because it owns only some slots. */
     private void fill(int keys) {
         askAll(
-                first,
+                firstPrimary,
                 IntStream.range(0, 2 * keys)
                         .mapToObj(key -> "SET k" + key + " v")
                         .toList());
@@ -90,44 +90,45 @@ class ClusterMoveTest {
 
     @Test
     void planShowsSlotRangesFirstAndHidesCredentials(@TempDir Path folder) throws IOException {
-        Path saved = folder.resolve("next.yaml");
+        Path savedFile = folder.resolve("next.yaml");
         Path page = folder.resolve("plan.html");
+        // The new node has 2 of the total weight of 4, so it gets half of the 16,384 slots.
         String change = "--add 127.0.0.1:1=2";
-        assertThat(run(0, "plan", change + " --save " + saved + " --html " + page)
+        assertThat(run(0, "plan", change + " --save " + savedFile + " --html " + page)
                         .lines())
                 .startsWith("8,192 slots move:");
-        assertThat(Files.readString(saved) + Files.readString(page))
-                .contains(server(first))
+        assertThat(Files.readString(savedFile) + Files.readString(page))
+                .contains(server(firstPrimary))
                 .doesNotContain(PASSWORD);
         assertThat(run(0, "plan", change + " --json").json().get("slots"))
                 .hasSize(2)
                 .allSatisfy(transfer -> assertThat(transfer.get("ranges")).hasSize(1));
-        assertThat(CommandRun.expecting(0, "plan " + name + " " + saved).lines())
+        assertThat(CommandRun.expecting(0, "plan " + clusterUri + " " + savedFile).lines())
                 .startsWith("8,192 slots move:");
-        assertThat(CommandRun.expecting(1, "diff " + name + " " + saved).text()).doesNotContain(PASSWORD);
-        assertThat(CommandRun.expecting(2, "move " + name + " " + saved).err())
+        assertThat(CommandRun.expecting(1, "diff " + clusterUri + " " + savedFile).text()).doesNotContain(PASSWORD);
+        assertThat(CommandRun.expecting(2, "move " + clusterUri + " " + savedFile).err())
                 .contains("BEFORE and AFTER are not supported with cluster://");
     }
 
     @ParameterizedTest
     @CsvSource({"owner, {b}", "explain, {b}", "explain, {b} --json", "balance, --json"})
     void readOnlyCommandsReportTheClusterOwner(String verb, String options) {
-        assertThat(run(0, verb, options).text()).contains(server(first));
+        assertThat(run(0, verb, options).text()).contains(server(firstPrimary));
     }
 
     @Test
     void targetWithoutTheSourcesNotificationsIsARisk() {
-        ask(first, "CONFIG SET notify-keyspace-events Egx");
+        ask(firstPrimary, "CONFIG SET notify-keyspace-events Egx");
         try {
-            assertThat(run(1, "move", "--yes --json --weight " + server(second) + "=2")
+            assertThat(run(1, "move", "--yes --json --weight " + server(secondPrimary) + "=2")
                             .json()
                             .findValue("findings"))
                     .anySatisfy(finding -> {
                         assertThat(finding.get("name").asString()).isEqualTo("notifications");
-                        assertThat(finding.get("nodes")).hasToString("[\"" + server(second) + "\"]");
+                        assertThat(finding.get("nodes")).hasToString("[\"" + server(secondPrimary) + "\"]");
                     });
         } finally {
-            ask(first, "CONFIG SET notify-keyspace-events g"); // without K or E, nothing is published
+            ask(firstPrimary, "CONFIG SET notify-keyspace-events g"); // without K or E, nothing is published
         }
     }
 
@@ -163,34 +164,37 @@ class ClusterMoveTest {
 
     @Test
     void addedNodeMustBeAnEmptyClusterNode() throws Exception {
-        try (LocalRedis plain = LocalRedis.start("--requirepass", PASSWORD);
-                LocalRedis other = cluster.startSpare()) {
-            assertThat(run(2, "move", "--yes --add " + server(plain)).text())
+        try (LocalRedis standaloneServer = LocalRedis.start("--requirepass", PASSWORD);
+                LocalRedis foreignMember = cluster.startSpare()) {
+            assertThat(run(2, "move", "--yes --add " + server(standaloneServer)).text())
                     .contains("start it with cluster-enabled yes");
-            ask(other, "CLUSTER ADDSLOTS 1");
-            assertThat(run(2, "move", "--yes --add " + server(other)).text()).contains("belongs to another cluster");
+            ask(foreignMember, "CLUSTER ADDSLOTS 1");
+            assertThat(run(2, "move", "--yes --add " + server(foreignMember)).text())
+                    .contains("belongs to another cluster");
         }
-        assertThat(run(2, "move", "--yes --remove " + server(first) + " --weight " + server(second) + "=0")
+        assertThat(
+                run(2, "move", "--yes --remove " + server(firstPrimary) + " --weight " + server(secondPrimary) + "=0")
                         .err())
                 .contains("keep one");
     }
 
     @Test
     void preflightReportsBigKeysAndInsufficientMemory() {
-        ask(first, "SETRANGE {b}big 3000000 x");
-        ask(second, "CONFIG SET maxmemory 3mb");
-        CommandRun run = run(1, "move", "--yes --remove " + server(first));
-        ask(second, "CONFIG SET maxmemory 0");
-        assertThat(run.text()).contains("{b}big", "risk (memory): " + server(second));
-        assertThat(run(1, "move", "--remove " + server(first)).err()).contains("add --yes");
+        ask(firstPrimary, "SETRANGE {b}big 3000000 x");
+        ask(secondPrimary, "CONFIG SET maxmemory 3mb");
+        CommandRun run = run(1, "move", "--yes --remove " + server(firstPrimary));
+        ask(secondPrimary, "CONFIG SET maxmemory 0");
+        assertThat(run.text()).contains("{b}big", "risk (memory): " + server(secondPrimary));
+        assertThat(run(1, "move", "--remove " + server(firstPrimary)).err()).contains("add --yes");
     }
 
     @Test
     void aNodeJoinsIsDrainedReturnsAndLeaves() throws Exception {
         fill(2000);
-        String keys = ask(first, "DBSIZE");
+        String keys = ask(firstPrimary, "DBSIZE");
         try (LocalRedis joiner = cluster.startSpare()) {
             String add = "--yes --add localhost:" + joiner.port() + "=0.01";
+            // 16,384 slots * 0.01 / 2.01 = 81.5.
             assertThat(run(0, "move", add + " --json")
                             .json()
                             .at("/outcome/slots")
@@ -199,12 +203,12 @@ class ClusterMoveTest {
             assertThat(run(0, "move", add).text()).contains("Nothing to move.");
             assertThat(ask(joiner, "DBSIZE")).isNotEqualTo("0");
             run(0, "move", "--yes --reverse");
-            assertThat(table()).isEqualTo(table);
+            assertThat(slotRanges()).isEqualTo(initialSlotRanges);
             assertThat(view(joiner).members()).hasSize(1);
             assertThat(run(0, "move", "--remove " + server(joiner)).text())
                     .contains("is not in the cluster", "Nothing to move.");
         }
-        assertThat(ask(first, "DBSIZE")).isEqualTo(keys);
+        assertThat(ask(firstPrimary, "DBSIZE")).isEqualTo(keys);
     }
 
     @Test
@@ -222,37 +226,38 @@ class ClusterMoveTest {
     @Test
     void aSecondMoverIsRefusedAndCancelEndsTheFirst() {
         fill(4000);
-        CompletableFuture<CommandRun> slow = CompletableFuture.supplyAsync(
-                () -> run(1, "move", "--yes --throttle 2keys/s --weight " + server(second) + "=2"),
+        CompletableFuture<CommandRun> throttledMove = CompletableFuture.supplyAsync(
+                () -> run(1, "move", "--yes --throttle 2keys/s --weight " + server(secondPrimary) + "=2"),
                 task -> new Thread(task).start());
-        until("a slot has moved", () -> slow.isDone() || !table().equals(table));
-        assertThat(run(2, "move", "--yes --weight " + server(first) + "=2").err())
+        until("a slot has moved", () -> throttledMove.isDone() || !slotRanges().equals(initialSlotRanges));
+        assertThat(run(2, "move", "--yes --weight " + server(firstPrimary) + "=2").err())
                 .contains("another move of this cluster is running");
         run(0, "move", "--cancel");
-        assertThat(slow.join().text()).contains("no slot is migrating", "The move is unfinished");
-        assertThat(table()).isNotEqualTo(table);
+        assertThat(throttledMove.join().text()).contains("no slot is migrating", "The move is unfinished");
+        assertThat(slotRanges()).isNotEqualTo(initialSlotRanges);
         run(0, "move", "--yes --reverse");
     }
 
     @Test
     void anOpenSlotIsNamedByCheckAndAFailedCancelReportsItsCause() {
-        askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
+        askAll(secondPrimary,
+                List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(firstPrimary), "ASKING", "SET {b}old old"));
         assertThat(run(1, "check", "").text()).contains("open-slots", "slots are being migrated: " + SLOT);
         assertThat(run(2, "move", "--cancel").err()).contains("such as \"{b}old\"");
-        askAll(second, List.of("ASKING", "DEL {b}old"));
-        run(0, "move", "--yes --weight " + server(first) + "=1");
+        askAll(secondPrimary, List.of("ASKING", "DEL {b}old"));
+        run(0, "move", "--yes --weight " + server(firstPrimary) + "=1");
     }
 
     @Test
     void checkReportsClusterFindings() {
         assertThat(run(1, "check", "--json").json().get("findings").findValuesAsString("name"))
                 .containsExactly("no-replica", "full-coverage", "no-hot-key-strategy", "no-load-check");
-        ask(first, "CLUSTER DELSLOTS " + SLOT);
+        ask(firstPrimary, "CLUSTER DELSLOTS " + SLOT);
         assertThat(run(1, "check", "").text()).contains("nodes-disagree", "uncovered-slots", "owns slots " + SLOT);
-        ask(first, "CLUSTER ADDSLOTS " + SLOT);
+        ask(firstPrimary, "CLUSTER ADDSLOTS " + SLOT);
         until(
                 "the cluster serves",
-                () -> ask(first, "CLUSTER INFO").contains("cluster_state:ok")
-                        && ask(second, "CLUSTER INFO").contains("cluster_state:ok"));
+                () -> ask(firstPrimary, "CLUSTER INFO").contains("cluster_state:ok")
+                        && ask(secondPrimary, "CLUSTER INFO").contains("cluster_state:ok"));
     }
 }

@@ -27,30 +27,30 @@ import tools.jackson.databind.JsonNode;
 /** Compares plans for random real clusters with those of {@code redis-cli --cluster rebalance}. */
 @Tag("long")
 class ClusterPlanTest {
-    private static final Pattern MOVING = Pattern.compile("Moving (\\d+) slots");
+    private static final Pattern MOVING_SLOTS_LINE = Pattern.compile("Moving (\\d+) slots");
 
     @Test
     void aPlanMovesNoMoreSlotsThanRedisCli() throws Exception {
-        compare(3);
+        compareWithRedisCli(3);
     }
 
     @Test
     @Tag("exhaustive")
     void fiftyPlansMoveNoMoreSlotsThanRedisCli() throws Exception {
-        compare(50);
+        compareWithRedisCli(50);
     }
 
-    private static void compare(int clusters) throws Exception {
+    private static void compareWithRedisCli(int clusterCount) throws Exception {
         String cli = Peer.named("redis-cli").require().toString();
         try (LocalCluster servers = LocalCluster.start(1, 0)) {
-            for (int seed = 0; seed < clusters; seed++) {
+            for (int seed = 0; seed < clusterCount; seed++) {
                 Random random = new Random(seed);
                 List<LocalRedis> nodes = new ArrayList<>();
                 for (int count = 3 + random.nextInt(5); count > 0; count--) {
                     nodes.add(servers.startSpare());
                 }
                 formCluster(nodes, random);
-                List<String> theirs = new ArrayList<>(List.of(
+                List<String> redisCliCommand = new ArrayList<>(List.of(
                         cli,
                         "--cluster",
                         "rebalance",
@@ -60,24 +60,25 @@ class ClusterPlanTest {
                         "--cluster-threshold",
                         "0.000001",
                         "--cluster-weight"));
-                List<String> ours =
+                List<String> planArguments =
                         new ArrayList<>(List.of("plan", "--json", "-t", "cluster://" + server(nodes.get(0))));
                 for (LocalRedis node : nodes) {
                     int weight = seed % 2 == 0 || node.equals(nodes.get(0)) ? 1 : random.nextInt(4);
-                    theirs.add(id(node) + "=" + weight);
-                    ours.addAll(List.of("--weight", server(node) + "=" + weight));
+                    redisCliCommand.add(id(node) + "=" + weight);
+                    planArguments.addAll(List.of("--weight", server(node) + "=" + weight));
                 }
                 Process peer =
-                        new ProcessBuilder(theirs).redirectErrorStream(true).start();
-                String said = new String(peer.getInputStream().readAllBytes(), UTF_8);
-                assertThat(peer.waitFor()).as(said).isZero();
-                int moved = CommandRun.of(ours.toArray(String[]::new)).json().get("slots").findValues("count").stream()
+                        new ProcessBuilder(redisCliCommand).redirectErrorStream(true).start();
+                String redisCliOutput = new String(peer.getInputStream().readAllBytes(), UTF_8);
+                assertThat(peer.waitFor()).as(redisCliOutput).isZero();
+                int movedSlots = CommandRun.of(planArguments.toArray(String[]::new)).json().get("slots")
+                        .findValues("count").stream()
                         .mapToInt(JsonNode::asInt)
                         .sum();
-                assertThat(moved)
+                assertThat(movedSlots)
                         .as("seed %d", seed)
                         .isPositive()
-                        .isLessThanOrEqualTo(MOVING.matcher(said)
+                        .isLessThanOrEqualTo(MOVING_SLOTS_LINE.matcher(redisCliOutput)
                                 .results()
                                 .mapToInt(line -> Integer.parseInt(line.group(1)))
                                 .sum());
@@ -88,14 +89,14 @@ class ClusterPlanTest {
 
     /** Assigns slot ranges to random nodes, leaving the last node empty. */
     private static void formCluster(List<LocalRedis> nodes, Random random) {
-        for (int first = 0; first < ClusterView.SLOTS; ) {
-            int end = Math.min(ClusterView.SLOTS, first + 1 + random.nextInt(3000));
+        for (int firstSlot = 0; firstSlot < ClusterView.SLOTS; ) {
+            int end = Math.min(ClusterView.SLOTS, firstSlot + 1 + random.nextInt(3000));
             ask(
                     nodes.get(random.nextInt(nodes.size() - 1)),
-                    IntStream.range(first, end)
+                    IntStream.range(firstSlot, end)
                             .mapToObj(Integer::toString)
                             .collect(Collectors.joining(" ", "CLUSTER ADDSLOTS ", "")));
-            first = end;
+            firstSlot = end;
         }
         for (int i = 0; i < nodes.size(); i++) {
             for (LocalRedis other : nodes.subList(0, i)) {

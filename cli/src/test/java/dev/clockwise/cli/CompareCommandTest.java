@@ -53,9 +53,9 @@ class CompareCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private static JsonNode json(String... more) {
+    private static JsonNode compareAsJson(String... extraArguments) {
         List<String> arguments = new ArrayList<>(List.of("compare", "--json"));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.err()).isEmpty();
@@ -81,55 +81,59 @@ class CompareCommandTest {
     @Tag("long")
     void resultsMatchTheLibrary(String example) {
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path(example)));
-        JsonNode json = json("-t", ExampleFiles.path(example), "--add", "new=2", "--remove", firstActive(topology));
+        JsonNode json =
+                compareAsJson("-t", ExampleFiles.path(example), "--add", "new=2", "--remove", firstActive(topology));
         for (Map.Entry<String, PlacementRule> each : RULES.entrySet()) {
-            JsonNode shown = placement(json, each.getKey());
+            JsonNode reportedFigures = placement(json, each.getKey());
             Placement placement = Placement.of(topology.withRule(each.getValue()));
             Balance balance = Balance.of(placement);
-            assertThat(shown.get("balance").get("maxOverMean").asDouble())
+            assertThat(reportedFigures.get("balance").get("maxOverMean").asDouble())
                     .isEqualTo(balance.maxOverMean().toDouble());
-            assertThat(shown.get("balance").get("minOverMean").asDouble())
+            assertThat(reportedFigures.get("balance").get("minOverMean").asDouble())
                     .isEqualTo(balance.minOverMean().toDouble());
-            assertThat(shown.get("balance").get("method").asString())
+            assertThat(reportedFigures.get("balance").get("method").asString())
                     .isEqualTo(balance.method().toString());
-            assertThat(shown.get("bytes").asLong())
+            assertThat(reportedFigures.get("bytes").asLong())
                     .isEqualTo(placement.footprint().bytes());
             Node joiner = Node.of("new")
                     .withWeight(2)
                     .withZone(json.get("joiner").get("zone").asString(null));
             Movement join = movement(placement, placement.plus(joiner));
-            assertMoves(shown.get("join"), join);
-            assertThat(shown.get("join").get("donors").asInt())
+            assertMoves(reportedFigures.get("join"), join);
+            assertThat(reportedFigures.get("join").get("donors").asInt())
                     .isEqualTo(join.donors("new").size());
             String leaver = json.get("leaver").asString();
             Movement leave = movement(placement, placement.minus(leaver));
-            assertMoves(shown.get("leave").get("largest"), leave);
-            assertThat(shown.get("leave").get("largest").get("heirs").asInt())
+            assertMoves(reportedFigures.get("leave").get("largest"), leave);
+            assertThat(reportedFigures.get("leave").get("largest").get("heirs").asInt())
                     .isEqualTo(leave.heirs(leaver).size());
-            assertShare(shown.get("leave").get("mean"), leave.moved());
-            assertThat(shown.get("loss").get("maxOverMean").asDouble()).isEqualTo(worstLoss(placement));
+            assertShare(reportedFigures.get("leave").get("mean"), leave.moved());
+            assertThat(reportedFigures.get("loss").get("maxOverMean").asDouble()).isEqualTo(worstLoss(placement));
         }
     }
 
     @Test
     void plannedPlacementsArePlannedAsTheLibraryPlansThem() {
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path("weighted.yaml")));
-        JsonNode shown = placement(json("-t", ExampleFiles.path("weighted.yaml"), "--add", "new=2"), "tokens");
-        assertThat(shown.get("planned").asBoolean()).isTrue();
+        JsonNode reportedFigures =
+                placement(compareAsJson("-t", ExampleFiles.path("weighted.yaml"), "--add", "new=2"), "tokens");
+        assertThat(reportedFigures.get("planned").asBoolean()).isTrue();
         Planner planner = Planner.of(RingRule.TOKENS).orElseThrow();
-        Topology none = Topology.of(RingRule.TOKENS, List.of());
-        Topology before = planner.plan(none, topology.withRule(RingRule.TOKENS));
-        Topology joined = planner.plan(before, before.plus(Node.of("new").withWeight(2)));
-        assertMoves(shown.get("join"), movement(Placement.of(before), Placement.of(joined)));
-        assertThat(shown.get("loss").get("maxOverMean").asDouble()).isEqualTo(worstLoss(Placement.of(before)));
+        Topology emptyTopology = Topology.of(RingRule.TOKENS, List.of());
+        Topology before = planner.plan(emptyTopology, topology.withRule(RingRule.TOKENS));
+        Topology topologyAfterJoin = planner.plan(before, before.plus(Node.of("new").withWeight(2)));
+        assertMoves(reportedFigures.get("join"), movement(Placement.of(before), Placement.of(topologyAfterJoin)));
+        assertThat(reportedFigures.get("loss").get("maxOverMean").asDouble())
+                .isEqualTo(worstLoss(Placement.of(before)));
     }
 
     @Test
     void aSlotTableIsPlannedForItsClients() {
-        JsonNode table = placement(json("--nodes", "a,b,c=2", "--add", "d"), "slot-table 16,384");
+        JsonNode table = placement(compareAsJson("--nodes", "a,b,c=2", "--add", "d"), "slot-table 16,384");
         assertThat(table.get("planned").asBoolean()).isTrue();
         assertThat(table.get("balance").get("maxOverMean").asDouble()).isCloseTo(1, within(0.0001));
         assertThat(table.get("join").get("needless").get("share").asDouble()).isZero();
+        // The new node has 1 of the total weight of 5.
         assertThat(table.get("join").get("share").asDouble()).isCloseTo(0.2, within(0.0001));
         assertThat(table.get("loss").get("maxOverMean").asDouble()).isBetween(1.0, 1.05);
     }
@@ -140,33 +144,35 @@ class CompareCommandTest {
         String placement = "{ type: slot-table, slots: 1024, hash: xxh3_64 }";
         CommandRun.of("plan", "--nodes", "a,b,c", "--placement", placement, "--add", "d", "--save", file.toString());
         Topology before = TopologyDocument.read(file);
-        JsonNode json = json("-t", file.toString(), "--add", "e");
-        JsonNode own = placement(json, "slot-table 1,024");
+        JsonNode json = compareAsJson("-t", file.toString(), "--add", "e");
+        JsonNode currentPlacement = placement(json, "slot-table 1,024");
         Planner planner = Planner.of(before.rule()).orElseThrow();
         Topology after = planner.plan(before, before.plus(Node.of("e")));
-        assertMoves(own.get("join"), movement(Placement.of(before), Placement.of(after)));
-        assertThat(own.get("leave").get("tried").asInt()).isEqualTo(4);
-        assertThat(own.get("missing")).isEmpty();
-        assertThat(own.get("limit").asString()).isEqualTo("its slots are stored in the topology document");
+        assertMoves(currentPlacement.get("join"), movement(Placement.of(before), Placement.of(after)));
+        assertThat(currentPlacement.get("leave").get("tried").asInt()).isEqualTo(4);
+        assertThat(currentPlacement.get("missing")).isEmpty();
+        assertThat(currentPlacement.get("limit").asString()).isEqualTo("its slots are stored in the topology document");
         assertThat(json.get("unserved")).isEmpty();
         assertThat(json.get("advice").get("keep").asBoolean()).isTrue();
 
+        // Delete node d from the document, which leaves its slots unassigned.
         Files.writeString(file, Files.readString(file).replaceFirst("(?m)^  - \\{? ?id: d.*\\R(    .*\\R)*", ""));
-        JsonNode lost = json("-t", file.toString());
-        JsonNode again = placement(lost, "slot-table 1,024 replanned");
-        assertThat(again.get("balance").get("maxOverMean").asDouble()).isBetween(1.0, 1.003);
+        JsonNode reportWithoutD = compareAsJson("-t", file.toString());
+        JsonNode replannedTable = placement(reportWithoutD, "slot-table 1,024 replanned");
+        assertThat(replannedTable.get("balance").get("maxOverMean").asDouble()).isBetween(1.0, 1.003);
     }
 
     @Test
     void jumpIsNotRecommendedIfAddedNodeHasDifferentWeight() {
-        JsonNode json = json("--nodes", "shard-0,shard-1,shard-2", "--within", "1.005", "--add", "shard-3=0.5");
+        JsonNode json =
+                compareAsJson("--nodes", "shard-0,shard-1,shard-2", "--within", "1.005", "--add", "shard-3=0.5");
         assertThat(json.get("advice").get("placement").asString()).isEqualTo("rendezvous");
     }
 
     @Test
     void jumpAppendsTheAddedNode() {
         JsonNode join =
-                placement(json("--nodes", "b,c,d", "--add", "a"), "jump").get("join");
+                placement(compareAsJson("--nodes", "b,c,d", "--add", "a"), "jump").get("join");
         assertThat(join.get("share").asDouble()).isEqualTo(0.25);
         assertThat(join.get("needless").get("share").asDouble()).isZero();
     }
@@ -183,18 +189,18 @@ class CompareCommandTest {
         return Movement.of(before, after);
     }
 
-    private static void assertMoves(JsonNode shown, Movement movement) {
-        assertShare(shown, movement.moved());
-        assertThat(shown.get("ideal").get("share").asDouble())
+    private static void assertMoves(JsonNode reportedFigures, Movement movement) {
+        assertShare(reportedFigures, movement.moved());
+        assertThat(reportedFigures.get("ideal").get("share").asDouble())
                 .isEqualTo(movement.ideal().toDouble());
-        assertThat(shown.get("needless").get("share").asDouble())
+        assertThat(reportedFigures.get("needless").get("share").asDouble())
                 .isEqualTo(movement.needless().toDouble());
-        assertThat(shown.get("method").asString()).isEqualTo(movement.method().toString());
-        long touched = movement.arcs().stream().filter(Arc::isMoved).count();
+        assertThat(reportedFigures.get("method").asString()).isEqualTo(movement.method().toString());
+        long movedArcs = movement.arcs().stream().filter(Arc::isMoved).count();
         if (movement.arcs().isEmpty()) {
-            assertThat(shown.get("arcs").isNull()).isTrue();
+            assertThat(reportedFigures.get("arcs").isNull()).isTrue();
         } else {
-            assertThat(shown.get("arcs").asLong()).isEqualTo(touched);
+            assertThat(reportedFigures.get("arcs").asLong()).isEqualTo(movedArcs);
         }
     }
 
@@ -209,7 +215,7 @@ class CompareCommandTest {
 
     @Test
     void jsonHasTheShapeThatScriptsRelyOn() {
-        JsonNode json = json("-t", ExampleFiles.path("three-zones.yaml"));
+        JsonNode json = compareAsJson("-t", ExampleFiles.path("three-zones.yaml"));
         assertThat(json.propertyNames())
                 .containsExactly("topology", "joiner", "leaver", "keys", "placements", "unserved", "advice");
         assertThat(json.get("topology").propertyNames())
@@ -250,9 +256,10 @@ class CompareCommandTest {
 
     @Test
     void meanRemovalCoversEveryNode() {
-        JsonNode leave = placement(json("-t", ExampleFiles.path("weighted.yaml")), "ring of 160 points")
+        JsonNode leave = placement(compareAsJson("-t", ExampleFiles.path("weighted.yaml")), "ring of 160 points")
                 .get("leave");
         assertThat(leave.get("tried").asInt()).isEqualTo(4);
+        // Each removal moves that node's share, and the shares of the four active nodes add up to 1.
         assertThat(leave.get("mean").get("share").asDouble()).isCloseTo(0.25, within(1e-12));
         assertThat(leave.get("meanIdeal").get("share").asDouble()).isCloseTo(0.25, within(1e-12));
         assertThat(leave.get("largest").get("id").asString()).isEqualTo("big-1");
@@ -262,12 +269,12 @@ class CompareCommandTest {
     @Tag("long")
     void keysAreCounted() {
         String keys = ExampleFiles.keys(folder);
-        JsonNode json = json("-t", ExampleFiles.path("home-grown-ring.yaml"), "--add", "n4", "--keys", keys);
+        JsonNode json = compareAsJson("-t", ExampleFiles.path("home-grown-ring.yaml"), "--add", "n4", "--keys", keys);
         assertThat(json.get("keys").asInt()).isEqualTo(100_000);
-        JsonNode own = placement(json, "custom-ring of 100 points");
-        assertThat(own.get("own").asBoolean()).isTrue();
-        assertThat(own.get("counted").get("maxOverMean").asDouble()).isCloseTo(1.0238, within(1e-9));
-        assertThat(own.get("counted").get("joined").asInt()).isEqualTo(21_486);
+        JsonNode currentPlacement = placement(json, "custom-ring of 100 points");
+        assertThat(currentPlacement.get("own").asBoolean()).isTrue();
+        assertThat(currentPlacement.get("counted").get("maxOverMean").asDouble()).isCloseTo(1.0238, within(1e-9));
+        assertThat(currentPlacement.get("counted").get("joined").asInt()).isEqualTo(21_486);
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path("home-grown-ring.yaml")));
         Placement rendezvous = Placement.of(topology.withRule(RendezvousRule.NATIVE));
         KeyBalance counter = Balance.counting(rendezvous);
@@ -297,7 +304,7 @@ class CompareCommandTest {
     void rowsAreSortedByBalanceWithModuloBaselineLast() {
         List<String> names = new ArrayList<>();
         List<Double> ratios = new ArrayList<>();
-        for (JsonNode each : json("--nodes", "a,b,c,d,e,f,g").get("placements")) {
+        for (JsonNode each : compareAsJson("--nodes", "a,b,c,d,e,f,g").get("placements")) {
             names.add(each.get("placement").asString());
             ratios.add(each.get("balance").get("maxOverMean").asDouble());
         }
@@ -307,31 +314,31 @@ class CompareCommandTest {
 
     @Test
     void unsupportedPlacementsAreListedWithReason() throws IOException {
-        Path heavy = Files.writeString(
+        Path heavyNodeFile = Files.writeString(
                 folder.resolve("heavy.yaml"),
                 "clockwise: 1\nplacement: { type: rendezvous }\nnodes: [{ id: a, weight: 9000 }, { id: b }]\n");
-        JsonNode json = json("-t", heavy.toString());
+        JsonNode json = compareAsJson("-t", heavyNodeFile.toString());
         assertThat(json.get("unserved")).hasSize(1);
         JsonNode ring = json.get("unserved").get(0);
         assertThat(ring.get("placement").asString()).isEqualTo("ring of 160 points");
         assertThat(ring.get("reason").asString()).startsWith("a ring may have at most 1048576 points");
-        assertThat(CommandRun.of("compare", "-t", heavy.toString()).text())
+        assertThat(CommandRun.of("compare", "-t", heavyNodeFile.toString()).text())
                 .contains("NOT COMPARED\n  ring of 160 points  a ring may have at most 1048576 points");
     }
 
     @Test
     void manualPointsCannotAddANode() {
-        JsonNode own = placement(json("-t", ExampleFiles.path("clock-face.yaml")), "custom-ring");
-        assertThat(own.get("join").isNull()).isTrue();
-        assertThat(own.get("missing").get(0).asString()).startsWith("join: ").contains("new-node");
-        assertThat(own.get("leave").get("tried").asInt()).isEqualTo(3);
+        JsonNode currentPlacement = placement(compareAsJson("-t", ExampleFiles.path("clock-face.yaml")), "custom-ring");
+        assertThat(currentPlacement.get("join").isNull()).isTrue();
+        assertThat(currentPlacement.get("missing").get(0).asString()).startsWith("join: ").contains("new-node");
+        assertThat(currentPlacement.get("leave").get("tried").asInt()).isEqualTo(3);
         CommandRun run = CommandRun.of("compare", "-t", ExampleFiles.path("clock-face.yaml"));
         assertThat(run.text()).contains("\n                      join: node \"new-node\" has no points");
     }
 
     @Test
     void singleNodeTopologyOmitsRemoval() {
-        JsonNode json = json("--nodes", "a,b=0");
+        JsonNode json = compareAsJson("--nodes", "a,b=0");
         assertThat(json.get("placements"))
                 .allMatch(each -> each.get("leave").isNull() && each.get("loss").isNull());
         assertThat(json.get("advice").get("reason").asString()).isEqualTo("one node owns every key");
@@ -347,7 +354,7 @@ class CompareCommandTest {
         for (int i = 1; i < 40; i++) {
             nodes.append(",n").append(i);
         }
-        JsonNode json = json("--nodes", nodes.toString());
+        JsonNode json = compareAsJson("--nodes", nodes.toString());
         assertThat(placement(json, "modulo").get("leave").get("tried").asInt()).isEqualTo(8);
         assertThat(placement(json, "modulo").get("leave").get("nodes").asInt()).isEqualTo(40);
         assertThat(placement(json, "ring of 160 points")
@@ -374,13 +381,14 @@ class CompareCommandTest {
     @Tag("long")
     void adviceRespectsWithinOption() {
         String nodes = "a,b,c,d,e,f,g,h,i,j";
-        JsonNode loose = json("--nodes", nodes, "--within", "1.5").get("advice");
-        assertThat(loose.get("keep").asBoolean()).isTrue();
-        assertThat(loose.get("moves").isNull()).isTrue();
-        JsonNode strict = json("--nodes", nodes, "--within", "1.02").get("advice");
-        assertThat(strict.get("placement").asString()).isEqualTo("rendezvous");
-        assertThat(strict.get("within").asDouble()).isEqualTo(1.02);
-        assertThat(strict.get("moves").get("share").asDouble()).isCloseTo(0.9, within(1e-9));
+        JsonNode looseAdvice = compareAsJson("--nodes", nodes, "--within", "1.5").get("advice");
+        assertThat(looseAdvice.get("keep").asBoolean()).isTrue();
+        assertThat(looseAdvice.get("moves").isNull()).isTrue();
+        JsonNode strictAdvice = compareAsJson("--nodes", nodes, "--within", "1.02").get("advice");
+        assertThat(strictAdvice.get("placement").asString()).isEqualTo("rendezvous");
+        assertThat(strictAdvice.get("within").asDouble()).isEqualTo(1.02);
+        // Under an unrelated placement of ten nodes, one key in ten keeps its node.
+        assertThat(strictAdvice.get("moves").get("share").asDouble()).isCloseTo(0.9, within(1e-9));
         assertThat(CommandRun.of("compare", "--nodes", nodes, "--within", "1.02").lines().stream()
                         .filter(line -> line.startsWith("Advice: ")))
                 .hasSize(1)
@@ -399,7 +407,7 @@ class CompareCommandTest {
 
     @Test
     void aPlacementThatIsKeptIsNotComparedWithItself() {
-        JsonNode advice = json("--nodes", "shard-0,shard-1,shard-2", "--placement", "jump")
+        JsonNode advice = compareAsJson("--nodes", "shard-0,shard-1,shard-2", "--placement", "jump")
                 .get("advice");
         assertThat(advice.get("keep").asBoolean()).isTrue();
         assertThat(advice.get("reason").asString()).doesNotContain("while jump");

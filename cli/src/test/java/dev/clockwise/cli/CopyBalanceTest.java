@@ -22,7 +22,7 @@ class CopyBalanceTest {
     }
 
     /** Writes one node for each letter, which names its zone. A dash is a node without a zone. */
-    private void write(String type, int replicas, String zones) throws IOException {
+    private void writeTopology(String type, int replicas, String zones) throws IOException {
         StringBuilder text = new StringBuilder(
                 "clockwise: 1\nreplicas: " + replicas + "\nplacement: { type: " + type + " }\nnodes:\n");
         for (int i = 0; i < zones.length(); i++) {
@@ -42,7 +42,8 @@ class CopyBalanceTest {
     @ParameterizedTest
     @CsvSource({"slots,exact", "ring,exact", "rendezvous,counted", "maglev,counted"})
     void balanceShowsThatTheOnlyNodeOfAZoneStoresEveryKey(String type, String method) throws IOException {
-        write(type, 3, "aaaabbbbc");
+        writeTopology(type, 3, "aaaabbbbc");
+        // With 3 copies on 9 nodes, the mean node stores 1/3 of the keys. n8 is alone in zone c and stores them all.
         assertThat(run(0, "balance").text())
                 .contains("stored copies: max/mean 3.000")
                 .containsPattern("n8 .* 100.00 %");
@@ -55,28 +56,28 @@ class CopyBalanceTest {
 
     @Test
     void checkReportsUnevenCopiesAboveTheBalanceLimit() throws IOException {
-        write("slots", 3, "aaaabbbbc");
+        writeTopology("slots", 3, "aaaabbbbc");
         assertThat(run(1, "check").text()).contains("uneven-copies", "3.000", "\"n8\" stores 100.0 % of the keys");
         assertThat(findings(" --balance 3")).doesNotContain("uneven-copies");
-        write("slots", 3, "aaabbbccc");
+        writeTopology("slots", 3, "aaabbbccc");
         assertThat(findings("")).doesNotContain("uneven-copies", "missing-zone");
     }
 
     @Test
     void samplingErrorIsNotAFinding() throws IOException {
-        write("rendezvous", 3, "abc".repeat(10));
+        writeTopology("rendezvous", 3, "abc".repeat(10));
         assertThat(findings(" --balance 1.001")).doesNotContain("uneven-copies");
     }
 
     @Test
     void fewerNodesThanReplicasAreBalanced() throws IOException {
-        write("ring", 3, "ab");
+        writeTopology("ring", 3, "ab");
         assertThat(run(0, "balance").text()).contains("stored copies: max/mean 1.000, min/mean 1.000");
     }
 
     @Test
     void planWarnsAboutAChangeThatConcentratesCopies() throws IOException {
-        write("slots", 3, "aaaabbbbcc");
+        writeTopology("slots", 3, "aaaabbbbcc");
         Path page = file.resolveSibling("plan.html");
         CommandRun plan = run(1, "plan --remove n9 --html " + page);
         assertThat(plan.text()).containsPattern("stored copies: max/mean 1.6.. → 3.000");
@@ -91,28 +92,28 @@ class CopyBalanceTest {
 
     @Test
     void planDoesNotWarnAboutAnExistingImbalance() throws IOException {
-        write("slots", 3, "aaaabbbbc");
+        writeTopology("slots", 3, "aaaabbbbc");
         run(0, "plan --add new --zone new=a");
-        write("slots", 3, "aaaaaaaabbbbbbbbc");
+        writeTopology("slots", 3, "aaaaaaaabbbbbbbbc");
         run(0, "plan --add new --zone new=c");
     }
 
     @Test
     void aNodeWithoutAZoneAmongZonedNodesIsReported() throws IOException {
-        write("slots", 3, "aaabbbccc");
+        writeTopology("slots", 3, "aaabbbccc");
         assertThat(run(1, "plan --add new").err()).contains("\"new\" has no zone", "--zone");
         assertThat(run(1, "plan --add new --json").json().get("warning").asString())
                 .contains("has no zone");
-        write("slots", 3, "aaabbbccc-");
+        writeTopology("slots", 3, "aaabbbccc-");
         assertThat(findings("")).contains("missing-zone");
         run(0, "plan --add new --zone new=a");
     }
 
     @Test
     void enablingReplicationWarnsAboutAnExistingNodeWithoutAZone() throws IOException {
-        write("slots", 1, "aabb-");
+        writeTopology("slots", 1, "aabb-");
         Path before = Files.move(file, file.resolveSibling("before.yaml"));
-        write("slots", 2, "aabb-");
+        writeTopology("slots", 2, "aabb-");
         assertThat(CommandRun.expecting(1, "plan " + before + " " + file).err()).contains("\"n4\" has no zone");
     }
 
@@ -124,7 +125,7 @@ class CopyBalanceTest {
 
     @Test
     void zonesDoNotMatterWithOneCopy() throws IOException {
-        write("slots", 1, "aaaabbbbc-");
+        writeTopology("slots", 1, "aaaabbbbc-");
         assertThat(run(0, "balance").text() + run(0, "plan --add new").text()).doesNotContain("stored copies");
         assertThat(findings("")).doesNotContain("uneven-copies", "missing-zone");
     }

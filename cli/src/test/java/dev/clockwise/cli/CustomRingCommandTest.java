@@ -44,27 +44,28 @@ class CustomRingCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private String file(String name, String placement) throws IOException {
+    private String writeTopology(String name, String placement) throws IOException {
         return Files.writeString(folder.resolve(name), HEAD + placement + NODES).toString();
     }
 
     @Test
     void diffShowsCustomRingEqualsDialect() throws IOException {
-        CommandRun run = CommandRun.of("diff", file("ring.yaml", RING), file("dialect.yaml", DIALECT));
+        CommandRun run =
+                CommandRun.of("diff", writeTopology("ring.yaml", RING), writeTopology("dialect.yaml", DIALECT));
         assertThat(run.code()).as(run.err()).isZero();
     }
 
     @Test
     void diffNamesThePartThatDiffers() throws IOException {
-        String exact = file("exact.yaml", RING.replace("count: share-single", "count: per-weight"));
-        CommandRun run = CommandRun.of("diff", exact, file("dialect.yaml", DIALECT));
+        String perWeightRing = writeTopology("exact.yaml", RING.replace("count: share-single", "count: per-weight"));
+        CommandRun run = CommandRun.of("diff", perWeightRing, writeTopology("dialect.yaml", DIALECT));
         assertThat(run.code()).as(run.err()).isEqualTo(1);
         assertThat(run.text()).contains("per-weight").contains("share-single");
     }
 
     @Test
     void adoptKeepsThePrefix() throws IOException {
-        CommandRun run = CommandRun.of("adopt", file("ring.yaml", RING));
+        CommandRun run = CommandRun.of("adopt", writeTopology("ring.yaml", RING));
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.err()).contains("every key keeps its node (exact)");
         assertThat(run.text()).contains("points: given", "keyPrefix: \"ns:\"");
@@ -72,16 +73,17 @@ class CustomRingCommandTest {
 
     @Test
     void addedNodeIsListedLast() throws IOException {
-        Path saved = folder.resolve("saved.yaml");
+        Path savedFile = folder.resolve("saved.yaml");
         CommandRun run = CommandRun.of(
-                "plan", "-t", file("ring.yaml", RING), "--add", "10.0.0.4:11211", "--save", saved.toString());
+                "plan", "-t", writeTopology("ring.yaml", RING), "--add", "10.0.0.4:11211", "--save",
+                        savedFile.toString());
         assertThat(run.code()).as(run.err()).isLessThan(2);
-        assertThat(saved).content().contains("{ id: \"10.0.0.4:11211\", order: 3 }");
+        assertThat(savedFile).content().contains("{ id: \"10.0.0.4:11211\", order: 3 }");
     }
 
     @Test
     void checkAndCompareHandleSharedPointCounts() throws IOException {
-        String ring = file("ring.yaml", RING);
+        String ring = writeTopology("ring.yaml", RING);
         CommandRun check = CommandRun.of("check", "-t", ring, "--balance", "1.01");
         assertThat(check.code()).as(check.err()).isEqualTo(1);
         assertThat(check.text()).contains("points");

@@ -69,19 +69,19 @@ class DialectsCommandTest {
     }
 
     @Test
-    void jsonMatchesText() {
-        JsonNode all = CommandRun.of("dialects", "--json").json();
-        assertThat(all.get("dialects")).hasSize(Dialects.all().size());
-        assertThat(all.get("refused")).hasSize(Dialects.refused().size());
-        JsonNode one =
+    void jsonListsDialectsAndDescribesTheirParameters() {
+        JsonNode listing = CommandRun.of("dialects", "--json").json();
+        assertThat(listing.get("dialects")).hasSize(Dialects.all().size());
+        assertThat(listing.get("refused")).hasSize(Dialects.refused().size());
+        JsonNode dialectDetails =
                 CommandRun.of("dialects", "xmemcached-libmemcached", "--json").json();
-        assertThat(one.get("name").asString()).isEqualTo("xmemcached-libmemcached");
-        assertThat(one.get("proof").asString()).isEqualTo("run");
-        assertThat(one.get("points").isNull()).isTrue();
-        assertThat(one.get("parameters").get(1).get("standard").asString()).isEqualTo("100");
-        assertThat(one.get("parameters").get(1).get("type").asString()).isEqualTo("integer");
-        assertThat(one.get("attributes").get(0).get("name").asString()).isEqualTo("server");
-        assertThat(one.get("attributes").get(0).get("required").asBoolean()).isFalse();
+        assertThat(dialectDetails.get("name").asString()).isEqualTo("xmemcached-libmemcached");
+        assertThat(dialectDetails.get("proof").asString()).isEqualTo("run");
+        assertThat(dialectDetails.get("points").isNull()).isTrue();
+        assertThat(dialectDetails.get("parameters").get(1).get("standard").asString()).isEqualTo("100");
+        assertThat(dialectDetails.get("parameters").get(1).get("type").asString()).isEqualTo("integer");
+        assertThat(dialectDetails.get("attributes").get(0).get("name").asString()).isEqualTo("server");
+        assertThat(dialectDetails.get("attributes").get(0).get("required").asBoolean()).isFalse();
         assertThat(CommandRun.of("dialects", "redis-cluster", "--json")
                         .json()
                         .get("points")

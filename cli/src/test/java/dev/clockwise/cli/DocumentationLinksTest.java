@@ -28,46 +28,46 @@ class DocumentationLinksTest {
 
     @Test
     void relativeLinksResolveToFilesAndHeadings() throws IOException {
-        List<String> broken = new ArrayList<>();
+        List<String> brokenReferences = new ArrayList<>();
         for (Path page : pages()) {
             for (MatchResult link : matches(RELATIVE_LINK, page)) {
                 Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
                 if (!exists(target, link.group(2))) {
-                    broken.add(ROOT.relativize(page) + ": " + link.group());
+                    brokenReferences.add(ROOT.relativize(page) + ": " + link.group());
                 }
             }
         }
         assertThat(pages()).hasSizeGreaterThan(20);
-        assertThat(broken).isEmpty();
+        assertThat(brokenReferences).isEmpty();
     }
 
     @Test
     void manualPathsAndSectionsNamedInSourcesExist() throws IOException {
-        List<String> broken = new ArrayList<>();
+        List<String> brokenReferences = new ArrayList<>();
         for (Path file : filesUnder(ROOT)) {
             for (MatchResult path : matches(MANUAL_PATH, file)) {
                 if (!exists(ROOT.resolve(path.group(1)), path.group(2))) {
-                    broken.add(ROOT.relativize(file) + ": " + path.group());
+                    brokenReferences.add(ROOT.relativize(file) + ": " + path.group());
                 }
             }
             for (MatchResult section : matches(QUOTED_SECTION, file)) {
                 if (!exists(ROOT.resolve(section.group(2)), anchorOf(section.group(1)))) {
-                    broken.add(ROOT.relativize(file) + ": " + section.group());
+                    brokenReferences.add(ROOT.relativize(file) + ": " + section.group());
                 }
             }
         }
-        assertThat(broken).isEmpty();
+        assertThat(brokenReferences).isEmpty();
     }
 
     @Test
     void indexLinksToEveryManualPage() throws IOException {
         Path index = ROOT.resolve("docs/README.md");
-        List<Path> linked = matches(RELATIVE_LINK, index).stream()
+        List<Path> linkedPages = matches(RELATIVE_LINK, index).stream()
                 .map(link -> index.resolveSibling(link.group(1)))
                 .toList();
         assertThat(pages())
                 .filteredOn(page -> page.startsWith(ROOT.resolve("docs")) && !page.equals(index))
-                .isSubsetOf(linked);
+                .isSubsetOf(linkedPages);
     }
 
     /** Returns all Markdown files in the repository. */

@@ -47,39 +47,40 @@ class ExplainCommandTest {
                 .contains("position  99 in a space of 100");
     }
 
-    private static final String TAGGED = "{ type: slot-table }";
+    private static final String PLACEMENT_WITH_HASH_TAGS = "{ type: slot-table }";
 
-    private static CommandRun text(String key) {
-        return CommandRun.of("explain", "--nodes", "a,b", "--placement", TAGGED, key);
+    private static CommandRun explainAsText(String key) {
+        return CommandRun.of("explain", "--nodes", "a,b", "--placement", PLACEMENT_WITH_HASH_TAGS, key);
     }
 
-    private static JsonNode json(String key) {
-        return CommandRun.of("explain", "--nodes", "a,b", "--placement", TAGGED, "--json", key)
+    private static JsonNode explainAsJson(String key) {
+        return CommandRun.of("explain", "--nodes", "a,b", "--placement", PLACEMENT_WITH_HASH_TAGS, "--json", key)
                 .json();
     }
 
     @Test
     void aHashTagIsShown() {
-        assertThat(text("{user1000}.following").lines())
+        assertThat(explainAsText("{user1000}.following").lines())
                 .containsSubsequence(
                         "key       \"{user1000}.following\", 20 bytes: 7b 75 73 65 72 31 30 30 30 7d 2e 66 6f 6c 6c 6f 77 69"
                                 + " 6e 67",
                         "hashed    \"user1000\" (bytes 1 to 8, hash tag {})",
                         "hash      crc16 = 4d73");
-        assertThat(text("a{b}").text()).contains("\nhashed    \"b\" (byte 2, hash tag {})\n");
-        assertThat(text("{}user1000").text()).contains("\nhashed    the whole key, because it has no hash tag {}\n");
+        assertThat(explainAsText("a{b}").text()).contains("\nhashed    \"b\" (byte 2, hash tag {})\n");
+        assertThat(explainAsText("{}user1000").text())
+                .contains("\nhashed    the whole key, because it has no hash tag {}\n");
         assertThat(CommandRun.of("explain", "--nodes", "a", "{b}").text()).doesNotContain("hashed", "tag");
     }
 
     @Test
     void aHashTagIsInTheJson() {
-        JsonNode json = json("{user1000}.following");
+        JsonNode json = explainAsJson("{user1000}.following");
         assertThat(json.get("key").asString()).isEqualTo("{user1000}.following");
         assertThat(json.get("hash").asString()).isEqualTo("crc16[0:2:big] mod 2^14 tag {}");
         assertThat(json.get("digest").asString()).isEqualTo("4d73");
         assertThat(json.get("hashedPart"))
                 .hasToString("{\"key\":\"user1000\",\"offset\":1,\"bytes\":8,\"tag\":\"{}\"}");
-        assertThat(json("{}user1000").get("hashedPart").isNull()).isTrue();
+        assertThat(explainAsJson("{}user1000").get("hashedPart").isNull()).isTrue();
         assertThat(CommandRun.of("explain", "--nodes", "a", "--json", "{b}")
                         .json()
                         .get("hashedPart")

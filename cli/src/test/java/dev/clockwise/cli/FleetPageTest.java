@@ -68,7 +68,7 @@ class FleetPageTest extends InBrowser {
         return resource;
     }
 
-    private ServedPage page() throws Exception {
+    private ServedPage servePage() throws Exception {
         ServedPage page = closeLater(new ServedPage(folder));
         url = page.url();
         return page;
@@ -107,7 +107,7 @@ class FleetPageTest extends InBrowser {
     /** Reads 1,000 keys in a background loop. Unless {@code hotKey} is empty, it gets half of the reads. */
     private void startTraffic(int port, String hotKey) {
         AtomicBoolean done = new AtomicBoolean();
-        CompletableFuture<Void> running = CompletableFuture.runAsync(
+        CompletableFuture<Void> trafficTask = CompletableFuture.runAsync(
                 () -> {
                     try (TestClient client = new TestClient(port)) {
                         for (int i = 0; !done.get(); i += 20) {
@@ -126,7 +126,7 @@ class FleetPageTest extends InBrowser {
                 task -> new Thread(task).start());
         closeLater(() -> {
             done.set(true);
-            running.join();
+            trafficTask.join();
         });
     }
 
@@ -182,7 +182,7 @@ class FleetPageTest extends InBrowser {
 
     @Test
     void aHealthyFleetIsExploredByKeyboardUntilANodeDies() throws Exception {
-        ServedPage page = page();
+        ServedPage page = servePage();
         String file = page.topology().toString();
         fill(page.port(), 1000);
         startTraffic(page.port(), "");
@@ -201,7 +201,7 @@ class FleetPageTest extends InBrowser {
                 .isEqualTo(balance.valueStream()
                         .map(node -> percent(node.get("share")))
                         .toList());
-        String places = elementBounds();
+        String initialBounds = elementBounds();
         checkLayoutAndCapture("healthy");
 
         tabTo("input[name=node]");
@@ -222,22 +222,22 @@ class FleetPageTest extends InBrowser {
         tabTo("[aria-label=\"Discard the plan\"]");
         browser.press("Enter");
 
-        int lost = ServedPage.NODES.indexOf(owner);
-        page.server(lost).close();
-        await(".state h1", owner + " is down. " + percent(balance.get(lost).get("share")) + " of keys fail.");
+        int ownerIndex = ServedPage.NODES.indexOf(owner);
+        page.server(ownerIndex).close();
+        await(".state h1", owner + " is down. " + percent(balance.get(ownerIndex).get("share")) + " of keys fail.");
         await(".lookup", "Nobody serves it now.");
         await(".why", "Connection refused");
         assertThat(text(".state.failing"))
                 .contains("Since ", "Start the server if it has stopped")
                 .doesNotContain("--apply");
         assertThat(texts("tbody th").get(0)).contains(owner, "down");
-        assertThat(elementBounds()).as("nothing has jumped").isEqualTo(places);
+        assertThat(elementBounds()).as("nothing has jumped").isEqualTo(initialBounds);
         checkLayoutAndCapture("down");
     }
 
     @Test
     void aMoveIsShownWithItsProgressAndCausesNoAlarm() throws Exception {
-        ServedPage page = page();
+        ServedPage page = servePage();
         LocalRedis joiner = closeLater(LocalRedis.start());
         fill(page.port(), 15_000);
         startTraffic(page.port(), "");
@@ -252,7 +252,7 @@ class FleetPageTest extends InBrowser {
         String move = "move -t " + page.topology() + " --patience 10 --yes";
         String change = " --add node-5 --address node-5=127.0.0.1:" + joiner.port();
         // This copy would take minutes, so the page is sure to see it.
-        CompletableFuture<CommandRun> slow = CompletableFuture.supplyAsync(
+        CompletableFuture<CommandRun> throttledMove = CompletableFuture.supplyAsync(
                 () -> CommandRun.expecting(1, move + change + " --throttle 20keys/s"),
                 task -> new Thread(task).start());
 
@@ -266,7 +266,7 @@ class FleetPageTest extends InBrowser {
         browser.eval("alarms.forEach(alarm => alarm.includes('This router does not answer.') && alarms.delete(alarm))");
 
         CommandRun.expecting(0, "move -t " + page.topology() + " --patience 10 --cancel");
-        slow.join();
+        throttledMove.join();
         CommandRun.expecting(0, move + change);
         await("thead", "5 nodes");
         await(".state h1", "All is well.");
@@ -277,11 +277,11 @@ class FleetPageTest extends InBrowser {
 
     @Test
     void showsFailoverAndResync() throws Exception {
-        LocalRedis first = closeLater(LocalRedis.start());
-        FaultProxy address = closeLater(FaultProxy.start(first.port()));
+        LocalRedis proxiedServer = closeLater(LocalRedis.start());
+        FaultProxy proxy = closeLater(FaultProxy.start(proxiedServer.port()));
         Path file = Files.writeString(
                 folder.resolve("shop.yaml"),
-                "clockwise: 1\nplacement: { type: slots }\nnodes: [{ id: shop-1, address: '127.0.0.1:" + address.port()
+                "clockwise: 1\nplacement: { type: slots }\nnodes: [{ id: shop-1, address: '127.0.0.1:" + proxy.port()
                         + "' }, { id: shop-2, address: '127.0.0.1:"
                         + closeLater(LocalRedis.start()).port()
                         + "' }, { id: shop-3, address: '127.0.0.1:"
@@ -295,43 +295,44 @@ class FleetPageTest extends InBrowser {
         browser.type("user:42");
         await(".lookup", "replica");
 
-        address.setFault(NetworkFault.REFUSING);
+        proxy.setFault(NetworkFault.REFUSING);
         await(".state h1", "shop-1 is down. Replicas are serving.");
         checkLayoutAndCapture("failover");
-        address.setTarget(closeLater(LocalRedis.start()).port());
-        address.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 20));
+        proxy.setTarget(closeLater(LocalRedis.start()).port());
+        proxy.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 20));
         await(".state h1", "shop-1 is resyncing.");
         await(".amount", " of about ");
         checkLayoutAndCapture("refill");
-        address.setFault(NetworkFault.NONE);
+        proxy.setFault(NetworkFault.NONE);
         await(".state h1", "All is well.");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aHotKeyIsNamedOnlyIfThatIsAllowed(boolean shown) throws Exception {
+    void aHotKeyIsNamedOnlyIfThatIsAllowed(boolean namesShown) throws Exception {
         Files.writeString(
                 folder.resolve("shop.yaml"),
                 "clockwise: 1\nnodes: [{ id: shop-1, address: '127.0.0.1:"
                         + closeLater(LocalRedis.start()).port() + "' }, { id: shop-2, address: '127.0.0.1:"
                         + closeLater(LocalRedis.start()).port() + "' }]");
         startTraffic(
-                serve("topology: shop.yaml" + (shown ? ", hotKeys: { names: shown }" : "")),
+                serve("topology: shop.yaml" + (namesShown ? ", hotKeys: { names: shown }" : "")),
                 "<img src onerror>\u202esecret");
         open("");
         await(".state h1", "A hot key causes ");
-        assertThat(text(".hot")).contains("use the near cache", shown ? "<img src onerror>\\u202esecret" : "hidden (");
+        assertThat(text(".hot"))
+                .contains("use the near cache", namesShown ? "<img src onerror>\\u202esecret" : "hidden (");
         assertThat(browser.eval("fetch('page/fleet').then(answer => answer.text())")
                         .asString()
                         .contains("secret"))
-                .isEqualTo(shown);
+                .isEqualTo(namesShown);
         assertThat(texts("body img")).isEmpty();
-        checkLayoutAndCapture(shown ? "hot" : "hidden");
+        checkLayoutAndCapture(namesShown ? "hot" : "hidden");
     }
 
     @Test
     void manyNodesWithHostileIdsStayTextAndBounded() throws Exception {
-        ServedPage page = page();
+        ServedPage page = servePage();
         open("fleet");
         List<String> ids = new ArrayList<>(HOSTILE);
         ids.add("w".repeat(4096));
@@ -346,12 +347,13 @@ class FleetPageTest extends InBrowser {
         checkLayoutAndCapture("many");
 
         page.serve(IntStream.range(0, 300).mapToObj(i -> "n" + i).toList());
+        // The page lists 256 of the 300 nodes.
         await(".nodes .hint", "44 more nodes are not listed");
     }
 
     @Test
     void allColumnsOfAHundredNodesAreVisibleInDesktopWindows() throws Exception {
-        ServedPage page = page();
+        ServedPage page = servePage();
         page.serve(IntStream.rangeClosed(1, 100).mapToObj(i -> "sessions-" + i).toList());
         open("fleet");
         await("thead", "100 nodes");
@@ -369,7 +371,7 @@ class FleetPageTest extends InBrowser {
 
     @Test
     void theStoreAnotherClusterAndTheRouterItselfAreReported() throws Exception {
-        ServedPage page = page();
+        ServedPage page = servePage();
         open("#load");
         Files.delete(page.topology());
         await(".state h1", "The store is unreachable.");
@@ -396,7 +398,7 @@ class FleetPageTest extends InBrowser {
 
     @Test
     void bothViewsWorkBelowAPathOfAProxy() throws Exception {
-        String admin = page().url();
+        String admin = servePage().url();
         int port = FreePorts.take();
         RunningPeer nginx = closeLater(new RunningPeer("nginx"));
         Path file = Files.writeString(nginx.directory().resolve("nginx.conf"), """
@@ -454,6 +456,7 @@ class FleetPageTest extends InBrowser {
         CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
                 () -> run("move", "-t", cluster.name(), "--add", joiner, "--throttle", "100keys/s", "--yes"),
                 task -> new Thread(task).start());
+        // The fourth primary gets a quarter of the 16,384 slots.
         await(".amount", " of 4,096 slots");
         assertThat(text(".state h1")).isEqualTo("25.0 % of keys are moving.");
         checkLayoutAndCapture("slots");

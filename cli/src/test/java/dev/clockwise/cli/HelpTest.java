@@ -97,14 +97,14 @@ class HelpTest {
         List<String> lines = CommandRun.of(verb, "--help").lines();
         assertThat(lines).allMatch(line -> line.length() <= 100);
         assertThat(lines).anyMatch(line -> line.contains("\"{ type: slots, bits: 18 }\""));
-        int option = IntStream.range(0, lines.size())
+        int optionLineIndex = IntStream.range(0, lines.size())
                 .filter(i -> lines.get(i).contains("--placement=TYPE "))
                 .findFirst()
                 .orElseThrow();
-        List<String> rest = lines.subList(option + 1, lines.size()).stream()
+        List<String> continuationLines = lines.subList(optionLineIndex + 1, lines.size()).stream()
                 .takeWhile(line -> !line.strip().startsWith("-"))
                 .toList();
-        assertThat(rest.stream()
+        assertThat(continuationLines.stream()
                         .map(line -> line.length() - line.stripLeading().length())
                         .distinct())
                 .hasSize(1);
@@ -120,14 +120,14 @@ class HelpTest {
                 CommandRun.onColumns(columns, arguments.toArray(String[]::new)).lines();
         for (int i = 0; i + 1 < lines.size(); i++) {
             String line = lines.get(i);
-            String next = lines.get(i + 1);
-            if (line.matches("(?!Usage:)[^\\s].*[^.:)]") && next.matches("[^\\s].*")) {
-                assertThat(line.length() + 1 + next.split(" ", 2)[0].length())
+            String nextLine = lines.get(i + 1);
+            if (line.matches("(?!Usage:)[^\\s].*[^.:)]") && nextLine.matches("[^\\s].*")) {
+                assertThat(line.length() + 1 + nextLine.split(" ", 2)[0].length())
                         .as(line)
                         .isGreaterThanOrEqualTo(columns);
             }
-            boolean whole = line.matches(" {2,4}(clockwise|openssl|redis-cli|source|[A-Z×/\\[\\], 0-9]+) .*");
-            assertThat(line.length() <= columns || whole).as(line).isTrue();
+            boolean isExampleLine = line.matches(" {2,4}(clockwise|openssl|redis-cli|source|[A-Z×/\\[\\], 0-9]+) .*");
+            assertThat(line.length() <= columns || isExampleLine).as(line).isTrue();
             assertThat(line).as("no name of a value is cut").doesNotMatch("\\s+([…=\\]]|\\[=).*");
         }
     }
@@ -165,9 +165,9 @@ class HelpTest {
     void exitCodesMatchHelp() {
         assertThat(String.join(" ", CommandRun.of("--help").lines()))
                 .contains("1 if the command found a problem or a difference");
-        CommandRun fewer = CommandRun.of("owner", "--nodes", "a,b", "-n", "3", "k");
-        assertThat(fewer.err()).startsWith("warning: requested 3 nodes per key");
-        assertThat(fewer.code()).isZero();
+        CommandRun runWithTooFewNodes = CommandRun.of("owner", "--nodes", "a,b", "-n", "3", "k");
+        assertThat(runWithTooFewNodes.err()).startsWith("warning: requested 3 nodes per key");
+        assertThat(runWithTooFewNodes.code()).isZero();
         for (String verb : List.of("owner", "explain", "balance")) {
             assertThat(CommandRun.of(verb, "--help").text()).contains("Exits with 1 if ");
             List<String> arguments = new ArrayList<>(List.of(verb, "--nodes", "a=0"));
@@ -197,8 +197,8 @@ class HelpTest {
                     .replace("examples/", ExampleFiles.root() + "/examples/")
                     .split(" +", -1);
             for (int i = 0; i < arguments.length; i++) {
-                boolean own = arguments[i].endsWith(".yaml") && !arguments[i].contains("/");
-                arguments[i] = own ? folder.resolve(arguments[i]).toString() : arguments[i];
+                boolean isBareFileName = arguments[i].endsWith(".yaml") && !arguments[i].contains("/");
+                arguments[i] = isBareFileName ? folder.resolve(arguments[i]).toString() : arguments[i];
             }
             CommandRun run = CommandRun.of(arguments);
             // Two examples warn: changing the placement moves keys, and twemproxy's host ejection cannot be imported.
@@ -220,7 +220,7 @@ class HelpTest {
                 .allMatch(group -> group.matches("[A-Z].*:(\n  [a-z]+ +[A-Z].*\\.)+"));
 
         // The completion script is generated from the registered subcommands, independently of the groups.
-        List<String> registered = Pattern.compile("(?m)^function _picocli_clockwise_([a-z]+)\\(")
+        List<String> registeredSubcommands = Pattern.compile("(?m)^function _picocli_clockwise_([a-z]+)\\(")
                 .matcher(CommandRun.of("completion").text())
                 .results()
                 .map(function -> function.group(1))
@@ -228,7 +228,7 @@ class HelpTest {
         assertThat(groups.lines()
                         .filter(line -> line.startsWith(" "))
                         .map(line -> line.strip().split(" ", 2)[0]))
-                .containsExactlyInAnyOrderElementsOf(registered);
+                .containsExactlyInAnyOrderElementsOf(registeredSubcommands);
     }
 
     @Test

@@ -32,7 +32,7 @@ class HotCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final List<Process> started = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
 
     private Process start(String line) throws IOException {
         List<String> command = ClockwiseJvm.command("-Djava.io.tmpdir=" + folder);
@@ -40,13 +40,13 @@ class HotCommandTest {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("CLOCKWISE_ADMIN_TOKEN", TOKEN);
         Process process = builder.start();
-        started.add(process);
+        processes.add(process);
         return process;
     }
 
     @AfterEach
     void tearDown() throws InterruptedException {
-        for (Process process : started) {
+        for (Process process : processes) {
             process.toHandle().destroy();
             process.waitFor();
         }
@@ -55,17 +55,17 @@ class HotCommandTest {
     /** Returns the next output line that contains the text. */
     private static String awaitLine(Process process, String part) throws IOException {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
-        List<String> others = new ArrayList<>();
+        List<String> skippedLines = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.contains(part)) {
                 return line;
             }
-            others.add(line);
+            skippedLines.add(line);
         }
-        throw new AssertionError("it ended: " + others);
+        throw new AssertionError("it ended: " + skippedLines);
     }
 
-    private static String port(Process up, String line) throws IOException {
+    private static String awaitPort(Process up, String line) throws IOException {
         return awaitLine(up, line).replaceFirst(".*\\.1:(\\d+).*", "$1");
     }
 
@@ -83,17 +83,17 @@ class HotCommandTest {
     @Tag("long")
     void demoHotKeyIsReportedAndNearCacheRelievesItsNode() throws Exception {
         Process up = start("up --traffic --celebrity --near-cache --port=0 --admin-port=0 --threads=1");
-        String hot = "hot --admin 127.0.0.1:" + port(up, "admin on");
+        String hotCommand = "hot --admin 127.0.0.1:" + awaitPort(up, "admin on");
         CommandRun run;
         do {
-            run = CommandRun.of((hot + " --json").split(" ", -1));
+            run = CommandRun.of((hotCommand + " --json").split(" ", -1));
             assertThat(run.err()).isEmpty();
         } while (!cacheHalvesHotNodeLoad(run.json()));
         assertThat(run.json().at("/keys/0/key").asString()).isEqualTo("clockwise-traffic:celebrity");
         // The near cache is suspended whenever a node responds slowly, so a single report may show it as off.
         ClusterNodes.until(
                 "the text says so too",
-                () -> CommandRun.expecting(1, hot)
+                () -> CommandRun.expecting(1, hotCommand)
                         .lines()
                         .contains("clockwise-traffic:celebrity: mostly reads; served from the near cache"));
         assertThat(awaitLine(up, "traffic on")).endsWith(" 0 misses, 0 stale values, 0 errors");
@@ -111,12 +111,12 @@ class HotCommandTest {
                     "clockwise: 1\nthreads: 1\nadmin: { address: 127.0.0.1:0, token: " + TOKEN + " }\nclusters:\n"
                             + "  - { name: c, listen: 127.0.0.1:0, topology: t.yaml, hotKeys: { names: shown } }\n");
             Process up = start("up -c " + document);
-            try (TestClient client = new TestClient(Integer.parseInt(port(up, "serving")))) {
-                String hot = "hot --admin 127.0.0.1:" + port(up, "admin on");
-                assertThat(CommandRun.expecting(2, hot).err())
+            try (TestClient client = new TestClient(Integer.parseInt(awaitPort(up, "serving")))) {
+                String hotCommand = "hot --admin 127.0.0.1:" + awaitPort(up, "admin on");
+                assertThat(CommandRun.expecting(2, hotCommand).err())
                         .contains("requires a valid admin token")
                         .hasLineCount(1);
-                Process watch = start(hot + " --watch");
+                Process watch = start(hotCommand + " --watch");
                 BufferedReader out = watch.inputReader(StandardCharsets.UTF_8);
                 String line = "";
                 while (!line.contains("split it into several keys")) {
@@ -146,7 +146,7 @@ class HotCommandTest {
     @Tag("long")
     void offersTheReadPolicyWhoseReadsAreCountedByRole() throws Exception {
         String admin = "127.0.0.1:"
-                + port(
+                + awaitPort(
                         start(
                                 "up --replicas 2 --read-from any --traffic --celebrity --port=0 --admin-port=0 --threads=1"),
                         "admin on");

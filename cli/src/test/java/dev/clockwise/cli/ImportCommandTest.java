@@ -26,13 +26,13 @@ class ImportCommandTest {
 
     private static final String EXAMPLE = ExampleFiles.path("twemproxy.yml");
 
-    private static final String MEMCACHED =
+    private static final String MEMCACHED_NOTE =
             ":1: note: this is a memcached pool: you can plan and check it, but clockwise up serves only Redis\n";
 
     @TempDir
     private Path folder = Path.of("");
 
-    private String file(String name, String... lines) throws IOException {
+    private String writeFile(String name, String... lines) throws IOException {
         return Files.writeString(folder.resolve(name), String.join("\n", lines) + "\n")
                 .toString();
     }
@@ -62,9 +62,10 @@ class ImportCommandTest {
 
     @ParameterizedTest
     @CsvSource({"'192.0.2.1:0@16379,,tls-port=6380', 192.0.2.1, true", "2001:db8::9:6380@16380, 2001:db8::9, false"})
-    void aRouterReadsAnImportedAddressAsTheSameServer(String printed, String host, boolean tls) {
+    void aRouterReadsAnImportedAddressAsTheSameServer(String printedAddress, String host, boolean tls) {
         String nodes =
-                "$ redis-cli cluster nodes\n" + "5".repeat(40) + " " + printed + " master - 0 0 1 connected 0-16383\n";
+                "$ redis-cli cluster nodes\n" + "5".repeat(40) + " " + printedAddress
+                        + " master - 0 0 1 connected 0-16383\n";
         CommandRun run = CommandRun.withInput(SavedForm.GZIP_OF_POWERSHELL.encode(nodes), "import", "-");
         assertThat(run.code()).isZero();
         Node master = TopologyDocument.parse(run.text(), "imported").nodes().get(0);
@@ -75,7 +76,7 @@ class ImportCommandTest {
     void racksProduceAWarning() throws IOException {
         CommandRun run = CommandRun.of(
                 "import",
-                file(
+                writeFile(
                         "ring.txt",
                         "Datacenter: north",
                         "Address Rack Status State Load Owns Token",
@@ -92,7 +93,8 @@ class ImportCommandTest {
         String servers = IntStream.range(0, 10_000)
                 .mapToObj(i -> "  - cache-" + i + ".test:6379:1")
                 .collect(Collectors.joining("\n"));
-        CommandRun run = CommandRun.of("import", file("large.yml", "large:", "  redis: true", "  servers:", servers));
+        CommandRun run =
+                CommandRun.of("import", writeFile("large.yml", "large:", "  redis: true", "  servers:", servers));
         assertThat(run.code()).isZero();
         assertThat(Placement.of(TopologyDocument.parse(run.text(), "imported"))
                         .ownership()
@@ -128,7 +130,7 @@ class ImportCommandTest {
         for (String configuration : List.of(
                 "upstream e { hash $k consistent; server a:1 down; server b:1 down; }",
                 "backend e\n balance uri\n server a 10.0.0.1:80 backup\n server b 10.0.0.1:80 disabled")) {
-            CommandRun run = CommandRun.of("import", file("t.cfg", configuration));
+            CommandRun run = CommandRun.of("import", writeFile("t.cfg", configuration));
             assertThat(run.code()).as(run.err()).isEqualTo(1);
             assertThat(run.err())
                     .contains(":1: warning: all servers of the pool are imported with weight 0, so no key"
@@ -140,7 +142,7 @@ class ImportCommandTest {
     @Test
     void upstreamWithoutNameIsReported() throws IOException {
         for (String head : List.of("upstream { hash $key consistent;", "upstream{ hash $key consistent;")) {
-            String file = file("up.conf", head, "  server 10.0.0.1:11211;", "}");
+            String file = writeFile("up.conf", head, "  server 10.0.0.1:11211;", "}");
             CommandRun run = CommandRun.of("import", file);
             assertThat(run.code()).isEqualTo(2);
             assertThat(run.err())
@@ -153,7 +155,7 @@ class ImportCommandTest {
     @Test
     void singleUnassignedSlotIsReportedInSingular() throws IOException {
         String id = "a".repeat(40);
-        String file = file("nodes.txt", id + " 127.0.0.1:1@2 myself,master - 0 0 1 connected 0-16382");
+        String file = writeFile("nodes.txt", id + " 127.0.0.1:1@2 myself,master - 0 0 1 connected 0-16382");
         assertThat(CommandRun.of("import", file).err())
                 .isEqualTo(file + ":1: warning: 1 of 16,384 slots is served by no master (slot 16383): the"
                         + " topology assigns it by rendezvous hashing\n");
@@ -163,13 +165,13 @@ class ImportCommandTest {
     void smallRingsOfEnvoyAreRead() {
         CommandRun run = CommandRun.of("import", configuration("envoy-words.yaml"), "--pool", "small");
         assertThat(run.text()).contains("{ dialect: envoy-ring-hash, minimumRingSize: 10, maximumRingSize: 20 }");
-        CommandRun all = CommandRun.of(
+        CommandRun allPoolsRun = CommandRun.of(
                 "import",
                 configuration("envoy-words.yaml"),
                 "--all",
                 "--out",
                 folder.resolve("all").toString());
-        assertThat(all.code()).as(all.err()).isEqualTo(1);
+        assertThat(allPoolsRun.code()).as(allPoolsRun.err()).isEqualTo(1);
         assertThat(folder.resolve("all/small.yaml")).exists();
     }
 
@@ -178,12 +180,12 @@ class ImportCommandTest {
     }
 
     @Test
-    void aPoolWithoutWarningsIsFine() throws IOException {
-        String file = file("t.yml", "a:", "  servers:", "    - 10.0.0.1:11211:1", "    - 10.0.0.2:11211:3");
+    void poolWithoutWarningsIsWrittenAndExitsWith0() throws IOException {
+        String file = writeFile("t.yml", "a:", "  servers:", "    - 10.0.0.1:11211:1", "    - 10.0.0.2:11211:3");
         Path out = folder.resolve("a.yaml");
         CommandRun run = CommandRun.of("import", file, "--out", out.toString());
         assertThat(run.code()).as(run.err()).isZero();
-        assertThat(run.err()).isEqualTo("wrote the topology of pool a to " + out + "\n" + file + MEMCACHED);
+        assertThat(run.err()).isEqualTo("wrote the topology of pool a to " + out + "\n" + file + MEMCACHED_NOTE);
         assertThat(run.text()).isEmpty();
         Placement placement = Placement.of(TopologyDocument.read(out));
         Node owner = placement.owner("user:42");
@@ -205,21 +207,23 @@ class ImportCommandTest {
 
     @Test
     void namesOfPoolsBecomeNamesOfFiles() throws IOException {
-        String file = file("t.yml", "../a b:", "  servers:", "    - a:11211:1", ".c:", "  servers:", "    - a:11211:1");
+        String file =
+                writeFile("t.yml", "../a b:", "  servers:", "    - a:11211:1", ".c:", "  servers:", "    - a:11211:1");
         CommandRun run = CommandRun.of(
                 "import", file, "--all", "--out", folder.resolve("o").toString());
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(folder.resolve("o/_._a_b.yaml")).exists();
         assertThat(folder.resolve("o/_c.yaml")).exists();
-        String alike = file("u.yml", "a b:", "  servers:", "    - a:11211:1", "A_b:", "  servers:", "    - a:11211:1");
+        String fileWithCollidingNames =
+                writeFile("u.yml", "a b:", "  servers:", "    - a:11211:1", "A_b:", "  servers:", "    - a:11211:1");
         assertThat(CommandRun.of(
                                 "import",
-                                alike,
+                                fileWithCollidingNames,
                                 "--all",
                                 "--out",
                                 folder.resolve("p").toString())
                         .err())
-                .isEqualTo("clockwise import: " + alike
+                .isEqualTo("clockwise import: " + fileWithCollidingNames
                         + " has pools that would get the same file name: import each with --pool NAME --out FILE;"
                         + " nothing was written\n");
         assertThat(folder.resolve("p")).doesNotExist();
@@ -227,7 +231,7 @@ class ImportCommandTest {
 
     @Test
     void poolsWithoutTopologyAreLeftOutAndNamed() throws IOException {
-        String file = file(
+        String file = writeFile(
                 "t.yml",
                 "a:",
                 "  servers:",
@@ -242,14 +246,14 @@ class ImportCommandTest {
         assertThat(run.err())
                 .isEqualTo(
                         file + ":4: note: pool b was skipped: \"distribution: random\" picks a random server for each"
-                                + " request, so keys have no fixed owner\n" + file + MEMCACHED);
-        CommandRun random = CommandRun.of("import", file, "--pool", "b");
-        assertThat(random.code()).isEqualTo(2);
-        assertThat(random.err())
+                                + " request, so keys have no fixed owner\n" + file + MEMCACHED_NOTE);
+        CommandRun randomPoolRun = CommandRun.of("import", file, "--pool", "b");
+        assertThat(randomPoolRun.code()).isEqualTo(2);
+        assertThat(randomPoolRun.err())
                 .isEqualTo("clockwise import: " + file
                         + ":5:17: cannot import pool \"b\": \"distribution: random\" picks a random server for"
                         + " each request, so keys have no fixed owner\n");
-        assertThat(random.text()).isEmpty();
+        assertThat(randomPoolRun.text()).isEmpty();
     }
 
     @Test
@@ -265,7 +269,7 @@ class ImportCommandTest {
 
     @Test
     void theFormatCanBeNamed() throws IOException {
-        String file = file("t.txt", "# nothing but a comment", "10.0.0.1:6379");
+        String file = writeFile("t.txt", "# nothing but a comment", "10.0.0.1:6379");
         assertThat(CommandRun.of("import", file, "--format", "haproxy").err())
                 .isEqualTo("clockwise import: " + file
                         + ":2:1: an HAProxy configuration must start with a section such as backend (was"
@@ -300,11 +304,12 @@ class ImportCommandTest {
     @Test
     void nothingIsWrittenOnARefusal() throws IOException {
         Path out = Files.writeString(folder.resolve("out.yaml"), "as it was");
-        String garbage = file("t.yml", "\u0001".repeat(1 << 20));
-        for (String[] wrong : new String[][] {
+        String garbage = writeFile("t.yml", "\u0001".repeat(1 << 20));
+        for (String[] invalidArguments : new String[][] {
             {garbage}, {EXAMPLE}, {garbage, "--format", "nginx"}, {folder.toString()},
         }) {
-            String[] arguments = Stream.concat(Stream.of("import", "--out", out.toString()), Stream.of(wrong))
+            String[] arguments =
+                    Stream.concat(Stream.of("import", "--out", out.toString()), Stream.of(invalidArguments))
                     .toArray(String[]::new);
             CommandRun run = CommandRun.of(arguments);
             assertThat(run.code()).isEqualTo(2);
@@ -315,7 +320,7 @@ class ImportCommandTest {
                 .isEqualTo(
                         "clockwise import: " + garbage
                                 + ":1:1: a document must be plain text, but contains the character U+0001: remove it, or write it as \\u0001 in double quotes\n");
-        String text = file("u.yml", "hello");
+        String text = writeFile("u.yml", "hello");
         assertThat(CommandRun.of("import", text).err())
                 .startsWith("clockwise import: " + text
                         + ": unrecognized configuration format: set --format to one of redis-nodes, ");
@@ -324,7 +329,8 @@ class ImportCommandTest {
     @Test
     void warnsAboutPasswordWithoutPrintingIt() throws IOException {
         CommandRun run = CommandRun.of(
-                "import", file("t.yml", "a:", "  redis: true", "  redis_auth: s3cret", "  servers:", "    - a:6379:1"));
+                "import", writeFile("t.yml", "a:", "  redis: true", "  redis_auth: s3cret", "  servers:",
+                        "    - a:6379:1"));
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err()).contains(":3: warning: redis_auth", "redis://:PASSWORD@HOST:PORT", "users");
         assertThat(run.err() + run.text()).doesNotContain("s3cret");
@@ -335,7 +341,7 @@ class ImportCommandTest {
     void warnsOnlyAboutNonZeroDatabase(int database, int code) throws IOException {
         CommandRun run = CommandRun.of(
                 "import",
-                file("t.yml", "a:", "  servers:", "    - a:6379:1", "  redis: true", "  redis_db: " + database));
+                writeFile("t.yml", "a:", "  servers:", "    - a:6379:1", "  redis: true", "  redis_db: " + database));
         assertThat(run.code()).isEqualTo(code);
         assertThat(run.err().contains(":5: warning: \"redis_db: 3\"")).isEqualTo(code == 1);
     }

@@ -55,7 +55,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The checks before and during a move into a Redis Cluster, and the commands after it. The cluster has a password. */
+/**
+ * The checks before and during a move into a Redis Cluster, and the commands after it. The cluster has a password. The
+ * source fleet has 100 keys, so a count of 101 is a complete copy plus the mover's claim key. The tag <code>{b}</code>
+ * is in slot 3300, on the first primary.
+ */
 @Tag("long")
 @ExtendWith(StateFolder.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -94,8 +98,9 @@ class IntoClusterTest {
         for (int i = 0; i < 100; i++) {
             client.call("SET k" + i + " v");
         }
-        TestClient direct = closeLater(source.connect());
-        await().until(() -> direct.call("CLIENT LIST").contains("can:cluster"));
+        TestClient directClient = closeLater(source.connect());
+        // Wait until the router announces in its client name that it supports a move into a cluster.
+        await().until(() -> directClient.call("CLIENT LIST").contains("can:cluster"));
     }
 
     @AfterEach
@@ -136,7 +141,7 @@ class IntoClusterTest {
         return run(code, "move " + file + " " + uri + " --patience 10" + options);
     }
 
-    private long clusterKeys() {
+    private long clusterKeyCount() {
         return cluster.primaries().stream()
                 .mapToLong(primary -> Long.parseLong(ask(primary, "DBSIZE")))
                 .sum();
@@ -160,10 +165,10 @@ class IntoClusterTest {
         }
     }
 
-    private MoveOutcome moveWithOnce(Step at, ThrowingConsumer<Step> action) {
+    private MoveOutcome moveWithOnce(Step triggerStep, ThrowingConsumer<Step> action) {
         AtomicBoolean done = new AtomicBoolean();
         return moveWith(step -> {
-            if (step == at && !done.getAndSet(true)) {
+            if (step == triggerStep && !done.getAndSet(true)) {
                 action.accept(step);
             }
         });
@@ -172,25 +177,25 @@ class IntoClusterTest {
     @Test
     void badTargetsAreRefusedAndNothingChanges() throws Exception {
         String document = Files.readString(file);
-        LocalRedis first = cluster.primaries().get(0);
-        String forced = "move --yes --force " + file + " ";
-        assertThat(run(2, forced + "cluster://127.0.0.1:" + source.port())).contains("is a standalone server");
-        assertThat(run(2, forced + "cluster://127.0.0.1:" + FreePorts.take())).contains("cannot be read");
-        assertThat(run(2, forced + cluster.name())).contains("requires a password");
-        assertThat(run(2, forced + uri + " --replicas 2")).contains("--replicas 1 first");
+        LocalRedis firstPrimary = cluster.primaries().get(0);
+        String forcedMove = "move --yes --force " + file + " ";
+        assertThat(run(2, forcedMove + "cluster://127.0.0.1:" + source.port())).contains("is a standalone server");
+        assertThat(run(2, forcedMove + "cluster://127.0.0.1:" + FreePorts.take())).contains("cannot be read");
+        assertThat(run(2, forcedMove + cluster.name())).contains("requires a password");
+        assertThat(run(2, forcedMove + uri + " --replicas 2")).contains("--replicas 1 first");
         ask(
-                first,
+                firstPrimary,
                 "CLUSTER SETSLOT 3300 MIGRATING "
                         + ClusterNodes.id(cluster.primaries().get(1)));
-        assertThat(run(2, forced + uri)).contains("is migrating slots");
-        ask(first, "CLUSTER SETSLOT 3300 STABLE");
-        ask(first, "SET {b} theirs");
-        assertThat(run(2, forced + uri)).contains("must be empty, but has 1 key");
+        assertThat(run(2, forcedMove + uri)).contains("is migrating slots");
+        ask(firstPrimary, "CLUSTER SETSLOT 3300 STABLE");
+        ask(firstPrimary, "SET {b} theirs");
+        assertThat(run(2, forcedMove + uri)).contains("must be empty, but has 1 key");
         assertThat(file).hasContent(document);
 
         assertThat(moveWith(step -> {}).problem()).contains("must be empty");
-        assertThat(ask(first, "GET {b}")).isEqualTo("theirs");
-        assertThat(clusterKeys()).isOne();
+        assertThat(ask(firstPrimary, "GET {b}")).isEqualTo("theirs");
+        assertThat(clusterKeyCount()).isOne();
     }
 
     @Test
@@ -212,10 +217,10 @@ class IntoClusterTest {
 
     @Test
     void routerThatCannotReachItsClusterAtStartupSaysSo() throws IOException {
-        Path down = Files.writeString(
+        Path unreachableClusterFile = Files.writeString(
                 file.resolveSibling("down.yaml"),
                 "clockwise: 1\nnodes: [{ id: c, address: 'cluster://127.0.0.1:" + FreePorts.take() + "' }]\n");
-        RedisListener listener = startRouter(down);
+        RedisListener listener = startRouter(unreachableClusterFile);
         assertThat(connect(listener).call("GET k")).startsWith("-NODEDOWN");
         AdminServer admin = closeLater(
                 AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
@@ -233,15 +238,16 @@ class IntoClusterTest {
     @Test
     void planSaysThatThereIsNoWayBack() {
         assertThat(move(1, "")).contains("There is no way back", "To copy: 100 keys");
-        assertThat(clusterKeys()).isZero();
+        assertThat(clusterKeyCount()).isZero();
     }
 
     @Test
     void preflightNamesOtherTagsAndTagPrefixes() throws IOException {
-        Path tagged = Files.writeString(
+        Path taggedFile = Files.writeString(
                 file.resolveSibling("tagged.yaml"),
                 Files.readString(file).replace("tag: '{}'", "tag: '[]', tagPrefixes: ['bull:']"));
-        assertThat(run(1, "move --yes " + tagged + " " + uri)).contains("keys that start with bull:", "the tag \"[]\"");
+        assertThat(run(1, "move --yes " + taggedFile + " " + uri))
+                .contains("keys that start with bull:", "the tag \"[]\"");
     }
 
     @Test
@@ -251,15 +257,15 @@ class IntoClusterTest {
                 .filter(key ->
                         router.fleet().table().placement().owner(key).id().equals("a"))
                 .toList();
-        TestClient direct = closeLater(source.connect());
+        TestClient directClient = closeLater(source.connect());
         MoveOutcome outcome = moveWithOnce(Step.COMPARE, step -> {
             for (String command : List.of("MULTI", "GET " + keys.get(0), "GET " + keys.get(1), "EXEC")) {
                 client.call(command);
             }
-            await().until(() -> direct.call("CLIENT LIST").contains("cross-slot:exec"));
+            await().until(() -> directClient.call("CLIENT LIST").contains("cross-slot:exec"));
         });
         assertThat(outcome.problem()).contains("clients sent EXEC with keys in several slots");
-        assertThat(clusterKeys()).isZero();
+        assertThat(clusterKeyCount()).isZero();
         assertThat(move(1, " --yes")).contains("risk (cross-slot)");
         assertThat(move(0, " --yes --force")).contains("Moved 100 keys");
     }
@@ -267,16 +273,16 @@ class IntoClusterTest {
     @Test
     void connectionStateSurvivesTheCutover() throws IOException {
         String sha = client.call("SCRIPT LOAD return(7)").lines().toList().get(1);
-        TestClient watching = connect(router);
-        TestClient queued = connect(router);
-        watching.call("WATCH k1");
-        for (TestClient each : List.of(watching, queued)) {
+        TestClient watchingClient = connect(router);
+        TestClient queuingClient = connect(router);
+        watchingClient.call("WATCH k1");
+        for (TestClient each : List.of(watchingClient, queuingClient)) {
             each.call("MULTI");
             each.call("APPEND k1 x");
         }
         move(0, " --yes");
-        assertThat(watching.call("EXEC")).isEqualTo("*-1\r\n");
-        assertThat(queued.call("EXEC")).isEqualTo("*1\r\n:2\r\n");
+        assertThat(watchingClient.call("EXEC")).isEqualTo("*-1\r\n");
+        assertThat(queuingClient.call("EXEC")).isEqualTo("*1\r\n:2\r\n");
         assertThat(client.call("EVALSHA " + sha + " 1 k2")).isEqualTo(":7\r\n");
         assertThat(client.call("DBSIZE")).isEqualTo(":100\r\n");
     }
@@ -287,6 +293,7 @@ class IntoClusterTest {
         AtomicInteger holds = new AtomicInteger();
         MoveOutcome outcome = moveWith(step -> {
             if (step == Step.HOLD) {
+                // Suspend the replica during the first hold, so that it misses a write, and resume it at the next.
                 String signal = holds.getAndIncrement() == 0 ? "STOP" : "CONT";
                 new ProcessBuilder(
                                 "sh",
@@ -309,7 +316,7 @@ class IntoClusterTest {
         });
         assertThat(outcome.status()).as("%s", outcome).isEqualTo(MoveOutcome.Status.MOVED);
         assertThat(outcome.attempts()).isGreaterThan(1);
-        assertThat(clusterKeys()).isEqualTo(100);
+        assertThat(clusterKeyCount()).isEqualTo(100);
     }
 
     private static void promote(LocalRedis replica, LocalRedis primary) {
@@ -319,10 +326,10 @@ class IntoClusterTest {
 
     @Test
     void outdatedCopyOfTheTopologyCannotEmptyALiveCluster() throws IOException {
-        Path outdated = file.resolveSibling("outdated.yaml");
+        Path outdatedFile = file.resolveSibling("outdated.yaml");
         List<String> claims = new ArrayList<>();
         moveWithOnce(Step.SWITCH, step -> {
-            Files.copy(file, outdated);
+            Files.copy(file, outdatedFile);
             assertThat(new ProcessBuilder("cp", "-r", ".t.yaml.history", ".outdated.yaml.history")
                             .directory(file.resolveSibling(".").toFile())
                             .start()
@@ -332,17 +339,17 @@ class IntoClusterTest {
         });
         // Restore the claim, as if the mover had died right after the cutover.
         for (LocalRedis primary : cluster.primaries()) {
-            try (TestClient direct = new TestClient(primary.port())) {
-                direct.call("AUTH " + PASSWORD);
-                direct.send("SET", "clockwise:fence", claims.remove(0));
-                direct.read();
-                await().until(() -> direct.call("CLIENT LIST").contains(",serves:"));
+            try (TestClient directClient = new TestClient(primary.port())) {
+                directClient.call("AUTH " + PASSWORD);
+                directClient.send("SET", "clockwise:fence", claims.remove(0));
+                directClient.read();
+                await().until(() -> directClient.call("CLIENT LIST").contains(",serves:"));
             }
         }
-        assertThat(run(0, "move --cancel -t " + outdated)).contains("under another topology document");
-        assertThat(clusterKeys()).isEqualTo(101);
+        assertThat(run(0, "move --cancel -t " + outdatedFile)).contains("under another topology document");
+        assertThat(clusterKeyCount()).isEqualTo(101);
         move(0, " --yes");
-        assertThat(clusterKeys()).isEqualTo(100);
+        assertThat(clusterKeyCount()).isEqualTo(100);
     }
 
     /** Leaves a complete copy and its claim in the cluster, as if the mover had died. */
@@ -351,23 +358,23 @@ class IntoClusterTest {
                     throw new AssertionError("killed");
                 }))
                 .hasMessage("killed");
-        assertThat(clusterKeys()).isEqualTo(101);
+        assertThat(clusterKeyCount()).isEqualTo(101);
     }
 
     @Test
     void copiesOfAnEndedMoveAreDeletedOnlyByForce() {
         abandonCopy();
         TopologySource store = closeLater(TopologySource.open(file));
-        Revision copying = store.current();
-        store.propose(copying.version(), copying.then(copying.topology()), "test")
+        Revision copyingRevision = store.current();
+        store.propose(copyingRevision.version(), copyingRevision.then(copyingRevision.topology()), "test")
                 .toCompletableFuture()
                 .join();
         assertThat(run(0, "move --yes --force --patience 10 --weight a=1 -t " + file))
                 .contains("may have another use now");
         assertThat(run(0, "move --cancel -t " + file)).contains("--cancel --force");
-        assertThat(clusterKeys()).isEqualTo(101);
+        assertThat(clusterKeyCount()).isEqualTo(101);
         run(0, "move --cancel --force -t " + file);
-        assertThat(clusterKeys()).isZero();
+        assertThat(clusterKeyCount()).isZero();
     }
 
     @Test
@@ -375,7 +382,8 @@ class IntoClusterTest {
         abandonCopy();
         assertThat(connect(startRouter(uri)).call("SET theirs v")).isEqualTo("+OK\r\n");
         assertThat(run(0, "move --cancel -t " + file)).contains("under another topology document");
-        assertThat(clusterKeys()).isEqualTo(102);
+        // The 100 copies, the claim and "theirs".
+        assertThat(clusterKeyCount()).isEqualTo(102);
     }
 
     /** Makes the primaries evict every key, including the claim, and then writes one key. */
@@ -395,7 +403,7 @@ class IntoClusterTest {
         abandonCopy();
         evictAllAndWriteOneKey();
         assertThat(move(0, " --yes")).contains("unfinished copy of this fleet");
-        assertThat(clusterKeys()).isEqualTo(100);
+        assertThat(clusterKeyCount()).isEqualTo(100);
     }
 
     @Test
@@ -403,7 +411,7 @@ class IntoClusterTest {
         abandonCopy();
         evictAllAndWriteOneKey();
         run(0, "move --cancel -t " + file);
-        assertThat(clusterKeys()).isZero();
+        assertThat(clusterKeyCount()).isZero();
         assertLaterKeyIsKept();
     }
 
@@ -418,7 +426,7 @@ class IntoClusterTest {
         evictAllAndWriteOneKey();
         assertThat(move(2, " --yes --force")).contains("must be empty");
         assertThat(run(0, "move --cancel --force -t " + file)).contains("FLUSHALL");
-        assertThat(clusterKeys()).isOne();
+        assertThat(clusterKeyCount()).isOne();
     }
 
     @Test
@@ -426,7 +434,7 @@ class IntoClusterTest {
         abandonCopy();
         cluster.primaries().forEach(primary -> ask(primary, "SCRIPT FLUSH"));
         run(0, "move --cancel -t " + file);
-        assertThat(clusterKeys()).isZero();
+        assertThat(clusterKeyCount()).isZero();
     }
 
     @Test
@@ -459,9 +467,9 @@ class IntoClusterTest {
     @Test
     void unreachableClusterBlocksNeitherStartupNorCancellation() throws IOException {
         TopologySource store = closeLater(TopologySource.open(file));
-        Revision copying =
+        Revision copyingRevision =
                 store.current().thenCopying(ClusterReference.topology("cluster://127.0.0.1:" + FreePorts.take()));
-        store.propose(copying.version() - 1, copying, "test")
+        store.propose(copyingRevision.version() - 1, copyingRevision, "test")
                 .toCompletableFuture()
                 .join();
         await().until(() -> router.fleet().table().isMoving());
@@ -493,14 +501,15 @@ class IntoClusterTest {
         for (int i = 0; i < 2000; i++) {
             client.call("SET more" + i + " v");
         }
-        CompletableFuture<String> slots = CompletableFuture.supplyAsync(
+        CompletableFuture<String> slotMove = CompletableFuture.supplyAsync(
                 () -> run(0, "move --yes --throttle 10keys/s --weight " + primary + "=1.1" + topology));
+        // The primary grows from 8,192 slots to 16,384 * 1.1 / 2.1 = 8,582, so 390 slots move.
         await().untilAsserted(() -> assertThat(get(admin, "/metrics"))
                 .containsPattern("clockwise_move_slots_migrated\\S+ [1-9]")
                 .containsPattern("clockwise_move_slots_planned\\S+ 390")
                 .containsPattern("clockwise_move_running\\S+ 1"));
         assertThat(get(admin, "/page/fleet")).contains("of keys are moving");
-        assertThat(slots.join()).contains("To undo: clockwise move" + topology);
+        assertThat(slotMove.join()).contains("To undo: clockwise move" + topology);
         await().until(() -> router.fleet()
                         .table()
                         .topology()

@@ -32,7 +32,7 @@ class KeyFileFormatsTest {
     private static final String OWNER = "owner --nodes a,b,c";
     private static final String CHECK = "check --nodes a,b,c --json --keys -";
     private static final String BALANCE = "balance --nodes a,b,c --json --keys -";
-    private static final String PREFIX = "1798688312.148119 [0 127.0.0.1:50412] ";
+    private static final String MONITOR_PREFIX = "1798688312.148119 [0 127.0.0.1:50412] ";
 
     /** Recorded with {@code redis-cli monitor} from Redis 7.0.15. */
     private static final String LOG = """
@@ -58,6 +58,7 @@ class KeyFileFormatsTest {
             1798688420.945884 [0 127.0.0.1:39214] "GET" "OK"
             """;
 
+    /** The keys that the commands in {@link #LOG} access, in order. */
     private static final String KEYS = "café\na\nb \"c\\d\na\nb] \"\nlock\nlock\nout\nz1\nz2\ns1\ns2\na\nOK\n";
 
     private static CommandRun run(String command, String input) {
@@ -82,8 +83,9 @@ class KeyFileFormatsTest {
         String keys = IntStream.range(0, 20_000)
                 .mapToObj(i -> i % 5 == 0 ? "user:" + i + "\n" : "popular\n")
                 .collect(Collectors.joining());
-        String log = "OK\n" + keys.replaceAll(".+", PREFIX + "\"GET\" \"$0\"");
+        String log = "OK\n" + keys.replaceAll(".+", MONITOR_PREFIX + "\"GET\" \"$0\"");
         assertThat(run(CHECK, log).text()).contains("\"hot-key\"", "\"popular\"");
+        // The log ends in a truncated timestamp, which must not count as a key.
         assertThat(run(BALANCE, log + "17986").text())
                 .isEqualTo(run(BALANCE, keys).text());
     }
@@ -118,7 +120,7 @@ class KeyFileFormatsTest {
 
     @Test
     void monitorKeysMayBeEmptyOrContainLineEndings() {
-        assertThat(run(OWNER, PREFIX + "\"DEL\" \"\" \"a\\r\\n\\t\\a\\b\" \"key\"")
+        assertThat(run(OWNER, MONITOR_PREFIX + "\"DEL\" \"\" \"a\\r\\n\\t\\a\\b\" \"key\"")
                         .text())
                 .isEqualTo(CommandRun.of("owner", "--nodes", "a,b,c", "", "a\r\n\t\007\b", "key")
                         .text());
@@ -126,14 +128,15 @@ class KeyFileFormatsTest {
 
     @Test
     void commandsWithLongValuesOrManyKeysAreRead() {
-        String log = PREFIX + "\"SET\" \"k\" \"" + "a\\x00".repeat(100_000) + "\"\n" + PREFIX + "\"MGET\""
+        String log = MONITOR_PREFIX + "\"SET\" \"k\" \"" + "a\\x00".repeat(100_000) + "\"\n" + MONITOR_PREFIX
+                + "\"MGET\""
                 + " \"k\"".repeat(20_000);
         assertReadsAs(BALANCE, log.getBytes(UTF_8), "k\n".repeat(20_001));
     }
 
     @Test
     void lastLineTruncatedAtAnyByteIsSkippedWithAWarning() {
-        String line = PREFIX + "\"GET\" \"a\\xff\\\"b\"";
+        String line = MONITOR_PREFIX + "\"GET\" \"a\\xff\\\"b\"";
         String owners = run(OWNER, KEYS).text();
         for (int length = 1; length < line.length(); length++) {
             CommandRun run = run(OWNER, LOG + line.substring(0, length));
@@ -153,11 +156,13 @@ class KeyFileFormatsTest {
 
     @Test
     void commandsWithUnknownKeyPositionsAreNamed() {
-        CommandRun run = run(OWNER, LOG + PREFIX + "\"JSON.GET\" \"k\"\n" + PREFIX + "\"MOVE\" \"k\" \"1\"\n");
+        CommandRun run =
+                run(OWNER, LOG + MONITOR_PREFIX + "\"JSON.GET\" \"k\"\n" + MONITOR_PREFIX + "\"MOVE\" \"k\" \"1\"\n");
         assertThat(run.text()).isEqualTo(run(OWNER, KEYS).text());
         assertThat(run.err()).contains("skipped 2 commands", "json.get").hasLineCount(1);
     }
 
+    /** Returns a stream that delivers the log's leading OK in a separate read. */
     private static InputStream liveLog() {
         return new SequenceInputStream(
                 new ByteArrayInputStream("OK\n".getBytes(UTF_8)),
@@ -174,10 +179,10 @@ class KeyFileFormatsTest {
 
     @Test
     void theRoutersOwnKeysInAMonitorLogAreSkipped() {
-        String internal = Stream.concat(ReservedKeys.ALL.stream(), Stream.of("clockwise:probe:0"))
-                .map(key -> PREFIX + "\"GET\" \"" + key + "\"\n")
+        String reservedKeyCommands = Stream.concat(ReservedKeys.ALL.stream(), Stream.of("clockwise:probe:0"))
+                .map(key -> MONITOR_PREFIX + "\"GET\" \"" + key + "\"\n")
                 .collect(Collectors.joining());
-        assertReadsAs(OWNER, (LOG + internal).getBytes(UTF_8), KEYS);
+        assertReadsAs(OWNER, (LOG + reservedKeyCommands).getBytes(UTF_8), KEYS);
     }
 
     @Test
@@ -202,8 +207,8 @@ class KeyFileFormatsTest {
                 Arguments.of("--hotkeys", "\n# Scanning the entire keyspace to find hot keys as well as\n"),
                 Arguments.of("--hotkeys", "hot key found with counter: 5\tkeyname: \"a\"\n"),
                 Arguments.of("INFO", "# Server\r\nredis_version:7.0.15\r\n"),
-                Arguments.of("MONITOR", "\"OK\"\n\"" + PREFIX + "\\\"get\\\" \\\"a\\\"\"\n"),
-                Arguments.of("MONITOR", "node1.log:" + PREFIX + "\"get\" \"a\"\n"),
+                Arguments.of("MONITOR", "\"OK\"\n\"" + MONITOR_PREFIX + "\\\"get\\\" \\\"a\\\"\"\n"),
+                Arguments.of("MONITOR", "node1.log:" + MONITOR_PREFIX + "\"get\" \"a\"\n"),
                 Arguments.of("CSV", "key,hits\na,1\n"),
                 Arguments.of("CSV", "Name;Hits\r\na;1\r\n"),
                 Arguments.of("CSV", "database,type,key,size_in_bytes\n0,string,a,56\n"),

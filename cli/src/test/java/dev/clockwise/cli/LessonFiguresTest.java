@@ -46,25 +46,25 @@ class LessonFiguresTest extends InBrowser {
         browser.open(page.url());
         playAt(FAST_PLAYBACK_RATE);
         checkArrivalScene();
-        next("key");
+        advanceToScene("key");
         checkKeyScene();
-        next("loss");
+        advanceToScene("loss");
         checkLossScene();
-        next("points");
+        advanceToScene("points");
         checkPointsScene();
-        next("weight");
+        advanceToScene("weight");
         checkWeightScene();
-        next("copies");
+        advanceToScene("copies");
         checkCopiesScene();
-        next("crash");
+        advanceToScene("crash");
         checkCrashScene();
-        next("miss");
+        advanceToScene("miss");
         checkMissScene();
-        next("full");
+        advanceToScene("full");
         checkFullScene();
-        next("join");
+        advanceToScene("join");
         checkJoinScene();
-        next("rules");
+        advanceToScene("rules");
         checkRulesScene();
         tabTo(".time .act");
         browser.press("Enter");
@@ -75,7 +75,7 @@ class LessonFiguresTest extends InBrowser {
         browser.call("Animation.setPlaybackRate", Map.of("playbackRate", rate));
     }
 
-    private void next(String scene) {
+    private void advanceToScene(String scene) {
         tabTo(".time .act");
         browser.press("Enter");
         await("[data-scene=" + scene + "][data-done=true]");
@@ -113,13 +113,13 @@ class LessonFiguresTest extends InBrowser {
             browser.type(key);
             browser.waitUntil("the key arrives", () -> !text(".commands").equals(before));
             awaitSceneEnd("explain");
-            JsonNode way = runDisplayedCommands().get(0);
-            assertThat(way.get("key").asString()).isEqualTo(key);
-            String position = way.get("position").asString();
+            JsonNode explanation = runDisplayedCommands().get(0);
+            assertThat(explanation.get("key").asString()).isEqualTo(key);
+            String position = explanation.get("position").asString();
             assertThat(texts("dd"))
                     .containsExactly(
                             position, Share.of(Long.decode(position), 1L << 32).toPercent(2));
-            assertThat(text(".core")).isEqualTo(way.get("owner").asString() + " keeps it");
+            assertThat(text(".core")).isEqualTo(explanation.get("owner").asString() + " keeps it");
             assertThat(texts("img")).isEmpty();
         }
     }
@@ -139,8 +139,9 @@ class LessonFiguresTest extends InBrowser {
         assertThat(texts(".name"))
                 .containsExactly(
                         "GET user:42 → nothing", "ask the database", "SET user:42 Ada → OK", "GET user:42 → Ada");
-        double hit = browser.eval("answer.steps[2].micros").asDouble() / 1000;
-        assertThat(Double.parseDouble(text(".core b").replace(" ms", ""))).isCloseTo(hit, within(hit < 1 ? .006 : .51));
+        double hitMillis = browser.eval("answer.steps[2].micros").asDouble() / 1000;
+        assertThat(Double.parseDouble(text(".core b").replace(" ms", "")))
+                .isCloseTo(hitMillis, within(hitMillis < 1 ? .006 : .51));
         assertThat(texts(".figure")).contains("50 ms").endsWith(text(".core b"));
     }
 
@@ -182,7 +183,7 @@ class LessonFiguresTest extends InBrowser {
     private void checkPointsScene() throws Exception {
         assertRows();
         assertThat(text(".core")).isEqualTo("C’s keys go to 4 nodes");
-        Map<Integer, List<String>> published = Map.of(
+        Map<Integer, List<String>> publishedShares = Map.of(
                 1,
                 List.of("1.3 %", "40.2 %"),
                 10,
@@ -198,8 +199,8 @@ class LessonFiguresTest extends InBrowser {
             assertRows();
             assertThat(text(".core b")).isEqualTo(Formatting.count(points));
             assertThat(texts(".pin")).hasSize(points <= 3 ? 5 * points : 0);
-            if (published.containsKey(points)) {
-                assertThat(texts(".figure")).containsAll(published.get(points));
+            if (publishedShares.containsKey(points)) {
+                assertThat(texts(".figure")).containsAll(publishedShares.get(points));
             }
         }
         browser.press("Home");
@@ -221,14 +222,14 @@ class LessonFiguresTest extends InBrowser {
         tabTo(".slider input");
         browser.press("End");
         awaitSceneEnd("-n 5");
-        JsonNode way = runDisplayedCommands().get(0);
+        JsonNode explanation = runDisplayedCommands().get(0);
         assertThat(texts(".steps li"))
-                .isEqualTo(way.get("walk")
+                .isEqualTo(explanation.get("walk")
                         .valueStream()
                         .map(step -> step.get("node").asString() + " "
                                 + step.get("verdict").asString().replace("same-node", "met before"))
                         .toList());
-        assertThat(text(".core")).isEqualTo(way.get("owners").size() + " nodes keep it");
+        assertThat(text(".core")).isEqualTo(explanation.get("owners").size() + " nodes keep it");
     }
 
     /** On a ring, a key's replica is the node that would own it without its primary. */
@@ -237,26 +238,27 @@ class LessonFiguresTest extends InBrowser {
         awaitSceneEnd("A,C,D,E ");
         List<Map<String, Long>> keys = new ArrayList<>();
         for (JsonNode balance : runDisplayedCommands()) {
-            Map<String, Long> owned = new TreeMap<>();
+            Map<String, Long> keysByNode = new TreeMap<>();
             balance.get("nodes")
-                    .forEach(node -> owned.put(
+                    .forEach(node -> keysByNode.put(
                             node.get("id").asString(), node.get("keys").asLong()));
-            keys.add(owned);
+            keys.add(keysByNode);
         }
         List<String> expected = new ArrayList<>();
-        keys.get(0).forEach((id, was) -> {
-            Long now = keys.get(1).get(id);
-            expected.add(was.equals(now) ? was.toString() : was + " → " + (now == null ? "crashed" : now));
+        keys.get(0).forEach((id, oldValue) -> {
+            Long newValue = keys.get(1).get(id);
+            expected.add(oldValue.equals(newValue) ? oldValue.toString() : oldValue + " → "
+                    + (newValue == null ? "crashed" : newValue));
         });
         assertThat(texts(".figure")).isEqualTo(expected);
         assertThat(text(".core")).isEqualTo("replicas answer " + keys.get(0).get("B") + " keys of B, 0 are lost");
     }
 
     private void checkJoinScene() throws Exception {
-        String moved = runDisplayedCommands().get(0).at("/moved/keys").asString();
+        String movedKeys = runDisplayedCommands().get(0).at("/moved/keys").asString();
         assertThat(texts(".core"))
-                .containsExactly("cold " + moved + " of 1,000 keys miss", "by a move 0 of 1,000 keys miss");
-        assertThat(text("figcaption")).contains("copies the " + moved + " keys");
+                .containsExactly("cold " + movedKeys + " of 1,000 keys miss", "by a move 0 of 1,000 keys miss");
+        assertThat(text("figcaption")).contains("copies the " + movedKeys + " keys");
     }
 
     private void checkRulesScene() throws Exception {
@@ -291,10 +293,10 @@ class LessonFiguresTest extends InBrowser {
         List<Map<String, Share>> shares =
                 runDisplayedCommands().stream().map(LessonFiguresTest::shares).toList();
         List<String> expected = new ArrayList<>();
-        shares.get(0).forEach((id, was) -> {
-            Share now = shares.get(shares.size() - 1).get(id);
-            String from = now != null && was.equals(now) ? "" : was.toPercent(1).replace("%", "→ ");
-            expected.add(from + (now == null ? "stopped" : now.toPercent(1)));
+        shares.get(0).forEach((id, oldValue) -> {
+            Share newValue = shares.get(shares.size() - 1).get(id);
+            String from = newValue != null && oldValue.equals(newValue) ? "" : oldValue.toPercent(1).replace("%", "→ ");
+            expected.add(from + (newValue == null ? "stopped" : newValue.toPercent(1)));
         });
         assertThat(texts(".figure")).hasSize(5).isEqualTo(expected);
         return shares;
@@ -309,19 +311,19 @@ class LessonFiguresTest extends InBrowser {
                             ? Share.of(
                                     node.get("keys").asLong(),
                                     balance.at("/counted/keys").asLong())
-                            : exact(node));
+                            : exactShare(node));
         }
         return shares;
     }
 
-    private static Share exact(JsonNode node) {
+    private static Share exactShare(JsonNode node) {
         String[] parts = node.get("shareExact").asString().split("/", -1);
         return Share.of(new BigInteger(parts[0]), new BigInteger(parts[1]));
     }
 
     /** Runs the page's commands in-process with {@code --json}, using a real shell to parse their arguments. */
     private List<JsonNode> runDisplayedCommands() throws Exception {
-        String words = """
+        String argumentPrinter = """
                 function clockwise {
                   for word; do
                     if [[ -p $word ]]; then cat "$word" >"$0/keys"; word=$0/keys; fi
@@ -329,10 +331,10 @@ class LessonFiguresTest extends InBrowser {
                   done
                 }
                 """;
-        List<JsonNode> all = new ArrayList<>();
+        List<JsonNode> outputs = new ArrayList<>();
         for (String command : texts(".commands code")) {
             List<String> arguments =
-                    new ArrayList<>(List.of(shell(words + command).split("\0", 0)));
+                    new ArrayList<>(List.of(shell(argumentPrinter + command).split("\0", 0)));
             arguments.add(1, "--json");
             CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
             if (command.contains("jump") && run.json().at("/needless/keys").asLong() > 0) {
@@ -340,9 +342,9 @@ class LessonFiguresTest extends InBrowser {
             } else {
                 assertThat(run.err()).as(command).isEmpty();
             }
-            all.add(run.json());
+            outputs.add(run.json());
         }
-        return all;
+        return outputs;
     }
 
     private String shell(String script) throws Exception {

@@ -33,8 +33,8 @@ class LessonPageTest extends InBrowser {
         return page.url();
     }
 
-    private void open(String scene, double t) {
-        browser.open(page.url() + "?t=" + t + "#" + scene);
+    private void open(String scene, double progress) {
+        browser.open(page.url() + "?t=" + progress + "#" + scene);
         await("[data-scene=" + scene + "]");
     }
 
@@ -43,10 +43,10 @@ class LessonPageTest extends InBrowser {
     void everySceneHasAUrlAndIsAccessible(int width, int height, String scheme) throws IOException {
         browser.resize(width, height);
         browser.emulatePreferences(scheme, false);
-        Set<String> places = new HashSet<>();
+        Set<String> ringBounds = new HashSet<>();
         for (String scene : SCENES) {
             open(scene, 1);
-            places.add(browser.eval(
+            ringBounds.add(browser.eval(
                             "JSON.stringify(document.querySelector('.stage > figure .disc').getBoundingClientRect())")
                     .asString());
             assertReadable();
@@ -70,7 +70,7 @@ class LessonPageTest extends InBrowser {
                         .asBoolean())
                 .as("each name fits its tab")
                 .isTrue();
-        assertThat(places).as("the ring stays in its place").hasSize(1);
+        assertThat(ringBounds).as("the ring stays in its place").hasSize(1);
     }
 
     @ParameterizedTest
@@ -97,7 +97,7 @@ class LessonPageTest extends InBrowser {
         for (String scene : SCENES) {
             browser.emulatePreferences("light", false);
             open(scene, 1);
-            String end = finalSceneText(scene);
+            String animatedFinalText = finalSceneText(scene);
             browser.emulatePreferences("light", true);
             open(scene, 0);
             Set<String> trails = new HashSet<>();
@@ -112,7 +112,7 @@ class LessonPageTest extends InBrowser {
             assertThat(trails)
                     .as("a key only stands at nodes")
                     .hasSizeLessThanOrEqualTo(2 + texts(".steps li").size());
-            assertThat(finalSceneText(scene)).isEqualTo(end);
+            assertThat(finalSceneText(scene)).isEqualTo(animatedFinalText);
         }
     }
 
@@ -126,6 +126,7 @@ class LessonPageTest extends InBrowser {
         page.restartAdmin(() -> {}, null);
         browser.open(page.url() + "?t=1#miss");
         await("[data-scene=arrival]");
+        // Two scenes are omitted, and the last tab is "Your nodes".
         assertThat(texts(".time a")).hasSize(SCENES.size() - 1).doesNotContain("Miss", "Memory");
     }
 

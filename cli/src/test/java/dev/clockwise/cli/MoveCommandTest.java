@@ -37,14 +37,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class MoveCommandTest {
 
-    private final RedisServer first = RedisServer.start();
-    private final RedisServer second = RedisServer.start();
-    private final String replace = "--replace a=redis://127.0.0.1:" + second.port();
+    private final RedisServer firstServer = RedisServer.start();
+    private final RedisServer secondServer = RedisServer.start();
+    private final String replaceOption = "--replace a=redis://127.0.0.1:" + secondServer.port();
     private final Path file;
 
     MoveCommandTest(@TempDir Path folder) throws Exception {
-        file = Files.writeString(folder.resolve("t.yaml"), document(1, first));
-        ask(first, IntStream.range(0, 100).mapToObj(i -> " k" + i + " v").collect(Collectors.joining("", "MSET", "")));
+        file = Files.writeString(folder.resolve("t.yaml"), document(1, firstServer));
+        ask(firstServer, IntStream.range(0, 100).mapToObj(i -> " k" + i + " v")
+                .collect(Collectors.joining("", "MSET", "")));
     }
 
     private static String document(int version, RedisServer server) {
@@ -55,8 +56,8 @@ class MoveCommandTest {
 
     @AfterEach
     void tearDown() {
-        first.close();
-        second.close();
+        firstServer.close();
+        secondServer.close();
     }
 
     private static String ask(RedisServer server, String command) throws IOException {
@@ -76,40 +77,41 @@ class MoveCommandTest {
         }
     }
 
-    private String[] words(String line) {
+    private String[] argumentsOf(String line) {
         return Stream.concat(Stream.of(line.split(" ", -1)), Stream.of("-t", file.toString()))
                 .toArray(String[]::new);
     }
 
     private CommandRun run(int code, String line) {
-        CommandRun run = CommandRun.of(words(line));
+        CommandRun run = CommandRun.of(argumentsOf(line));
         assertThat(run.code()).as(run.text() + run.err()).isEqualTo(code);
         return run;
     }
 
     private CommandRun moveWithAnswer(String answer) {
         return CommandRun.typing(
-                new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)), words("move " + replace));
+                new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)),
+                        argumentsOf("move " + replaceOption));
     }
 
     @Test
     void replacingAServerAndReversingKeepsNewWrites() throws Exception {
-        assertThat(run(0, "plan " + replace).text()).contains("use clockwise move");
+        assertThat(run(0, "plan " + replaceOption).text()).contains("use clockwise move");
         assertThat(moveWithAnswer("yes").text())
                 .contains("All keys of a move", "To copy: 100 keys", "Moved 100 keys")
                 .containsPattern("Requests for them were paused for [0-9.]+ m?s")
                 .doesNotContain("no key moves");
         assertThat(file.resolveSibling("t.yaml.version-1")).content().startsWith("# mine");
-        assertThat(ask(first, "KEYS k*")).startsWith("*0");
-        assertThat(run(0, "move --yes " + replace).text()).startsWith("Nothing to move.");
-        ask(second, "APPEND k1 w");
+        assertThat(ask(firstServer, "KEYS k*")).startsWith("*0");
+        assertThat(run(0, "move --yes " + replaceOption).text()).startsWith("Nothing to move.");
+        ask(secondServer, "APPEND k1 w");
 
-        CommandRun back = run(0, "move --reverse --yes --json --throttle 2ms,100MB/s");
+        CommandRun reverseRun = run(0, "move --reverse --yes --json --throttle 2ms,100MB/s");
 
-        assertThat(back.json().at("/end").asString()).isEqualTo("moved");
-        assertThat(back.json().at("/outcome/keys").asInt()).isEqualTo(100);
-        assertThat(back.err()).contains("copying", "switching").doesNotContain("\r", "\u001b");
-        assertThat(ask(first, "GET k1")).contains("vw");
+        assertThat(reverseRun.json().at("/end").asString()).isEqualTo("moved");
+        assertThat(reverseRun.json().at("/outcome/keys").asInt()).isEqualTo(100);
+        assertThat(reverseRun.err()).contains("copying", "switching").doesNotContain("\r", "\u001b");
+        assertThat(ask(firstServer, "GET k1")).contains("vw");
         assertThat(run(0, "topology history").text()).contains("state: holding", "the move cut over");
         run(0, "plan --zone a=east --apply");
         assertThat(run(2, "move --reverse --yes").err()).contains("has changed since the last move");
@@ -120,67 +122,69 @@ class MoveCommandTest {
     @ValueSource(strings = {"--reverse", "--remove b"})
     @Tag("long")
     void aRerunFinishesTheCleanupAndStops(String change) throws Exception {
-        run(0, "move --yes --add b --address b=redis://127.0.0.1:" + second.port());
-        String key = ask(second, "KEYS k*").lines().toList().get(2);
+        run(0, "move --yes --add b --address b=redis://127.0.0.1:" + secondServer.port());
+        String key = ask(secondServer, "KEYS k*").lines().toList().get(2);
         run(0, "move --yes " + change);
-        Revision switched = TopologyDocument.readRevision(file);
-        ask(second, "SET " + key + " original");
-        setFence(second, switched.version() - 1);
+        Revision revisionAfterCutover = TopologyDocument.readRevision(file);
+        ask(secondServer, "SET " + key + " original");
+        setFence(secondServer, revisionAfterCutover.version() - 1);
 
         assertThat(run(1, "move " + change).err()).contains("add --yes");
         assertThat(run(0, "move " + change + " --throttle 1ms --yes").text()).contains("Deleted 1 leftover key.");
 
-        assertThat(TopologyDocument.readRevision(file)).isEqualTo(switched);
-        assertThat(ask(second, "KEYS k*")).startsWith("*0");
+        assertThat(TopologyDocument.readRevision(file)).isEqualTo(revisionAfterCutover);
+        assertThat(ask(secondServer, "KEYS k*")).startsWith("*0");
     }
 
     @Test
     void moveKilledAfterCutoverCanBeReversed() throws Exception {
-        run(0, "move --yes " + replace);
-        setFence(first, TopologyDocument.readRevision(file).version() - 1);
+        run(0, "move --yes " + replaceOption);
+        setFence(firstServer, TopologyDocument.readRevision(file).version() - 1);
         assertThat(run(0, "move --yes --reverse").text()).contains("Moved 100 keys");
     }
 
     @Test
     void aCacheThatHidesItsSettingsNeedsNoForce() throws Exception {
-        ask(first, "ACL SETUSER default -config");
-        ask(second, "ACL SETUSER default -config -bgsave");
-        assertThat(run(1, "move --yes " + replace).text()).contains("risk (persistence)", "--no-save");
-        assertThat(run(0, "move --yes --no-save " + replace).err()).doesNotContain("on disk");
+        ask(firstServer, "ACL SETUSER default -config");
+        ask(secondServer, "ACL SETUSER default -config -bgsave");
+        assertThat(run(1, "move --yes " + replaceOption).text()).contains("risk (persistence)", "--no-save");
+        assertThat(run(0, "move --yes --no-save " + replaceOption).err()).doesNotContain("on disk");
     }
 
     @Test
     void fenceFromEarlierMoveIsNotTreatedAsUnfinishedCleanup() throws Exception {
-        run(0, "move --yes " + replace);
+        run(0, "move --yes " + replaceOption);
         run(0, "move --yes --reverse");
-        setFence(second, 1);
+        setFence(secondServer, 1);
         assertThat(run(0, "move --yes --reverse").text()).contains("Moved 100 keys");
     }
 
     @Test
     void weightChangeMigratesKeys() throws IOException {
-        run(0, "move --yes --add b --address b=redis://127.0.0.1:" + second.port());
+        run(0, "move --yes --add b --address b=redis://127.0.0.1:" + secondServer.port());
         run(0, "move --yes --weight a=0");
-        assertThat(ask(second, "KEYS k*")).startsWith("*100\r");
-        assertThat(ask(first, "KEYS k*")).startsWith("*0");
+        assertThat(ask(secondServer, "KEYS k*")).startsWith("*100\r");
+        assertThat(ask(firstServer, "KEYS k*")).startsWith("*0");
     }
 
     @Test
     void bigKeyIsReportedWithItsPause() throws IOException {
-        ask(first, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 big");
-        assertThat(run(1, "move " + replace).text()).containsPattern("HELD ABOUT\nbig +hash +2,100 .* [0-9]+ ms\n");
+        ask(firstServer, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 big");
+        assertThat(run(1, "move " + replaceOption).text())
+                .containsPattern("HELD ABOUT\nbig +hash +2,100 .* [0-9]+ ms\n");
     }
 
     @Test
     void theExpectedTimeIncludesThrottledDeletes() {
-        assertThat(run(1, "move --throttle 4keys/s " + replace).text()).contains("Expect about 51 s.");
+        // At 4 keys/s, copying the 100 keys takes 25 s, and deleting the originals takes another 25 s.
+        assertThat(run(1, "move --throttle 4keys/s " + replaceOption).text()).contains("Expect about 51 s.");
     }
 
     @Test
     void thePlanHasOneForecastWhateverTheLatencyBudget() throws IOException {
-        ask(first, "EVAL for\ti=1,100000\tdo\tredis.call('SET',i,i)end 0");
+        ask(firstServer, "EVAL for\ti=1,100000\tdo\tredis.call('SET',i,i)end 0");
         for (String budget : List.of("0.001ms", "0.25ms", "0.9ms", "1ms", "500ms")) {
-            assertThat(run(1, "move --throttle " + budget + " " + replace)
+            assertThat(run(1, "move --throttle " + budget + " " + replaceOption)
                             .text()
                             .lines())
                     .filteredOn(line -> line.matches("(?i).*expect .*"))
@@ -190,16 +194,16 @@ class MoveCommandTest {
 
     @Test
     void versionNearOverflowIsRejected() throws IOException {
-        Files.writeString(file, document(1, first).replace("version: 1", "version: " + (Long.MAX_VALUE - 1)));
-        assertThat(run(2, "move --yes " + replace).err())
+        Files.writeString(file, document(1, firstServer).replace("version: 1", "version: " + (Long.MAX_VALUE - 1)));
+        assertThat(run(2, "move --yes " + replaceOption).err())
                 .contains("too few version numbers")
                 .hasLineCount(1);
     }
 
     @Test
     void versionsOfNineteenDigitsHaveAHistory() throws IOException {
-        Files.writeString(file, document(1, first).replace("version: 1", "version: 1800000000000000000"));
-        run(0, "move --yes " + replace);
+        Files.writeString(file, document(1, firstServer).replace("version: 1", "version: 1800000000000000000"));
+        run(0, "move --yes " + replaceOption);
         run(0, "move --yes --reverse");
     }
 
@@ -207,60 +211,61 @@ class MoveCommandTest {
     void originalsAreKeptIfTargetIsDead() throws Exception {
         try (TopologySource source = TopologySource.open(file)) {
             Topology after =
-                    TopologyDocument.read(Files.writeString(file.resolveSibling("next.yaml"), document(2, second)));
-            Revision copying = source.current().thenCopying(after);
-            Revision holding = copying.thenHolding(Instant.EPOCH);
-            for (Revision next : List.of(copying, holding, holding.then(after))) {
+                    TopologyDocument.read(
+                            Files.writeString(file.resolveSibling("next.yaml"), document(2, secondServer)));
+            Revision copyingRevision = source.current().thenCopying(after);
+            Revision holdingRevision = copyingRevision.thenHolding(Instant.EPOCH);
+            for (Revision next : List.of(copyingRevision, holdingRevision, holdingRevision.then(after))) {
                 source.propose(next.version() - 1, next, "test")
                         .toCompletableFuture()
                         .get();
             }
-            setFence(first, holding.version());
+            setFence(firstServer, holdingRevision.version());
         }
-        second.close();
+        secondServer.close();
         assertThat(run(1, "move --cancel --force").err())
                 .contains("the remaining originals are kept", "docs/guides/failures.md")
                 .doesNotContain("to delete the leftover keys");
-        assertThat(ask(first, "GET k1")).contains("v");
+        assertThat(ask(firstServer, "GET k1")).contains("v");
     }
 
     @Test
     void withoutConsentNothingChanges() throws Exception {
         assertThat(moveWithAnswer("no").code()).isOne();
-        assertThat(run(1, "move " + replace).err()).contains("add --yes");
+        assertThat(run(1, "move " + replaceOption).err()).contains("add --yes");
         assertThat(run(1, "move --yes --placement slots").text()).contains("risk (tags)");
-        ask(second, "SET k1 theirs");
-        assertThat(run(1, "move --yes " + replace).err()).contains("add --force");
-        ask(second, "MOVE k1 2");
-        assertThat(run(2, "move --yes --force --json " + replace)
+        ask(secondServer, "SET k1 theirs");
+        assertThat(run(1, "move --yes " + replaceOption).err()).contains("add --force");
+        ask(secondServer, "MOVE k1 2");
+        assertThat(run(2, "move --yes --force --json " + replaceOption)
                         .json()
                         .at("/preflight/findings/0/text")
                         .asString())
                 .contains("db2");
-        assertThat(file).hasContent(document(1, first));
+        assertThat(file).hasContent(document(1, firstServer));
         assertThat(file.resolveSibling(".")).isDirectoryNotContaining(other -> !other.endsWith("t.yaml"));
     }
 
     @Test
     void theMoveOfADeadMoverIsShownKeptAndCancelled() throws Exception {
-        Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, second));
+        Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, secondServer));
         try (TopologySource source = TopologySource.open(file)) {
             source.propose(1, source.current().thenCopying(TopologyDocument.read(draft)), "test")
                     .toCompletableFuture()
                     .get();
         }
-        setFence(second, 2);
-        ask(second, "SET k1 copy");
+        setFence(secondServer, 2);
+        ask(secondServer, "SET k1 copy");
         assertThat(run(0, "topology show").text()).contains("move --cancel");
         assertThat(run(0, "plan --add b").err()).contains("a move is in progress");
-        for (String other : List.of(
+        for (String conflictingCommand : List.of(
                 "plan --zone a=east --apply",
                 "topology rollback 1 --yes",
                 "topology apply --over 2 " + draft,
                 "move --reverse --yes")) {
-            assertThat(run(2, other).err()).contains("a move is in progress", "--cancel");
+            assertThat(run(2, conflictingCommand).err()).contains("a move is in progress", "--cancel");
         }
-        assertThat(run(1, "move " + replace).text()).contains("warning (under-way)", "warning (not-empty)");
+        assertThat(run(1, "move " + replaceOption).text()).contains("warning (under-way)", "warning (not-empty)");
 
         assertThat(run(0, "move --cancel").text()).contains("The move was cancelled.", "Deleted 1 leftover key.");
 
@@ -271,7 +276,7 @@ class MoveCommandTest {
         assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes")
                         .text())
                 .contains("Moved 100 keys");
-        Files.writeString(draft, document(2, first));
+        Files.writeString(draft, document(2, firstServer));
         assertThat(CommandRun.of("move", file.toString(), draft.toString(), "--yes")
                         .text())
                 .contains("risk (old-document)")
@@ -280,20 +285,20 @@ class MoveCommandTest {
 
     @Test
     void theTopologyDoesNotChangeWhileAMoverDeletes() throws Exception {
-        Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, second));
+        Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, secondServer));
         List<String> refusals = new ArrayList<>();
-        MoveListener meddling = new MoveListener() {
+        MoveListener interferingListener = new MoveListener() {
             @Override
             public void onStep(Step step) {
                 if (step == Step.REMOVE) {
                     refusals.add(run(2, "topology rollback 1 --yes --force").err());
-                    refusals.add(run(2, "plan --apply --replace a=redis://127.0.0.1:" + first.port())
+                    refusals.add(run(2, "plan --apply --replace a=redis://127.0.0.1:" + firstServer.port())
                             .err());
                 }
             }
         };
         try (TopologySource source = TopologySource.open(file);
-                Mover mover = Mover.open(source, MoveOptions.of("move").withListener(meddling))) {
+                Mover mover = Mover.open(source, MoveOptions.of("move").withListener(interferingListener))) {
             mover.move(source.current().topology(), TopologyDocument.read(draft));
         }
         assertThat(refusals).hasSize(2).allMatch(line -> line.contains("still deleting keys"));
@@ -302,10 +307,10 @@ class MoveCommandTest {
 
     @Test
     void aReverseDoesNotDeleteTheOnlyCopies() throws Exception {
-        run(0, "move --yes " + replace);
-        ask(first, "SET k1 original");
+        run(0, "move --yes " + replaceOption);
+        ask(firstServer, "SET k1 original");
         assertThat(run(1, "move --reverse").text()).contains("warning (not-empty)");
-        ask(second, "FLUSHALL");
+        ask(secondServer, "FLUSHALL");
         assertThat(run(1, "move --reverse --yes").text()).contains("risk (not-empty)", "restarted or flushed");
     }
 
@@ -325,9 +330,10 @@ class MoveCommandTest {
                         .hasLineCount(1)
                         .contains(error)
                         .doesNotContain("secret"));
+        // Reproduce the layout of a Kubernetes ConfigMap volume.
         Path mount = Files.createDirectory(file.resolveSibling("..2026"));
         Files.createSymbolicLink(file.resolveSibling("..data"), mount);
         Files.createSymbolicLink(file, Files.move(file, mount.resolve("t.yaml")));
-        assertThat(run(2, "move --yes " + replace).err()).contains("ConfigMap");
+        assertThat(run(2, "move --yes " + replaceOption).err()).contains("ConfigMap");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which moves are risky, and which commands are reruns of an interrupted move. */
 class MovePolicyTest {
-    private static final String RERUN = "has already cut over";
+    private static final String RERUN_MESSAGE = "has already cut over";
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -25,21 +25,22 @@ class MovePolicyTest {
             { dialect: twemproxy-ketama, hashTag: "$$" } | { type: slots, tag: "$$" } |
             { dialect: redis-cluster } | { type: slots, tag: "{}" } |
             """)
-    void droppingOrChangingTheHashTagIsARisk(String before, String after, String example, @TempDir Path folder)
+    void droppingOrChangingTheHashTagIsARisk(String oldPlacement, String newPlacement, String affectedKey,
+            @TempDir Path folder)
             throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 0, 1)) {
             Files.writeString(
                     site.file,
                     "clockwise: 1\nplacement: %s\nnodes: [{ id: a, address: '%s' }]\n"
-                            .formatted(before, site.start("a")));
+                            .formatted(oldPlacement, site.start("a")));
 
-            CommandRun run = CommandRun.of("move", "-t", site.file.toString(), "--placement", after, "--json");
+            CommandRun run = CommandRun.of("move", "-t", site.file.toString(), "--placement", newPlacement, "--json");
 
             assertThat(run.code()).as(run.err()).isEqualTo(1);
-            if (example == null) {
+            if (affectedKey == null) {
                 assertThat(run.text()).doesNotContain("\"tags\"");
             } else {
-                assertThat(run.text()).contains("\"tags\"", example);
+                assertThat(run.text()).contains("\"tags\"", affectedKey);
                 assertThat(run.err()).contains("--force");
             }
         }
@@ -58,22 +59,23 @@ class MovePolicyTest {
                     .contains("already in the topology");
             assertThat(site.run(0, "move --yes --replace=c=" + address + " --add c=1.0")
                             .err())
-                    .contains(RERUN);
+                    .contains(RERUN_MESSAGE);
             site.assertCopies(1);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"--reverse, 2", "--reverse=true, 2", "--remove c, 3", "--remove c -t 'x --reverse y', 3"})
-    void reverseUndoesAKilledMoveUnlessThatWasAReversal(String killed, int nodes, @TempDir Path folder)
+    void reverseUndoesAKilledMoveUnlessThatWasAReversal(String killedMoveOptions, int expectedNodes,
+            @TempDir Path folder)
             throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1)) {
             site.run(0, "move --yes --force --add c --address c=" + site.start("c"));
-            site.killMove(killed, Step.REMOVE, topology -> topology.minus("c"));
+            site.killMove(killedMoveOptions, Step.REMOVE, topology -> topology.minus("c"));
 
             site.run(0, "move --reverse --yes --force");
 
-            assertThat(site.revision().topology().nodes()).hasSize(nodes);
+            assertThat(site.revision().topology().nodes()).hasSize(expectedNodes);
             site.assertCopies(1);
         }
     }

@@ -42,10 +42,10 @@ class MoveReplicasTest {
         try (ReplicatedSite site = new ReplicatedSite(folder, 3, 2)) {
             assertThat(site.run(2, "move --yes --weight a=2").text())
                     .contains("refused (copies)", "clockwise move --replicas 2");
-            JsonNode dry = site.run(1, "move --replicas 2 --json").json();
-            assertThat(dry.at("/preflight/keys").asInt()).isEqualTo(ReplicatedSite.KEYS);
-            assertThat(dry.at("/preflight/gains")).hasSize(3);
-            assertThat(dry.at("/plan/copies/created/share").asDouble()).isEqualTo(1);
+            JsonNode dryRunReport = site.run(1, "move --replicas 2 --json").json();
+            assertThat(dryRunReport.at("/preflight/keys").asInt()).isEqualTo(ReplicatedSite.KEYS);
+            assertThat(dryRunReport.at("/preflight/gains")).hasSize(3);
+            assertThat(dryRunReport.at("/plan/copies/created/share").asDouble()).isEqualTo(1);
             site.assertCopies(1);
 
             assertThat(site.run(0, "move --replicas 2 --yes").text())
@@ -76,15 +76,15 @@ class MoveReplicasTest {
     void documentWithoutReplicasDoesNotDisableReplication() throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 3, 2)) {
             site.run(0, "move --replicas 2 --yes");
-            Revision present = site.revision();
-            Path next = Files.writeString(
+            Revision currentRevision = site.revision();
+            Path draft = Files.writeString(
                     folder.resolve("next.yaml"),
                     TopologyDocument.write(
                             Revision.of(
-                                    present.version() + 1,
-                                    present.topology().minus("c").withReplicas(1)),
+                                    currentRevision.version() + 1,
+                                    currentRevision.topology().minus("c").withReplicas(1)),
                             DocumentFormat.YAML));
-            String move = "move --yes " + site.file + " " + next;
+            String move = "move --yes " + site.file + " " + draft;
 
             assertThat(CommandRun.expecting(2, move).err()).contains("add --replicas 2 to keep the replication factor");
             CommandRun.expecting(0, move + " --replicas 2");
@@ -193,12 +193,12 @@ class MoveReplicasTest {
             assertThat(findings(site.run(2, "move --yes --json --weight d=2"))).contains("refused not-in-sync");
             assertThat(site.run(1, "move --yes --remove a,c").text())
                     .contains("risk (not-in-sync)", "this move loses them");
-            long surviving = ReplicatedSite.keys()
+            long survivingKeys = ReplicatedSite.keys()
                     .filter(key -> !List.of("a", "c").containsAll(site.holders(key)))
                     .count();
             site.run(0, "move --yes --force --remove a,c");
             assertThat(site.revision().replication().orElseThrow().outages()).isEmpty();
-            assertThat(site.callNode("d", "KEYS k*")).startsWith("*" + surviving + "\r\n");
+            assertThat(site.callNode("d", "KEYS k*")).startsWith("*" + survivingKeys + "\r\n");
         }
     }
 
@@ -216,13 +216,14 @@ class MoveReplicasTest {
             site.callNode(site.holders("large").get(0), "SETRANGE large 2000000 x");
             site.callNode("b", "CONFIG SET maxmemory-policy allkeys-lru");
             boolean hasFunctions = RedisServer.version().isAtLeast(7, 0);
-            try (TestClient direct = site.connect("b")) {
-                direct.send("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('f', function() end)");
-                direct.read();
+            try (TestClient directClient = site.connect("b")) {
+                directClient.send("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('f', function() end)");
+                directClient.read();
             }
             Revision before = site.revision();
             String role =
                     Presence.roleOf(before.topology(), before.topology().nodes().get(0));
+            // Make this connection look like a router of an older release.
             router.call("CLIENT SETNAME "
                     + new Presence("old/0123abcd", role, before.version(), 0, "", false, false).toClientName());
 
@@ -249,8 +250,8 @@ class MoveReplicasTest {
     @Test
     void badInputGetsOneLine() throws Exception {
         Path file = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a }]\n");
-        for (String bad : List.of("0", "65", "two", "2 --cancel")) {
-            assertThat(CommandRun.expecting(2, "move -t " + file + " --replicas " + bad)
+        for (String invalidValue : List.of("0", "65", "two", "2 --cancel")) {
+            assertThat(CommandRun.expecting(2, "move -t " + file + " --replicas " + invalidValue)
                             .err())
                     .contains("--replicas")
                     .hasLineCount(1);

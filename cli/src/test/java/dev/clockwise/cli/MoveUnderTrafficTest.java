@@ -44,7 +44,7 @@ class MoveUnderTrafficTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final List<Process> started = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
 
     /** Starts a documented command line in a shell. The command treats its standard input as a terminal. */
     private Process start(String line) throws IOException {
@@ -60,13 +60,13 @@ class MoveUnderTrafficTest {
         builder.environment().remove("CLOCKWISE_REDIS");
         Process process =
                 builder.directory(folder.toFile()).redirectErrorStream(true).start();
-        started.add(process);
+        processes.add(process);
         return process;
     }
 
     @AfterEach
     void tearDown() throws InterruptedException {
-        for (Process process : started) {
+        for (Process process : processes) {
             List<ProcessHandle> children = process.descendants().toList();
             process.destroyForcibly().waitFor();
             // Wait for the children to delete their directories and exit. A zombie process has no command.
@@ -79,14 +79,14 @@ class MoveUnderTrafficTest {
     /** Returns the next output line that contains the text. */
     private static String awaitLine(Process process, String part) throws IOException {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
-        List<String> others = new ArrayList<>();
+        List<String> skippedLines = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.contains(part)) {
                 return line;
             }
-            others.add(line);
+            skippedLines.add(line);
         }
-        throw new AssertionError("it ended: " + others);
+        throw new AssertionError("it ended: " + skippedLines);
     }
 
     private static String awaitExitAndReadOutput(Process process, int code) throws InterruptedException {
@@ -103,7 +103,7 @@ class MoveUnderTrafficTest {
         return awaitExitAndReadOutput(move, 0);
     }
 
-    private static List<String> block(String page, String part) throws IOException {
+    private static List<String> codeBlockContaining(String page, String part) throws IOException {
         return Stream.of(Files.readString(ExampleFiles.root().resolve(page)).split("```\\w*\n", -1))
                 .filter(block -> block.contains(part))
                 .findFirst()
@@ -115,7 +115,8 @@ class MoveUnderTrafficTest {
 
     @Test
     void readmeDemoHasNoMissesEvenAfterCtrlC() throws Exception {
-        List<String> lines = block("README.md", "./clockwise up --traffic");
+        List<String> lines = codeBlockContaining("README.md", "./clockwise up --traffic");
+        // The up command, then two move commands, each followed by its expected traffic report.
         assertThat(lines).hasSize(5);
         Process up = start(lines.get(0) + ROUTER_OPTIONS);
         assertThat(awaitLine(up, "serving")).endsWith("version 1");
@@ -130,13 +131,14 @@ class MoveUnderTrafficTest {
         }
 
         Topology before = TopologyDocument.read(Path.of(file));
-        Process slow = start("move --remove node-1 --yes --throttle 1keys/s");
-        awaitLine(slow, "copying");
-        assertThat(new ProcessBuilder("sh", "-c", "kill -INT " + slow.pid())
+        Process throttledMove = start("move --remove node-1 --yes --throttle 1keys/s");
+        awaitLine(throttledMove, "copying");
+        assertThat(new ProcessBuilder("sh", "-c", "kill -INT " + throttledMove.pid())
                         .start()
                         .waitFor())
                 .isZero();
-        assertThat(awaitExitAndReadOutput(slow, 130))
+        // 130 is 128 + SIGINT.
+        assertThat(awaitExitAndReadOutput(throttledMove, 130))
                 .contains("The move was cancelled.")
                 .doesNotContain("warning");
         assertThat(TopologyDocument.readRevision(Path.of(file)))
@@ -169,12 +171,13 @@ class MoveUnderTrafficTest {
             Process up = start("up -t sessions.yaml --traffic" + ROUTER_OPTIONS);
             int port = Integer.parseInt(awaitLine(up, "serving").replaceFirst(".*\\.1:(\\d+).*", "$1"));
             awaitLine(up, "traffic on");
-            List<String> shown = block("docs/guides/migrating-from-twemproxy.md", "$ ./clockwise move");
+            List<String> documentedLines =
+                    codeBlockContaining("docs/guides/migrating-from-twemproxy.md", "$ ./clockwise move");
 
-            String printed = runAndConfirm(shown.get(0).substring(2));
+            String moveOutput = runAndConfirm(documentedLines.get(0).substring(2));
 
-            assertThat(printed.lines().map(MoveUnderTrafficTest::withoutNumbers))
-                    .containsSubsequence(shown.stream()
+            assertThat(moveOutput.lines().map(MoveUnderTrafficTest::withoutNumbers))
+                    .containsSubsequence(documentedLines.stream()
                             .skip(1)
                             .filter(line -> !line.matches("yes|Sampling.*"))
                             .map(MoveUnderTrafficTest::withoutNumbers)

@@ -52,7 +52,7 @@ class NodeSecretRotationTest {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-    private record Served(HealthMonitor monitor, TestClient client) {
+    private record RunningRouter(HealthMonitor monitor, TestClient client) {
         void awaitProblem(String text) {
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(monitor.health().problems(HealthCause.CREDENTIALS))
@@ -98,7 +98,7 @@ class NodeSecretRotationTest {
         return Files.writeString(folder.resolve(name), content);
     }
 
-    private String topology(String... addresses) throws IOException {
+    private String writeTopology(String... addresses) throws IOException {
         return write(
                         "t.yaml",
                         "clockwise: 1\nnodes: "
@@ -108,7 +108,7 @@ class NodeSecretRotationTest {
                 .toString();
     }
 
-    private Served serve(String topology, String nodes) throws IOException {
+    private RunningRouter serve(String topology, String nodes) throws IOException {
         Path document = write(
                 "server.yaml",
                 "clockwise: 1\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '" + topology
@@ -119,14 +119,14 @@ class NodeSecretRotationTest {
                 .listener();
         HealthMonitor monitor = HealthMonitor.startFor(listener.router(), listener.source());
         resources.push(monitor::stop);
-        Served router =
-                new Served(monitor, closeLater(new TestClient(listener.address().getPort())));
+        RunningRouter router =
+                new RunningRouter(monitor, closeLater(new TestClient(listener.address().getPort())));
         await().untilAsserted(() -> assertThat(router.client.call("SET k v")).isEqualTo(OK));
         return router;
     }
 
     /** Sets a server's first password, and returns a connection that stays logged in. */
-    private TestClient secure(int port) throws IOException {
+    private TestClient requirePassword(int port) throws IOException {
         TestClient admin = closeLater(new TestClient(port));
         setPassword(admin, "s3cret-1");
         return admin;
@@ -144,10 +144,10 @@ class NodeSecretRotationTest {
     void clusterPasswordFileMayChangeBeforeTheServers() throws Exception {
         List<LocalRedis> primaries = closeLater(LocalCluster.start(2, 0)).primaries();
         List<TestClient> admins =
-                List.of(secure(primaries.get(0).port()), secure(primaries.get(1).port()));
+                List.of(requirePassword(primaries.get(0).port()), requirePassword(primaries.get(1).port()));
         String uri = "cluster://127.0.0.1:" + primaries.get(0).port();
         Path file = write("password", "s3cret-1\n");
-        Served router = serve(uri + "?password-file=" + file, "");
+        RunningRouter router = serve(uri + "?password-file=" + file, "");
         write("password", "s3cret-2\n");
         router.awaitFallback(admins.get(0));
         for (TestClient admin : admins) {
@@ -165,21 +165,21 @@ class NodeSecretRotationTest {
     @Test
     void outdatedPasswordDegradesAReplicatedFleetWithoutAFailover() throws Exception {
         List<Integer> ports = List.of(startServer(), startServer());
-        TestClient first = secure(ports.get(0));
-        TestClient second = secure(ports.get(1));
-        String topology = topology("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
+        TestClient firstAdmin = requirePassword(ports.get(0));
+        TestClient secondAdmin = requirePassword(ports.get(1));
+        String topology = writeTopology("127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
         String options = " -t " + topology + " --nodes-password-file " + write("password", "s3cret-1");
-        Served router = serve(topology, "passwordFile: password");
+        RunningRouter router = serve(topology, "passwordFile: password");
         CommandRun.expecting(0, "move --yes --patience 10 --no-save --replicas 2" + options);
         router.awaitHealthy();
-        String published = Files.readString(Path.of(topology));
-        setPassword(first, "s3cret-2");
+        String publishedDocument = Files.readString(Path.of(topology));
+        setPassword(firstAdmin, "s3cret-2");
         router.awaitProblem("new connections fail: WRONGPASS");
         assertThat(router.client.call("SET k w")).isEqualTo(OK);
         write("password", "s3cret-2");
-        setPassword(second, "s3cret-2");
+        setPassword(secondAdmin, "s3cret-2");
         router.awaitHealthy();
-        assertThat(Files.readString(Path.of(topology))).isEqualTo(published);
+        assertThat(Files.readString(Path.of(topology))).isEqualTo(publishedDocument);
         CommandRun.expecting(0, "audit" + options);
     }
 
@@ -188,13 +188,13 @@ class NodeSecretRotationTest {
     void sentinelsHaveTheirOwnPasswordFile() throws Exception {
         RedisServer primary = closeLater(RedisServer.start());
         int port = closeLater(new SentinelServer(FreePorts.take(), primary, 1)).port();
-        TestClient sentinel = secure(port);
+        TestClient sentinel = requirePassword(port);
         TestClient server = closeLater(primary.connect());
         server.call("ACL SETUSER router on >s3cret-node ~* &* +@all");
         write("node", "s3cret-node");
         write("sentinel", "s3cret-1");
-        Served router = serve(
-                topology(SentinelServer.address(List.of(port))),
+        RunningRouter router = serve(
+                writeTopology(SentinelServer.address(List.of(port))),
                 "user: router, passwordFile: node, sentinelPasswordFile: sentinel");
         assertThat(server.call("CLIENT LIST")).contains("user=router");
         setPassword(sentinel, "s3cret-2");
@@ -209,9 +209,9 @@ class NodeSecretRotationTest {
     @Tag("exhaustive")
     void clusterReplicaThatRejectsThePasswordDegradesHealth() throws Exception {
         LocalCluster cluster = closeLater(LocalCluster.start(1, 1));
-        Served router = serve(cluster.name(), "");
+        RunningRouter router = serve(cluster.name(), "");
         router.awaitHealthy();
-        secure(cluster.replicas().get(0).port());
+        requirePassword(cluster.replicas().get(0).port());
         router.awaitProblem("new connections fail: NOAUTH");
     }
 
@@ -225,12 +225,13 @@ class NodeSecretRotationTest {
         int port = FreePorts.take();
         TestClient admin = closeLater(closeLater(RedisServer.start()).connect());
         assertThat(admin.call("CONFIG SET tls-port " + port + " tls-ca-cert-file " + TLS.resolve("server.crt")
-                        + identity("server")))
+                        + certificateSettings("server")))
                 .isEqualTo(OK);
         copy("server.crt", "ca");
         copy("server.crt", "crt");
         copy("server.key", "key");
-        Served router = serve(topology("rediss://127.0.0.1:" + port), "tls: { ca: ca, certificate: crt, key: key }");
+        RunningRouter router =
+                serve(writeTopology("rediss://127.0.0.1:" + port), "tls: { ca: ca, certificate: crt, key: key }");
 
         copy("other.crt", "crt");
         copy("other.key", "key");
@@ -242,11 +243,11 @@ class NodeSecretRotationTest {
 
         copy("other.crt", "ca");
         router.awaitFallback(admin);
-        assertThat(admin.call("CONFIG SET" + identity("other"))).isEqualTo(OK);
+        assertThat(admin.call("CONFIG SET" + certificateSettings("other"))).isEqualTo(OK);
         router.assertReconnects(admin);
         router.awaitHealthy();
 
-        assertThat(admin.call("CONFIG SET" + identity("ed25519"))).isEqualTo(OK);
+        assertThat(admin.call("CONFIG SET" + certificateSettings("ed25519"))).isEqualTo(OK);
         router.awaitProblem("new connections fail: TLS");
     }
 
@@ -255,13 +256,13 @@ class NodeSecretRotationTest {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it sets a certificate and its key in one command");
         int port = FreePorts.take();
         TestClient admin = closeLater(closeLater(RedisServer.start()).connect());
-        assertThat(admin.call("CONFIG SET tls-auth-clients no tls-port " + port + identity("server")))
+        assertThat(admin.call("CONFIG SET tls-auth-clients no tls-port " + port + certificateSettings("server")))
                 .isEqualTo(OK);
         ExpiringTrust trust = new ExpiringTrust();
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {trust}, null);
         Router router = closeLater(Router.connect(
-                closeLater(TopologySource.open(topology("rediss://127.0.0.1:" + port))),
+                closeLater(TopologySource.open(writeTopology("rediss://127.0.0.1:" + port))),
                 FleetOptions.of(NodeOptions.of("test").withSslContext(context))));
         await().until(() -> admin.call("CLIENT LIST").contains("cmd=setrange"));
 
@@ -295,7 +296,7 @@ class NodeSecretRotationTest {
         }
     }
 
-    private static String identity(String name) {
+    private static String certificateSettings(String name) {
         return " tls-cert-file " + TLS.resolve(name + ".crt") + " tls-key-file " + TLS.resolve(name + ".key");
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class NonMemberIdentityTest {
 
-    private static final String UNKNOWN = "not known to belong to this fleet";
+    private static final String UNKNOWN_SERVER_MESSAGE = "not known to belong to this fleet";
     private static final String DRAIN = "--weight c=0";
     private static final String REMOVE_STRAY_KEYS = "audit --remove --trust-file --yes";
 
@@ -39,35 +39,35 @@ class NonMemberIdentityTest {
     Path folder;
 
     private ReplicatedSite site;
-    private Topology original;
+    private Topology originalTopology;
     private Node nodeC;
 
     @BeforeEach
     void startFleet() throws Exception {
         site = resources.add(new ReplicatedSite(folder, 3, 1));
         site.run(0, "move --replicas 2 --yes");
-        original = site.revision().topology();
-        nodeC = original.node("c").orElseThrow();
+        originalTopology = site.revision().topology();
+        nodeC = originalTopology.node("c").orElseThrow();
     }
 
     @Test
     void auditKeepsAnotherFleetsKeysAtADrainedNodeUntilItIsAccepted() throws Exception {
         site.run(0, "move --yes " + DRAIN);
-        TestClient foreign = replaceWithServerOfAnotherFleet();
+        TestClient foreignClient = replaceWithServerOfAnotherFleet();
 
-        assertRefused(REMOVE_STRAY_KEYS, foreign);
+        assertRefused(REMOVE_STRAY_KEYS, foreignClient);
 
         site.run(0, "accept c --yes");
         site.run(0, REMOVE_STRAY_KEYS);
-        assertThat(foreign.call("KEYS foreign*")).startsWith("*0");
+        assertThat(foreignClient.call("KEYS foreign*")).startsWith("*0");
     }
 
     @Test
     void moveKeepsAnotherFleetsKeysAtADrainedNodeUntilItIsAccepted() throws Exception {
         site.run(0, "move --yes " + DRAIN);
-        TestClient foreign = replaceWithServerOfAnotherFleet();
+        TestClient foreignClient = replaceWithServerOfAnotherFleet();
 
-        assertRefused("move --yes --force --weight c=1", foreign);
+        assertRefused("move --yes --force --weight c=1", foreignClient);
 
         site.run(0, "accept c --yes");
         site.run(0, "move --yes --weight c=1");
@@ -76,26 +76,26 @@ class NonMemberIdentityTest {
     @Test
     void moveKeepsAnotherFleetsKeysAtARemovedNodesAddress() throws Exception {
         site.run(0, "move --yes --remove c");
-        TestClient foreign = replaceWithServerOfAnotherFleet();
+        TestClient foreignClient = replaceWithServerOfAnotherFleet();
 
-        assertRefused("move --yes --reverse", foreign);
-        assertRefused("move --yes --reverse --force", foreign);
+        assertRefused("move --yes --reverse", foreignClient);
+        assertRefused("move --yes --reverse --force", foreignClient);
     }
 
     @Test
     void moverRefusesAnotherFleetsServerWithoutThePreflightCheck() throws Exception {
         site.run(0, "move --yes --remove c");
-        TestClient foreign = replaceWithServerOfAnotherFleet();
-        String state = foreign.call("HGETALL clockwise:replication");
+        TestClient foreignClient = replaceWithServerOfAnotherFleet();
+        String state = foreignClient.call("HGETALL clockwise:replication");
 
         try (TopologySource source = TopologySource.open(site.file.toString());
                 Mover mover = Mover.open(source, MoveOptions.of("test"))) {
-            MoveOutcome outcome = mover.move(source.current().topology(), original);
+            MoveOutcome outcome = mover.move(source.current().topology(), originalTopology);
 
-            assertKeysKept(foreign);
-            assertThat(outcome.problem()).contains(UNKNOWN);
+            assertKeysKept(foreignClient);
+            assertThat(outcome.problem()).contains(UNKNOWN_SERVER_MESSAGE);
         }
-        assertThat(foreign.call("HGETALL clockwise:replication")).isEqualTo(state);
+        assertThat(foreignClient.call("HGETALL clockwise:replication")).isEqualTo(state);
     }
 
     @ParameterizedTest
@@ -136,7 +136,7 @@ class NonMemberIdentityTest {
     @ValueSource(strings = {"--cancel", "--yes --weight c=1"})
     void killedMoveOntoADrainedNodeNeedsNoAcceptance(String arguments) {
         site.run(0, "move --yes " + DRAIN);
-        site.killMove("--weight c=1", Step.HOLD, topology -> original);
+        site.killMove("--weight c=1", Step.HOLD, topology -> originalTopology);
 
         site.run(0, "move " + arguments);
 
@@ -150,14 +150,14 @@ class NonMemberIdentityTest {
 
     private TestClient replaceWithServerOfAnotherFleet() throws Exception {
         Path directory = Files.createDirectory(folder.resolve("other"));
-        try (ReplicatedSite other = new ReplicatedSite(directory, 2, 1)) {
-            other.run(0, "move --replicas 2 --yes");
-            other.callNode(
+        try (ReplicatedSite otherFleet = new ReplicatedSite(directory, 2, 1)) {
+            otherFleet.run(0, "move --replicas 2 --yes");
+            otherFleet.callNode(
                     "a",
                     ReplicatedSite.keys()
                             .map(key -> " foreign" + key + " x")
                             .collect(Collectors.joining("", "MSET", "")));
-            other.stopWithSnapshot("a", directory);
+            otherFleet.stopWithSnapshot("a", directory);
         }
         site.kill("c");
         RedisServer server =
@@ -165,16 +165,16 @@ class NonMemberIdentityTest {
         return resources.add(server.connect());
     }
 
-    private void assertRefused(String command, TestClient foreign) throws Exception {
+    private void assertRefused(String command, TestClient foreignClient) throws Exception {
         CommandRun run = CommandRun.of((command + " -t " + site.file).split(" ", -1));
 
-        assertKeysKept(foreign);
+        assertKeysKept(foreignClient);
         assertThat(run.code()).isEqualTo(2);
-        assertThat((run.text() + run.err()).replaceAll("\\s+", " ")).contains(UNKNOWN);
+        assertThat((run.text() + run.err()).replaceAll("\\s+", " ")).contains(UNKNOWN_SERVER_MESSAGE);
     }
 
-    private static void assertKeysKept(TestClient foreign) throws Exception {
-        assertThat(foreign.call("KEYS foreign*").lines().findFirst()).contains("*" + ReplicatedSite.KEYS);
-        foreign.call("PING"); // the preflight check reports clients whose last command accessed keys
+    private static void assertKeysKept(TestClient foreignClient) throws Exception {
+        assertThat(foreignClient.call("KEYS foreign*").lines().findFirst()).contains("*" + ReplicatedSite.KEYS);
+        foreignClient.call("PING"); // the preflight check reports clients whose last command accessed keys
     }
 }

@@ -56,7 +56,7 @@ class OfferedNamesTest {
 
     @Test
     void noSubcommandOrFlagWasRemoved() throws IOException {
-        addHelp("");
+        collectHelpNames("");
         assertThat(Files.readAllLines(SNAPSHOT))
                 .filteredOn(name -> name.matches("(verb|flag) .*"))
                 .isNotEmpty()
@@ -66,7 +66,7 @@ class OfferedNamesTest {
     @Test
     @Tag("long")
     void publicNamesMatchTheRecordedList(@TempDir Path folder) throws Exception {
-        addHelp("");
+        collectHelpNames("");
         String keys = ExampleFiles.keys(folder);
         for (String command : List.of(
                 "owner -t three-zones.yaml user:42",
@@ -81,14 +81,14 @@ class OfferedNamesTest {
                 "balance -t weighted.yaml --keys " + keys,
                 "plan -t four-caches.yaml --add x --ask none --keys " + keys,
                 "check -t weighted.yaml --keys " + keys)) {
-            addJson(command.replaceAll("[a-z-]+\\.yaml", ExampleFiles.root().resolve("examples") + "/$0"));
+            collectJsonNames(command.replaceAll("[a-z-]+\\.yaml", ExampleFiles.root().resolve("examples") + "/$0"));
         }
-        try (RedisServer first = RedisServer.start();
-                RedisServer second = RedisServer.start()) {
+        try (RedisServer sourceServer = RedisServer.start();
+                RedisServer targetServer = RedisServer.start()) {
             Path file = Files.writeString(
                     folder.resolve("t.yaml"),
-                    "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + first.port() + "' }]\n");
-            addJson("move -t " + file + " --yes --replace a=redis://127.0.0.1:" + second.port());
+                    "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + sourceServer.port() + "' }]\n");
+            collectJsonNames("move -t " + file + " --yes --replace a=redis://127.0.0.1:" + targetServer.port());
             for (String verb : List.of(
                     "audit",
                     "topology show",
@@ -96,32 +96,32 @@ class OfferedNamesTest {
                     "topology routers",
                     "topology diff 1 4",
                     "topology rollback 1 --force")) {
-                addJson(verb + " -t " + file);
+                collectJsonNames(verb + " -t " + file);
             }
-            addAdmin(file);
+            collectAdminNames(file);
         }
-        addReplicated(Files.createDirectory(folder.resolve("replicated")));
-        addReplicatedAdmin(folder.resolve("replicated.yaml"));
-        Path found = Files.write(Path.of("target", "offered-names.txt"), names);
-        List<String> recorded = Files.readAllLines(SNAPSHOT);
-        assertThat(names).as("an offered name must stay").containsAll(recorded);
-        assertThat(recorded).as("new names: copy %s to %s", found, SNAPSHOT).containsAll(names);
+        collectReplicatedCommandNames(Files.createDirectory(folder.resolve("replicated")));
+        collectReplicatedAdminNames(folder.resolve("replicated.yaml"));
+        Path currentNamesFile = Files.write(Path.of("target", "offered-names.txt"), names);
+        List<String> recordedNames = Files.readAllLines(SNAPSHOT);
+        assertThat(names).as("an offered name must stay").containsAll(recordedNames);
+        assertThat(recordedNames).as("new names: copy %s to %s", currentNamesFile, SNAPSHOT).containsAll(names);
     }
 
-    private void addReplicated(Path folder) throws Exception {
+    private void collectReplicatedCommandNames(Path folder) throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1)) {
             for (String command : List.of(
                     "move -t %s --yes --replicas 2",
                     "audit -t %s", "explain -t %s k", "topology show -t %s", "topology history -t %s")) {
-                addJson(command.replace("%s", site.file.toString()));
+                collectJsonNames(command.replace("%s", site.file.toString()));
             }
             site.callNode("a", "FLUSHALL");
-            addJson("recover -t " + site.file + " --yes");
-            addJson("accept a -t " + site.file + " --yes");
+            collectJsonNames("recover -t " + site.file + " --yes");
+            collectJsonNames("accept a -t " + site.file + " --yes");
         }
     }
 
-    private void addHelp(String verb) {
+    private void collectHelpNames(String verb) {
         String help = CommandRun.of((verb + " --help").strip().split(" ", -1)).text();
         // The top-level help lists its commands in groups, which start after the first blank line.
         String[] sections = help.split(verb.isEmpty() ? "\n\n" : "\nCommands:\n", 2);
@@ -132,28 +132,28 @@ class OfferedNamesTest {
             matches("(?m)^ {2}([a-z]+) ", sections[1].split("\n\nExamples:", 2)[0])
                     .forEach(each -> {
                         names.add("verb" + verb + " " + each);
-                        addHelp(verb + " " + each);
+                        collectHelpNames(verb + " " + each);
                     });
         }
     }
 
-    private void addJson(String command) {
-        addFields(
+    private void collectJsonNames(String command) {
+        collectFieldNames(
                 "json " + command.replaceFirst(" [-/].*", "") + " ",
                 CommandRun.of((command + " --json").split(" ", -1)).json());
     }
 
-    private void addFields(String path, JsonNode value) {
+    private void collectFieldNames(String path, JsonNode value) {
         if (value.isArray()) {
-            value.forEach(element -> addFields(path + "[]", element));
+            value.forEach(element -> collectFieldNames(path + "[]", element));
         }
         value.properties().forEach(field -> {
             names.add(path + "." + field.getKey());
-            addFields(path + "." + field.getKey(), field.getValue());
+            collectFieldNames(path + "." + field.getKey(), field.getValue());
         });
     }
 
-    private void addReplicatedAdmin(Path file) throws IOException, InterruptedException {
+    private void collectReplicatedAdminNames(Path file) throws IOException, InterruptedException {
         try (RedisServer a = RedisServer.start();
                 RedisServer b = RedisServer.start()) {
             Topology topology = Topology.of(
@@ -161,11 +161,11 @@ class OfferedNamesTest {
                             Node.of("b").withAddress("127.0.0.1:" + b.port()))
                     .withReplicas(2);
             Revision replicated = ReplicationBootstrap.initialize(Revision.of(topology));
-            addAdmin(Files.writeString(file, TopologyDocument.write(replicated, DocumentFormat.YAML)));
+            collectAdminNames(Files.writeString(file, TopologyDocument.write(replicated, DocumentFormat.YAML)));
         }
     }
 
-    private void addAdmin(Path file) throws IOException, InterruptedException {
+    private void collectAdminNames(Path file) throws IOException, InterruptedException {
         RedisListenerOptions options = new RedisListenerOptions(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         1,
@@ -180,24 +180,25 @@ class OfferedNamesTest {
             for (int i = 0; i < 500; i++) { // at least three samples, so that /hot lists the key
                 client.call("GET k");
             }
-            addFields("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
-            addJson("hot --admin " + admin.url());
+            collectFieldNames("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
+            collectJsonNames("hot --admin " + admin.url());
             // A router that cannot be queried always results in advice.
-            addJson("status --admin " + admin.url() + ",http://127.0.0.1:"
+            collectJsonNames("status --admin " + admin.url() + ",http://127.0.0.1:"
                     + FreePorts.take(1).get(0));
-            CompletableFuture<?> measured = CompletableFuture.runAsync(
-                    () -> addJson("rebalance --seconds 1 -t " + file + " --admin " + admin.url()));
-            while (!measured.isDone()) {
+            CompletableFuture<?> rebalanceRun = CompletableFuture.runAsync(
+                    () -> collectJsonNames("rebalance --seconds 1 -t " + file + " --admin " + admin.url()));
+            while (!rebalanceRun.isDone()) {
                 client.call("GET k");
             }
-            measured.join();
+            rebalanceRun.join();
+            // The response for an unknown path lists all routes.
             matches(" (/[a-z/]*)", get(admin, "/none"))
                     .filter(route -> !route.startsWith("/page/")) // private to the page
                     .forEach(route -> names.add("route " + route));
             matches("(?m)^# TYPE (clockwise_\\w+)", get(admin, "/metrics"))
                     .forEach(metric -> names.add("metric " + metric));
             for (String route : List.of("/health", "/ready", "/livez", "/readyz", "/topology", "/explain?key=k")) {
-                addFields("json " + route + " ", JsonMapper.shared().readTree(get(admin, route)));
+                collectFieldNames("json " + route + " ", JsonMapper.shared().readTree(get(admin, route)));
             }
         }
     }

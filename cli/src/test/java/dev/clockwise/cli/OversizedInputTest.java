@@ -31,8 +31,8 @@ class OversizedInputTest {
     private String write(String name, String head, int parts, IntFunction<String> part, String tail)
             throws IOException {
         Path file = folder.resolve(name);
-        try (OutputStream plain = Files.newOutputStream(file);
-                OutputStream bytes = name.endsWith(".gz") ? new GZIPOutputStream(plain) : plain;
+        try (OutputStream fileStream = Files.newOutputStream(file);
+                OutputStream bytes = name.endsWith(".gz") ? new GZIPOutputStream(fileStream) : fileStream;
                 Writer out = new BufferedWriter(new OutputStreamWriter(bytes, UTF_8))) {
             out.write(head);
             for (int i = 0; i < parts; i++) {
@@ -43,7 +43,7 @@ class OversizedInputTest {
         return file.toString();
     }
 
-    private String oneNode() throws IOException {
+    private String writeOneNodeTopology() throws IOException {
         return Files.writeString(folder.resolve("one.yaml"), "clockwise: 1\nnodes: [{ id: p }]\n")
                 .toString();
     }
@@ -57,9 +57,9 @@ class OversizedInputTest {
                 Clockwise.class.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as(said).isEqualTo(code);
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(code);
+        return output;
     }
 
     @Test
@@ -78,6 +78,7 @@ class OversizedInputTest {
                 i -> " - id: p" + i + "\r\n",
                 "");
         assertThat(run(2, "owner", "-t", json, "k")).contains("at most 1000000 nodes");
+        // The 1,000,001st node follows four header lines.
         assertThat(run(2, "owner", "-t", yaml, "k")).contains(":1000005:4: a topology may have at most 1000000 nodes");
     }
 
@@ -104,19 +105,20 @@ class OversizedInputTest {
     @Test
     void rejectsOversizedDecompressedInput() throws Exception {
         String block = "#".repeat(1 << 20);
-        String packed = write("t.gz", "", 300, i -> block, "");
-        assertThat(run(2, "owner", "-t", packed, "k")).contains("at most 67108864 bytes");
-        assertThat(run(2, "balance", "--nodes", "p", "--keys", packed)).contains("limit of 16777216 bytes");
-        assertThat(run(2, "diff", oneNode(), "--owners", packed)).contains("limit of 16777216 bytes");
+        String gzipFile = write("t.gz", "", 300, i -> block, "");
+        assertThat(run(2, "owner", "-t", gzipFile, "k")).contains("at most 67108864 bytes");
+        assertThat(run(2, "balance", "--nodes", "p", "--keys", gzipFile)).contains("limit of 16777216 bytes");
+        assertThat(run(2, "diff", writeOneNodeTopology(), "--owners", gzipFile)).contains("limit of 16777216 bytes");
     }
 
     @Test
     @Tag("exhaustive")
     void ownersFileIsReadInBoundedMemory() throws Exception {
         String owners = write("owners.tsv", "", 6_000_000, i -> "session:of:a:user:" + i + "\tp\n", "");
-        assertThat(run(0, "diff", oneNode(), "--owners", owners))
+        assertThat(run(0, "diff", writeOneNodeTopology(), "--owners", owners))
                 .contains("Identical: both sides agree on the owners of 6,000,000 keys");
-        String swapped = write("swapped.tsv", "", 2_000_000, i -> "p\tkey:" + i + "\n", "");
-        assertThat(run(2, "diff", oneNode(), "--owners", swapped)).contains("more than 10,000 owners");
+        String swappedColumnsFile = write("swapped.tsv", "", 2_000_000, i -> "p\tkey:" + i + "\n", "");
+        assertThat(run(2, "diff", writeOneNodeTopology(), "--owners", swappedColumnsFile))
+                .contains("more than 10,000 owners");
     }
 }

@@ -77,6 +77,7 @@ class OwnerCommandTest {
         input[key.length + 2] = '\n';
         CommandRun run = CommandRun.withInput(input, "owner", "--nodes", "a,b,c");
         assertThat(run.out()).startsWith(key);
+        // A tab, a one-letter owner and a newline follow the long key (3 bytes). The line for "x" has 4 bytes.
         assertThat(run.out()).hasSize(key.length + 3 + 4);
     }
 
@@ -84,10 +85,10 @@ class OwnerCommandTest {
     @Tag("long")
     void streamsInBoundedMemory() {
         // 64 MB of keys; the terminal's output is dropped as it comes.
-        long total = 64L << 20;
-        long[] given = {0};
-        InputStream endless = new InputStream() {
-            private long left = total;
+        long totalBytes = 64L << 20;
+        long[] keysSupplied = {0};
+        InputStream generatedKeys = new InputStream() {
+            private long remainingBytes = totalBytes;
 
             @Override
             public int read() {
@@ -96,20 +97,20 @@ class OwnerCommandTest {
 
             @Override
             public int read(byte[] into, int offset, int length) {
-                if (left <= 0) {
+                if (remainingBytes <= 0) {
                     return -1;
                 }
                 for (int i = 0; i < length; i++) {
-                    boolean ends = (left - i) % 16 == 1;
-                    into[offset + i] = ends ? (byte) '\n' : (byte) 'k';
-                    given[0] += ends ? 1 : 0;
+                    boolean endsKey = (remainingBytes - i) % 16 == 1;
+                    into[offset + i] = endsKey ? (byte) '\n' : (byte) 'k';
+                    keysSupplied[0] += endsKey ? 1 : 0;
                 }
-                left -= length;
+                remainingBytes -= length;
                 return length;
             }
         };
         long[] lines = {0};
-        long[] largest = {0};
+        long[] largestWrite = {0};
         OutputStream sink = new OutputStream() {
             @Override
             public void write(int b) {
@@ -118,7 +119,7 @@ class OwnerCommandTest {
 
             @Override
             public void write(byte[] bytes, int offset, int length) {
-                largest[0] = Math.max(largest[0], length);
+                largestWrite[0] = Math.max(largestWrite[0], length);
                 for (int i = offset; i < offset + length; i++) {
                     lines[0] += bytes[i] == '\n' ? 1 : 0;
                 }
@@ -126,7 +127,7 @@ class OwnerCommandTest {
         };
         PrintStream error = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
-                new StandardInput(endless),
+                new StandardInput(generatedKeys),
                 new Output(sink),
                 error,
                 false,
@@ -136,12 +137,13 @@ class OwnerCommandTest {
                 () -> 0,
                 (nanoseconds, task) -> () -> {});
         assertThat(Clockwise.run(terminal, "owner", "--nodes", "a,b,c")).isZero();
-        assertThat(lines[0]).isBetween(given[0], given[0] + 1).isGreaterThanOrEqualTo(total / 16);
-        assertThat(largest[0]).isLessThanOrEqualTo(1 << 18);
+        assertThat(lines[0]).isBetween(keysSupplied[0], keysSupplied[0] + 1).isGreaterThanOrEqualTo(totalBytes / 16);
+        // No write may exceed 256 KiB, which shows that the output is not accumulated.
+        assertThat(largestWrite[0]).isLessThanOrEqualTo(1 << 18);
     }
 
     @Test
-    void jsonHasOneObjectALine() {
+    void jsonHasOneObjectPerLine() {
         byte[] input = {'u', '\n', (byte) 0xff, (byte) 0xfe, '\n', '\n'};
         List<JsonNode> lines = CommandRun.withInput(input, "owner", "--nodes", "a,b,c", "-n", "2", "--json", "--raw")
                 .jsonLines();
@@ -173,11 +175,11 @@ class OwnerCommandTest {
 
     @Test
     void acceptsPositionsInsteadOfKeys() {
-        String clock = ExampleFiles.path("clock-face.yaml");
-        assertThat(CommandRun.of("owner", "-t", clock, "--at", "7", "30", "50", "83", "99")
+        String clockFaceFile = ExampleFiles.path("clock-face.yaml");
+        assertThat(CommandRun.of("owner", "-t", clockFaceFile, "--at", "7", "30", "50", "83", "99")
                         .lines())
                 .containsExactly("7\tA", "30\tB", "50\tC", "83\tA", "99\tA");
-        assertThat(CommandRun.of("owner", "-t", clock, "--at", "0x2d").lines()).containsExactly("0x2d\tB");
+        assertThat(CommandRun.of("owner", "-t", clockFaceFile, "--at", "0x2d").lines()).containsExactly("0x2d\tB");
     }
 
     @Test

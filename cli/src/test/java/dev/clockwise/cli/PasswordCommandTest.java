@@ -22,14 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PasswordCommandTest {
 
-    private static CommandRun of(String input) {
+    private static CommandRun runWithInput(String input) {
         return CommandRun.withInput(input.getBytes(StandardCharsets.UTF_8), "password");
     }
 
     @Test
     @Tag("long")
     void printsTheHashOfTheFirstLine() {
-        CommandRun run = of("correct horse\r\nnot this\n");
+        CommandRun run = runWithInput("correct horse\r\nnot this\n");
         assertThat(run.code()).isZero();
         assertThat(run.err()).isEmpty();
         assertThat(run.lines()).hasSize(1);
@@ -49,7 +49,7 @@ class PasswordCommandTest {
 
     @Test
     void anEmptyPasswordIsRefused() {
-        CommandRun run = of("\n");
+        CommandRun run = runWithInput("\n");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
                 .isEqualTo("clockwise password: a password must have 1 to 1024 characters (was 0): use at least 16"
@@ -73,14 +73,14 @@ class PasswordCommandTest {
         Process process = startInPseudoTerminal("");
         try (BufferedReader screen = process.inputReader(StandardCharsets.UTF_8);
                 Writer keyboard = process.outputWriter(StandardCharsets.UTF_8)) {
-            String shown = readUntil(screen, "Password: ");
+            String screenText = readUntil(screen, "Password: ");
             keyboard.write("correct horse\n");
             keyboard.flush();
-            shown += readUntil(screen, "Confirm password: ");
+            screenText += readUntil(screen, "Confirm password: ");
             keyboard.write("correct horse\n");
             keyboard.flush();
-            shown += readUntil(screen, null);
-            assertThat(shown).contains("pbkdf2-sha256:600000:").doesNotContain("horse");
+            screenText += readUntil(screen, null);
+            assertThat(screenText).contains("pbkdf2-sha256:600000:").doesNotContain("horse");
             assertThat(process.waitFor()).isZero();
         } finally {
             process.destroyForcibly();
@@ -105,11 +105,11 @@ class PasswordCommandTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private static Process startInPseudoTerminal(String after) throws IOException {
+    private static Process startInPseudoTerminal(String redirection) throws IOException {
         String java = "env -u CLOCKWISE_TTY "
                 + Path.of(System.getProperty("java.home", ""), "bin", "java")
                 + " -cp '" + System.getProperty("java.class.path", "")
-                + "' dev.clockwise.cli.Clockwise password" + after;
+                + "' dev.clockwise.cli.Clockwise password" + redirection;
         return new ProcessBuilder("/usr/bin/script", "-qec", java, "/dev/null")
                 .redirectErrorStream(true)
                 .start();
@@ -117,15 +117,15 @@ class PasswordCommandTest {
 
     /** Reads the terminal output up to the given text, or to its end if the text is null. */
     private static String readUntil(BufferedReader screen, @Nullable String text) throws IOException {
-        StringBuilder shown = new StringBuilder();
+        StringBuilder screenText = new StringBuilder();
         for (int c = screen.read(); c >= 0; c = screen.read()) {
-            shown.append((char) c);
-            if (text != null && shown.toString().endsWith(text)) {
-                return shown.toString();
+            screenText.append((char) c);
+            if (text != null && screenText.toString().endsWith(text)) {
+                return screenText.toString();
             }
         }
-        assertThat(text).as(shown.toString()).isNull();
-        return shown.toString();
+        assertThat(text).as(screenText.toString()).isNull();
+        return screenText.toString();
     }
 
     @Test

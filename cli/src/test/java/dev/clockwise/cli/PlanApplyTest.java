@@ -30,7 +30,7 @@ class PlanApplyTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private Path file(String text) throws IOException {
+    private Path writeTopology(String text) throws IOException {
         return Files.writeString(folder.resolve("t.yaml"), text);
     }
 
@@ -42,15 +42,16 @@ class PlanApplyTest {
         return CommandRun.of(applyArguments(options));
     }
 
-    private static void assertRefused(CommandRun run, String why) {
+    private static void assertRefused(CommandRun run, String reason) {
         assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
         assertThat(run.out()).isEmpty();
-        assertThat(run.err()).hasLineCount(1).contains(why);
+        assertThat(run.err()).hasLineCount(1).contains(reason);
     }
 
     @Test
     void applyIncrementsEpochAndKeepsPermissions() throws IOException {
-        Path file = Files.setPosixFilePermissions(file(TWO_NODES), PosixFilePermissions.fromString("rw-r-----"));
+        Path file =
+                Files.setPosixFilePermissions(writeTopology(TWO_NODES), PosixFilePermissions.fromString("rw-r-----"));
         Topology before = TopologyDocument.read(file);
         CommandRun run = apply("-t " + file + " --add c");
         assertThat(run.code()).isZero();
@@ -62,10 +63,10 @@ class PlanApplyTest {
 
     @Test
     void backupNeverOverwritesAFile() throws IOException {
-        Path other = Files.writeString(folder.resolve("other"), "precious");
-        Files.createSymbolicLink(folder.resolve("t.yaml.version-4"), other);
-        CommandRun run = apply("-t " + file("# secret\n" + TWO_NODES) + " --add c");
-        assertThat(other).hasContent("precious");
+        Path symlinkTarget = Files.writeString(folder.resolve("other"), "precious");
+        Files.createSymbolicLink(folder.resolve("t.yaml.version-4"), symlinkTarget);
+        CommandRun run = apply("-t " + writeTopology("# secret\n" + TWO_NODES) + " --add c");
+        assertThat(symlinkTarget).hasContent("precious");
         assertThat(Path.of(run.text()
                         .replaceFirst("(?s).*the previous file is saved as ", "")
                         .strip()))
@@ -75,30 +76,30 @@ class PlanApplyTest {
     @Test
     void lockFileDoesNotFollowSymlinks() throws IOException {
         Files.createSymbolicLink(folder.resolve(".t.yaml.lock"), folder.resolve("other"));
-        assertRefused(apply("-t " + file(TWO_NODES) + " --add c"), ".t.yaml.lock");
+        assertRefused(apply("-t " + writeTopology(TWO_NODES) + " --add c"), ".t.yaml.lock");
         assertThat(folder.resolve("other")).doesNotExist();
     }
 
     @Test
     void notesThatJumpIgnoresWeights() throws IOException {
-        assertThat(apply("-t " + file(TWO_NODES + "placement: { type: jump }") + " --weight a=3")
+        assertThat(apply("-t " + writeTopology(TWO_NODES + "placement: { type: jump }") + " --weight a=3")
                         .text())
                 .contains("jump ignores weights");
     }
 
     @Test
-    void commentsSurviveInAHiddenCopy() throws IOException {
-        Path old = folder.resolve("t.yaml.version-4");
-        assertThat(apply("-t " + file("# call Ana first\n" + TWO_NODES) + " --add c")
+    void commentsSurviveInAnOwnerOnlyBackup() throws IOException {
+        Path backupFile = folder.resolve("t.yaml.version-4");
+        assertThat(apply("-t " + writeTopology("# call Ana first\n" + TWO_NODES) + " --add c")
                         .text())
-                .contains("the previous file is saved as " + old);
-        assertThat(old).hasContent("# call Ana first\n" + TWO_NODES);
-        assertThat(Files.getPosixFilePermissions(old)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+                .contains("the previous file is saved as " + backupFile);
+        assertThat(backupFile).hasContent("# call Ana first\n" + TWO_NODES);
+        assertThat(Files.getPosixFilePermissions(backupFile)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
     void noChangeWritesNothing() throws IOException {
-        Path file = file(TWO_NODES);
+        Path file = writeTopology(TWO_NODES);
         CommandRun run = apply("-t " + file + " --weight a=1");
         assertThat(run.code()).isZero();
         assertThat(run.lines()).endsWith("nothing to apply: " + file + " stays at version 4");
@@ -107,7 +108,7 @@ class PlanApplyTest {
 
     @Test
     void aWarningNeedsForce() throws IOException {
-        Path file = file(MODULO);
+        Path file = writeTopology(MODULO);
         CommandRun run = apply("-t " + file + " --add c");
         assertThat(run.code()).isEqualTo(ExitCodes.PROBLEM_FOUND);
         assertThat(run.err()).contains("not applied", "--force");
@@ -118,7 +119,7 @@ class PlanApplyTest {
 
     @Test
     void invalidApplyIsRejected() throws IOException {
-        Path file = file(TWO_NODES);
+        Path file = writeTopology(TWO_NODES);
         assertRefused(apply("--nodes a --add b"), "cannot be used with --nodes");
         assertRefused(apply("-t " + file + " --remove a --weight b=0 --force"), "would leave no node");
         assertRefused(apply("-t " + file + " --add c --html " + folder), "it is a directory");
@@ -130,14 +131,14 @@ class PlanApplyTest {
 
     @Test
     void ofTwoDocumentsForOneEpochOnlyTheFirstIsApplied() throws IOException {
-        Path file = file(TWO_NODES);
-        String next = TWO_NODES.replace("4", "5");
-        Path first = Files.writeString(folder.resolve("first.yaml"), next.replace("b", "c"));
-        Path second = Files.writeString(folder.resolve("second.yaml"), next.replace("b", "d"));
-        assertThat(apply(file + " " + first).code()).isZero();
-        assertThat(apply(file + " " + first).text()).contains("nothing to apply");
-        assertRefused(apply(file + " " + second), "the second document must have version 6");
-        assertThat(TopologyDocument.read(file)).isEqualTo(TopologyDocument.read(first));
+        Path file = writeTopology(TWO_NODES);
+        String nextDocument = TWO_NODES.replace("4", "5");
+        Path firstDraft = Files.writeString(folder.resolve("first.yaml"), nextDocument.replace("b", "c"));
+        Path secondDraft = Files.writeString(folder.resolve("second.yaml"), nextDocument.replace("b", "d"));
+        assertThat(apply(file + " " + firstDraft).code()).isZero();
+        assertThat(apply(file + " " + firstDraft).text()).contains("nothing to apply");
+        assertRefused(apply(file + " " + secondDraft), "the second document must have version 6");
+        assertThat(TopologyDocument.read(file)).isEqualTo(TopologyDocument.read(firstDraft));
     }
 
     /** The keys come through a pipe, so the test knows when the command has read the topology. */
@@ -145,7 +146,7 @@ class PlanApplyTest {
     @ValueSource(strings = {"4", "5"})
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void concurrentChangeIsNotOverwritten(String epoch) throws Exception {
-        Path file = file(TWO_NODES);
+        Path file = writeTopology(TWO_NODES);
         Path pipe = folder.resolve("keys");
         Path page = folder.resolve("plan.html");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
@@ -153,24 +154,26 @@ class PlanApplyTest {
         FutureTask<CommandRun> run =
                 new FutureTask<>(() -> apply("-t " + file + " --add c --keys " + pipe + " --html " + page));
         new Thread(run).start();
-        String other = TWO_NODES.replace("4", epoch).replace("b", "z");
+        String concurrentDocument = TWO_NODES.replace("4", epoch).replace("b", "z");
         try (OutputStream keys = Files.newOutputStream(pipe)) {
-            file(other);
+            writeTopology(concurrentDocument);
             keys.write('k');
         }
         assertRefused(run.get(), "changed by someone else (read at version 4, now at version " + epoch + ")");
-        assertThat(file).hasContent(other);
+        assertThat(file).hasContent(concurrentDocument);
         assertThat(page).doesNotExist();
     }
 
     @Test
     void brokenOutputDoesNotHideWhatHappened() throws IOException {
-        for (String why : List.of("Broken pipe", "No space left on device")) {
-            assertThat(CommandRun.withBrokenOutput(why, applyArguments("-t " + file(TWO_NODES) + " --add c"))
+        for (String reason : List.of("Broken pipe", "No space left on device")) {
+            assertThat(
+                    CommandRun.withBrokenOutput(reason, applyArguments("-t " + writeTopology(TWO_NODES) + " --add c"))
                             .err())
                     .startsWith("applied: ");
         }
-        assertThat(CommandRun.withBrokenOutput("Broken pipe", applyArguments("-t " + file(MODULO) + " --add c"))
+        assertThat(
+                CommandRun.withBrokenOutput("Broken pipe", applyArguments("-t " + writeTopology(MODULO) + " --add c"))
                         .code())
                 .isEqualTo(ExitCodes.PROBLEM_FOUND);
     }
@@ -181,17 +184,17 @@ class PlanApplyTest {
         String options =
                 "-t @/t.yaml --remove a --remove b --add c --keys @/keys --cold @/cold --html @/page --save @/next"
                         .replace("@", folder.toString());
-        String told = """
+        String expectedMessages = """
                 applied: @/t.yaml is now at version 5
                 wrote 1 moved key to @/cold
                 wrote the page to @/page
                 wrote topology version 5 to @/next
                 """.replace("@", folder.toString());
-        file(TWO_NODES);
-        assertThat(apply(options).text()).endsWith(told);
-        file(TWO_NODES);
+        writeTopology(TWO_NODES);
+        assertThat(apply(options).text()).endsWith(expectedMessages);
+        writeTopology(TWO_NODES);
         CommandRun run = apply(options + " --json");
-        assertThat(run.err()).isEqualTo(told);
+        assertThat(run.err()).isEqualTo(expectedMessages);
         assertThat(run.jsonLines()).hasSize(1);
     }
 }

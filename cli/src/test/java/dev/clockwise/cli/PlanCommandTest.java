@@ -84,9 +84,9 @@ class PlanCommandTest {
         assertThat(CommandRun.of("plan", "-t", file.toString(), "--add", "c").text())
                 .as("nothing is saved")
                 .doesNotContain("note:");
-        Path none = Files.writeString(file, "clockwise: 1\nnodes: [{ id: a }]\n");
+        Path fileWithoutAddresses = Files.writeString(file, "clockwise: 1\nnodes: [{ id: a }]\n");
         assertThat(CommandRun.of(plan.split(" ", -1)).text())
-                .as("none has one in %s", none)
+                .as("none has one in %s", fileWithoutAddresses)
                 .doesNotContain("note:");
     }
 
@@ -104,9 +104,9 @@ class PlanCommandTest {
                 before.toString(),
                 "--out",
                 folder.resolve("adopted.yaml").toString());
-        for (String made : List.of("after.yaml", "adopted.yaml")) {
-            assertThat(Files.getPosixFilePermissions(folder.resolve(made)))
-                    .as(made)
+        for (String savedFileName : List.of("after.yaml", "adopted.yaml")) {
+            assertThat(Files.getPosixFilePermissions(folder.resolve(savedFileName)))
+                    .as(savedFileName)
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
         assertThat(Files.getPosixFilePermissions(folder.resolve("plan.html")))
@@ -167,16 +167,18 @@ class PlanCommandTest {
         Path modulo = Path.of(ExampleFiles.path("modulo.yaml"));
         CommandRun run = CommandRun.of("plan", "-t", modulo.toString(), "--add", "cache-5");
         assertThat(run.code()).isEqualTo(1);
+        // Going from 4 to 5 nodes under modulo moves 80 % of the keys, and only 20 % go to the new node.
         assertThat(run.err())
                 .isEqualTo("warning: 60.0 % of keys move between nodes that did not change (exact): the"
                         + " modulo placement does not guarantee minimal movement\n");
-        String fewer =
+        String documentWithFewerPoints =
                 Files.readString(Path.of(ExampleFiles.path("four-caches.yaml"))).replace("160", "100");
-        Path changed = Files.writeString(folder.resolve("changed.yaml"), fewer);
-        CommandRun rule = CommandRun.of("plan", ExampleFiles.path("four-caches.yaml"), changed.toString(), "--json");
-        assertThat(rule.code()).isEqualTo(1);
-        assertThat(rule.err()).contains("the placement rule changes");
-        assertThat(rule.json().get("needless").get("share").asDouble()).isPositive();
+        Path changedFile = Files.writeString(folder.resolve("changed.yaml"), documentWithFewerPoints);
+        CommandRun ruleChangeRun =
+                CommandRun.of("plan", ExampleFiles.path("four-caches.yaml"), changedFile.toString(), "--json");
+        assertThat(ruleChangeRun.code()).isEqualTo(1);
+        assertThat(ruleChangeRun.err()).contains("the placement rule changes");
+        assertThat(ruleChangeRun.json().get("needless").get("share").asDouble()).isPositive();
     }
 
     private static final String THREE_SLOTS = """
@@ -229,10 +231,10 @@ class PlanCommandTest {
     @Test
     void warnsIfDocumentsAssignDifferentSlotsToUnchangedNodes() throws IOException {
         Path before = Files.writeString(folder.resolve("before.yaml"), THREE_SLOTS);
-        String swapped = THREE_SLOTS
+        String swappedSlotsDocument = THREE_SLOTS
                 .replace("id: a, slots: \"0\"", "id: a, slots: \"1\"")
                 .replace("id: b, slots: \"1\"", "id: b, slots: \"0\"");
-        Path after = Files.writeString(folder.resolve("after.yaml"), swapped);
+        Path after = Files.writeString(folder.resolve("after.yaml"), swappedSlotsDocument);
         CommandRun run = CommandRun.of("plan", before.toString(), after.toString());
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
@@ -269,10 +271,10 @@ class PlanCommandTest {
 
     @Test
     void anAddressChangeMovesNothing() throws IOException {
-        String moved =
+        String readdressedDocument =
                 Files.readString(Path.of(ExampleFiles.path("four-caches.yaml"))).replace("10.0.0.3", "10.9.9.9");
-        Path changed = Files.writeString(folder.resolve("changed.yaml"), moved);
-        CommandRun run = CommandRun.of("plan", ExampleFiles.path("four-caches.yaml"), changed.toString());
+        Path changedFile = Files.writeString(folder.resolve("changed.yaml"), readdressedDocument);
+        CommandRun run = CommandRun.of("plan", ExampleFiles.path("four-caches.yaml"), changedFile.toString());
         assertThat(run.code()).isZero();
         assertThat(run.text()).contains("Address change only: no key moves.");
     }
@@ -295,16 +297,16 @@ class PlanCommandTest {
         assertThat(copies.get("dropped").get("share").asDouble()).isCloseTo(created, within(1e-12));
         assertThat(copies.get("kept").get("share").asDouble()).isCloseTo(3 - created, within(1e-12));
         for (JsonNode node : copies.get("nodes")) {
-            boolean heir = node.get("id").asString().equals("store-a2");
-            assertThat(node.get("created").get("share").asDouble() > 0).isEqualTo(heir); // one copy in each zone
+            boolean isSuccessor = node.get("id").asString().equals("store-a2");
+            assertThat(node.get("created").get("share").asDouble() > 0).isEqualTo(isSuccessor); // one copy in each zone
         }
     }
 
     @Test
     void movedKeysAreWrittenToAFile() throws IOException {
-        Path cold = folder.resolve("cold.tsv");
-        planHomeGrownRing("--add", "n4", "--cold", cold.toString());
-        List<String> lines = Files.readAllLines(cold);
+        Path movedKeysFile = folder.resolve("cold.tsv");
+        planHomeGrownRing("--add", "n4", "--cold", movedKeysFile.toString());
+        List<String> lines = Files.readAllLines(movedKeysFile);
         assertThat(lines).hasSize(21_486).allMatch(line -> line.matches("user:\\d+\tn[0-3]\tn4"));
     }
 
@@ -315,19 +317,20 @@ class PlanCommandTest {
         String lines =
                 IntStream.range(0, 250_000).mapToObj(i -> "user:" + i + "\n").collect(Collectors.joining());
         Files.writeString(keys, lines);
-        Path cold = folder.resolve("cold.tsv");
+        Path movedKeysFile = folder.resolve("cold.tsv");
         List<String> plan = List.of("plan", "--nodes", "a,b,c", "--add", "d", "--keys", keys.toString());
-        List<String> ordered = new ArrayList<>(plan);
-        ordered.addAll(List.of("--cold", cold.toString()));
-        CommandRun one = CommandRun.of(ordered.toArray(String[]::new));
-        CommandRun many = CommandRun.of(plan.toArray(String[]::new));
-        assertThat(one.text()).isEqualTo(many.text() + "wrote 64,313 moved keys to " + cold + "\n");
-        List<String> moved = Files.readAllLines(cold);
-        assertThat(moved)
+        List<String> singleThreadArguments = new ArrayList<>(plan);
+        singleThreadArguments.addAll(List.of("--cold", movedKeysFile.toString()));
+        CommandRun singleThreadRun = CommandRun.of(singleThreadArguments.toArray(String[]::new));
+        CommandRun parallelRun = CommandRun.of(plan.toArray(String[]::new));
+        assertThat(singleThreadRun.text())
+                .isEqualTo(parallelRun.text() + "wrote 64,313 moved keys to " + movedKeysFile + "\n");
+        List<String> movedKeyLines = Files.readAllLines(movedKeysFile);
+        assertThat(movedKeyLines)
                 .isSortedAccordingTo(Comparator.comparingInt(
                         line -> Integer.parseInt(line.substring("user:".length(), line.indexOf('\t')))));
-        for (String line : moved.subList(0, 5)) {
-            assertThat(many.text()).contains(line.substring(0, line.indexOf('\t')) + " (");
+        for (String line : movedKeyLines.subList(0, 5)) {
+            assertThat(parallelRun.text()).contains(line.substring(0, line.indexOf('\t')) + " (");
         }
     }
 
@@ -394,7 +397,7 @@ class PlanCommandTest {
     /** If several IDs are prefixes of the option's value ("a" and "a=b"), the longest one is used. */
     @Test
     void changesAddresses() throws IOException {
-        Path saved = folder.resolve("saved.yaml");
+        Path savedFile = folder.resolve("saved.yaml");
         CommandRun run = CommandRun.of(
                 "plan",
                 "--nodes",
@@ -404,10 +407,10 @@ class PlanCommandTest {
                 "--address",
                 "a=b=redis://h:2",
                 "--save",
-                saved.toString());
+                savedFile.toString());
         assertThat(run.code()).isZero();
         assertThat(run.text()).contains("Address change only: no key moves.").doesNotContain("x=y");
-        assertThat(Files.readString(saved))
+        assertThat(Files.readString(savedFile))
                 .contains("{ id: a, address: \"redis://:x=y@h:1\" }", "{ id: \"a=b\", address: \"redis://h:2\" }")
                 .contains("version: 2", "epoch: 1");
     }
@@ -418,26 +421,27 @@ class PlanCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"tokens", "slot-table"})
     void plannedPlacementsArePlannedAndSaved(String placement) {
-        Path first = folder.resolve("first.yaml");
-        CommandRun made = CommandRun.of(
-                "plan", "--nodes", "a,b,c", "--placement", placement, "--add", "d=2", "--save", first.toString());
-        assertThat(made.err()).isEmpty();
-        assertThat(made.code()).isZero();
-        assertThat(TopologyDocument.read(first).epoch()).isEqualTo(2);
+        Path firstFile = folder.resolve("first.yaml");
+        CommandRun addRun = CommandRun.of(
+                "plan", "--nodes", "a,b,c", "--placement", placement, "--add", "d=2", "--save", firstFile.toString());
+        assertThat(addRun.err()).isEmpty();
+        assertThat(addRun.code()).isZero();
+        assertThat(TopologyDocument.read(firstFile).epoch()).isEqualTo(2);
 
-        Path second = folder.resolve("second.json");
-        CommandRun left =
-                CommandRun.of("plan", "-t", first.toString(), "--remove", "a", "--save", second.toString(), "--json");
-        assertThat(left.code()).isZero();
-        JsonNode plan = left.json();
-        Topology saved = TopologyDocument.read(second);
-        assertThat(saved.epoch()).isEqualTo(3);
-        assertThat(saved.nodes()).extracting(Node::id).containsExactly("b", "c", "d");
-        Movement movement = Movement.of(Placement.of(TopologyDocument.read(first)), Placement.of(saved));
+        Path secondFile = folder.resolve("second.json");
+        CommandRun removeRun =
+                CommandRun.of("plan", "-t", firstFile.toString(), "--remove", "a", "--save", secondFile.toString(),
+                        "--json");
+        assertThat(removeRun.code()).isZero();
+        JsonNode plan = removeRun.json();
+        Topology savedTopology = TopologyDocument.read(secondFile);
+        assertThat(savedTopology.epoch()).isEqualTo(3);
+        assertThat(savedTopology.nodes()).extracting(Node::id).containsExactly("b", "c", "d");
+        Movement movement = Movement.of(Placement.of(TopologyDocument.read(firstFile)), Placement.of(savedTopology));
         assertThat(plan.get("moved").get("share").asDouble())
                 .isEqualTo(movement.moved().toDouble());
         assertThat(movement.needless()).isEqualTo(Share.ZERO);
-        assertThat(Balance.of(Placement.of(saved)).maxOverMean().toDouble()).isLessThan(1.03);
+        assertThat(Balance.of(Placement.of(savedTopology)).maxOverMean().toDouble()).isLessThan(1.03);
     }
 
     @Test
@@ -457,7 +461,7 @@ class PlanCommandTest {
     }
 
     @Test
-    void oneNodeIsAddedOrRemoved() {
+    void addingAndRemovingTheSameNodeIsRejected() {
         CommandRun run = CommandRun.of("plan", "--nodes", "a,b", "--add", "c", "--remove", "c");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
@@ -491,7 +495,7 @@ class PlanCommandTest {
                         "62.7 % of keys move (expected)",
                         "")
                 .noneMatch(line -> line.contains("ideal") || line.contains("modulo"));
-        String other = writeFile(
+        String rendezvousFile = writeFile(
                 "rendezvous.yaml",
                 "clockwise: 1",
                 "epoch: 2",
@@ -500,26 +504,26 @@ class PlanCommandTest {
                 "  - { id: session-1, address: \"10.0.0.1:6379\" }",
                 "  - { id: session-2, address: \"10.0.0.2:6379\" }",
                 "  - { id: session-3, address: \"10.0.0.3:6379\", weight: 2 }");
-        Path saved = folder.resolve("next.yaml");
-        JsonNode edited = CommandRun.of(
-                        "plan", "-t", sessions, "--placement", "rendezvous", "--save", saved.toString(), "--json")
+        Path savedFile = folder.resolve("next.yaml");
+        JsonNode planFromFlag = CommandRun.of(
+                        "plan", "-t", sessions, "--placement", "rendezvous", "--save", savedFile.toString(), "--json")
                 .json();
-        JsonNode documents = CommandRun.of("plan", sessions, other, "--json").json();
-        assertThat(edited.get("flows")).isEqualTo(documents.get("flows"));
-        assertThat(edited.get("changes")).isEqualTo(documents.get("changes"));
-        assertThat(edited.get("changes").get(0).get("from").asString())
+        JsonNode planFromDocuments = CommandRun.of("plan", sessions, rendezvousFile, "--json").json();
+        assertThat(planFromFlag.get("flows")).isEqualTo(planFromDocuments.get("flows"));
+        assertThat(planFromFlag.get("changes")).isEqualTo(planFromDocuments.get("changes"));
+        assertThat(planFromFlag.get("changes").get(0).get("from").asString())
                 .as("the full text is in the JSON")
                 .startsWith("twemproxy-ketama [hash=fnv1a_64, hashTag={}, key-hash=");
-        assertThat(TopologyDocument.read(saved)).isEqualTo(TopologyDocument.read(Path.of(other)));
+        assertThat(TopologyDocument.read(savedFile)).isEqualTo(TopologyDocument.read(Path.of(rendezvousFile)));
     }
 
     @Test
     void newPlacementWithPlannerGetsItsMap() {
-        String adopted = folder.resolve("adopted.yaml").toString();
-        assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adopted)
+        String adoptedFile = folder.resolve("adopted.yaml").toString();
+        assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adoptedFile)
                         .code())
                 .isZero();
-        CommandRun tokens = CommandRun.of("plan", "-t", adopted, "--placement", "tokens", "--add", "session-4");
+        CommandRun tokens = CommandRun.of("plan", "-t", adoptedFile, "--placement", "tokens", "--add", "session-4");
         assertThat(tokens.lines())
                 .contains(
                         "  topology changed: rule custom-ring → tokens",
@@ -528,7 +532,7 @@ class PlanCommandTest {
         CommandRun slots =
                 CommandRun.of("plan", "-t", ExampleFiles.path("sessions.yaml"), "--placement", "slot-table", "--json");
         assertThat(slots.json().get("after").get("maxOverMean").asDouble()).isBetween(1.0, 1.001);
-        CommandRun ring = CommandRun.of("plan", "-t", adopted, "--placement", "ring");
+        CommandRun ring = CommandRun.of("plan", "-t", adoptedFile, "--placement", "ring");
         assertThat(ring.lines())
                 .contains(
                         "  note: removed the \"points\" field from 3 nodes, because the ring placement does not use it");
@@ -545,8 +549,9 @@ class PlanCommandTest {
         assertThat(run.lines())
                 .contains(
                         "  topology changed: rule twemproxy-ketama with hashTag: \"{}\" → twemproxy-ketama with hash: md5");
-        CommandRun same = CommandRun.of("plan", "-t", ExampleFiles.path("four-caches.yaml"), "--placement", "ring");
-        assertThat(same.lines()).contains("  the topologies are identical");
+        CommandRun sameRuleRun =
+                CommandRun.of("plan", "-t", ExampleFiles.path("four-caches.yaml"), "--placement", "ring");
+        assertThat(sameRuleRun.lines()).contains("  the topologies are identical");
         CommandRun points = CommandRun.of(
                 "plan", "-t", ExampleFiles.path("four-caches.yaml"), "--placement", "{ type: ring, points: 320 }");
         assertThat(points.lines()).contains("  topology changed: rule ring with points: 160 → ring with points: 320");
@@ -554,16 +559,16 @@ class PlanCommandTest {
 
     @Test
     void newPlacementReportsMissingNodeFields() {
-        String four = ExampleFiles.path("four-caches.yaml");
-        assertThat(CommandRun.of("plan", "-t", four, "--placement", "nginx-hash")
+        String fourCachesFile = ExampleFiles.path("four-caches.yaml");
+        assertThat(CommandRun.of("plan", "-t", fourCachesFile, "--placement", "nginx-hash")
                         .err())
                 .contains("must have the \"order\" attribute in the nginx-hash placement");
-        assertThat(CommandRun.of("plan", "-t", four, "--placement", "redis-cluster")
+        assertThat(CommandRun.of("plan", "-t", fourCachesFile, "--placement", "redis-cluster")
                         .err())
                 .isEqualTo("clockwise plan: --placement redis-cluster requires each node to list its slots,"
                         + " and they cannot be generated: use a file that lists them, or a placement that"
                         + " assigns them automatically, such as slot-table\n");
-        assertThat(CommandRun.of("plan", four, four, "--placement", "ring").err())
+        assertThat(CommandRun.of("plan", fourCachesFile, fourCachesFile, "--placement", "ring").err())
                 .startsWith("clockwise plan: specify either two documents");
     }
 
@@ -583,29 +588,29 @@ class PlanCommandTest {
         assertThat(run.lines()).contains("  cccc left", "  the planner assigned new slots to 2 nodes");
         CommandRun weight = CommandRun.of("plan", "-t", cluster, "--weight", "127.0.0.1:27101=2");
         assertThat(weight.lines()).contains("  aaaa: weight 1 → 2");
-        String twice = writeFile(
+        String duplicateAddressFile = writeFile(
                 "twice.yaml",
                 "clockwise: 1",
                 "nodes: [{ id: a, address: \"h:1\" }, { id: b, address: \"h:1\" }, { id: c, address: \"redis://h:2\" }]");
-        assertThat(CommandRun.of("plan", "-t", twice, "--remove", "h:1").err())
+        assertThat(CommandRun.of("plan", "-t", duplicateAddressFile, "--remove", "h:1").err())
                 .isEqualTo("clockwise plan: --remove: node \"h:1\" is not in the topology\n");
-        assertThat(CommandRun.of("plan", "-t", twice, "--remove", "h:2").lines())
+        assertThat(CommandRun.of("plan", "-t", duplicateAddressFile, "--remove", "h:2").lines())
                 .contains("  c left");
     }
 
     @Test
     void attributesThatDifferAreChanges() throws IOException {
-        String first = writeFile(
+        String firstFile = writeFile(
                 "first.yaml",
                 "clockwise: 1",
                 "placement: { dialect: libmemcached-ketama }",
                 "nodes: [{ id: a, server: \"10.0.0.1\" }, { id: b, server: \"10.0.0.2\" }]");
-        String second = writeFile(
+        String secondFile = writeFile(
                 "second.yaml",
                 "clockwise: 1",
                 "placement: { dialect: libmemcached-ketama }",
                 "nodes: [{ id: a, server: \"10.0.0.1\" }, { id: b, server: \"10.0.0.3\" }]");
-        assertThat(CommandRun.of("plan", first, second).lines())
+        assertThat(CommandRun.of("plan", firstFile, secondFile).lines())
                 .contains("  b: server 10.0.0.2 → 10.0.0.3")
                 .doesNotContain("  the topologies are identical");
     }

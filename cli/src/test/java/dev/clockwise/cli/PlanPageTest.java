@@ -95,11 +95,11 @@ class PlanPageTest extends InBrowser {
             assertThat(text("td")).contains("max/mean | 1.071 | 1.096", "cache-1 | cache-5 | 6.24 %");
             assertReadable();
         }
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+        ByteArrayOutputStream gzippedPage = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(gzippedPage)) {
             Files.copy(file(), out);
         }
-        assertThat(packed.size()).isLessThan(60_000);
+        assertThat(gzippedPage.size()).isLessThan(60_000);
     }
 
     @Test
@@ -131,11 +131,11 @@ class PlanPageTest extends InBrowser {
         browser.call("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
         tabTo(".act");
         browser.press("Enter");
-        Path saved = folder.resolve("movement.svg");
-        browser.waitUntil("the picture is saved", () -> saved.toFile().length() > 0);
+        Path savedImage = folder.resolve("movement.svg");
+        browser.waitUntil("the picture is saved", () -> savedImage.toFile().length() > 0);
         Element svg = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
-                .parse(saved.toFile())
+                .parse(savedImage.toFile())
                 .getDocumentElement();
         assertThat(svg.getTextContent()).contains(HOSTILE.get(1), text(".core b"));
         assertThat(((Element) svg.getElementsByTagName("path").item(0)).getAttribute("fill"))

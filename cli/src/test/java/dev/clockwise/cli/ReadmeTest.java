@@ -193,11 +193,11 @@ class ReadmeTest {
 
     @Test
     void adoptedTopologyExampleSelectsTheSameServerAsTwemproxy() throws Exception {
-        String adopted = folder.resolve("adopted.yaml").toString();
-        assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adopted)
+        String adoptedFile = folder.resolve("adopted.yaml").toString();
+        assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adoptedFile)
                         .code())
                 .isZero();
-        String java = blocks(LIBRARY, "java").get(6).replace("topology.yaml", adopted);
+        String java = blocks(LIBRARY, "java").get(6).replace("topology.yaml", adoptedFile);
         Node server = (Node) run(java, "server")[0];
         assertThat(CommandRun.of("owner", "-t", ExampleFiles.path("sessions.yaml"), "user:42")
                         .text())
@@ -207,9 +207,9 @@ class ReadmeTest {
 
     @Test
     void migrationTableMatchesPlans() throws IOException {
-        String adopted = folder.resolve("adopted.yaml").toString();
+        String adoptedFile = folder.resolve("adopted.yaml").toString();
         String sessions = ExampleFiles.path("sessions.yaml");
-        assertThat(CommandRun.of("adopt", sessions, "--out", adopted).code()).isZero();
+        assertThat(CommandRun.of("adopt", sessions, "--out", adoptedFile).code()).isZero();
         Matcher row = Pattern.compile("\\| `(--\\w+) (\\S+)` \\| (\\S+) % \\| (\\S+) % \\| (\\S+) % \\| (\\S+) % \\|")
                 .matcher(text(TWEMPROXY_GUIDE));
         int rows = 0;
@@ -218,7 +218,7 @@ class ReadmeTest {
             assertThat(List.of(row.group(3), row.group(4)))
                     .isEqualTo(movedAndNeedless(sessions, row.group(1), row.group(2)));
             assertThat(List.of(row.group(5), row.group(6)))
-                    .isEqualTo(movedAndNeedless(adopted, row.group(1), row.group(2)));
+                    .isEqualTo(movedAndNeedless(adoptedFile, row.group(1), row.group(2)));
         }
         assertThat(rows).isEqualTo(2);
     }
@@ -262,22 +262,22 @@ class ReadmeTest {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;
         for (String block : blocks(page, "console")) {
-            List<String> documented = new ArrayList<>();
-            List<String> printed = new ArrayList<>();
+            List<String> documentedLines = new ArrayList<>();
+            List<String> printedLines = new ArrayList<>();
             for (String line : block.lines().toList()) {
-                documented.add(line);
+                documentedLines.add(line);
                 if (line.startsWith(COMMAND_PREFIX)) {
                     commands++;
-                    printed.add(line);
-                    printed.addAll(output(line.substring(COMMAND_PREFIX.length()), keys));
+                    printedLines.add(line);
+                    printedLines.addAll(output(line.substring(COMMAND_PREFIX.length()), keys));
                 } else if (line.startsWith("$ ")) {
                     assertThat(line).isEqualTo("$ examples/make-keys > keys.txt");
-                    printed.add(line);
+                    printedLines.add(line);
                 }
             }
-            documented.removeIf(String::isEmpty);
-            printed.removeIf(String::isEmpty);
-            assertThat(printed).isEqualTo(documented);
+            documentedLines.removeIf(String::isEmpty);
+            printedLines.removeIf(String::isEmpty);
+            assertThat(printedLines).isEqualTo(documentedLines);
         }
         assertThat(commands).isGreaterThanOrEqualTo(minCommands);
     }
@@ -337,18 +337,18 @@ class ReadmeTest {
     }
 
     private static List<String> guideBlocks(String language) throws IOException {
-        List<String> all = new ArrayList<>();
+        List<String> codeBlocks = new ArrayList<>();
         for (String page : GUIDE_PAGES) {
-            all.addAll(blocks(page, language));
+            codeBlocks.addAll(blocks(page, language));
         }
-        return all;
+        return codeBlocks;
     }
 
     private static String guideText() throws IOException {
-        StringBuilder all = new StringBuilder();
+        StringBuilder combinedText = new StringBuilder();
         for (String page : GUIDE_PAGES) {
-            all.append(text(page));
+            combinedText.append(text(page));
         }
-        return all.toString();
+        return combinedText.toString();
     }
 }

@@ -53,7 +53,7 @@ class RebalanceCommandTest {
     private static final int KEYS = 4000;
     private static final int PIPELINE = 100;
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private Path file = Path.of("");
     private Placement initialPlacement = Placement.of(Topology.of(Node.of("none")));
     private String options = "";
@@ -62,7 +62,7 @@ class RebalanceCommandTest {
     private CompletableFuture<?> traffic = CompletableFuture.completedFuture(null);
 
     private <T extends AutoCloseable> T closeLater(T part) {
-        opened.push(part);
+        resources.push(part);
         return part;
     }
 
@@ -96,22 +96,22 @@ class RebalanceCommandTest {
         try {
             traffic.join();
         } finally {
-            while (!opened.isEmpty()) {
-                opened.pop().close();
+            while (!resources.isEmpty()) {
+                resources.pop().close();
             }
         }
     }
 
     /** Increments the keys of a list in random order, again and again. No command may fail. */
-    private void send(List<String> keys) {
-        List<String> shuffled = new ArrayList<>(keys);
-        Collections.shuffle(shuffled, new Random(1));
+    private void startTraffic(List<String> keys) {
+        List<String> shuffledKeys = new ArrayList<>(keys);
+        Collections.shuffle(shuffledKeys, new Random(1));
         traffic = CompletableFuture.runAsync(
                 () -> {
                     try (TestClient client = new TestClient(port)) {
                         for (int at = 0; !stopped; at += PIPELINE) {
                             client.send(IntStream.range(at, at + PIPELINE)
-                                    .mapToObj(i -> "INCR " + shuffled.get(i % shuffled.size()) + "\r\n")
+                                    .mapToObj(i -> "INCR " + shuffledKeys.get(i % shuffledKeys.size()) + "\r\n")
                                     .collect(Collectors.joining())
                                     .getBytes(StandardCharsets.UTF_8));
                             for (int i = 0; i < PIPELINE; i++) {
@@ -138,24 +138,26 @@ class RebalanceCommandTest {
     @Test
     @Tag("long")
     void aSkewedFleetEndsWithinATenthOfTheExpectedLoad() {
-        send(keys(3));
-        CommandRun moved = CommandRun.expecting(0, "rebalance" + options + " --move --yes");
+        startTraffic(keys(3));
+        CommandRun moveRun = CommandRun.expecting(0, "rebalance" + options + " --move --yes");
         Matcher load = Pattern.compile("max/mean is ([0-9.]+) now \\(measured\\) and ([0-9.]+) after the change")
-                .matcher(moved.text());
-        assertThat(load.find()).as(moved.text()).isTrue();
+                .matcher(moveRun.text());
+        assertThat(load.find()).as(moveRun.text()).isTrue();
+        // Node a gets 3 of every 6 commands, which is twice the mean of four nodes.
         assertThat(Double.parseDouble(load.group(1))).isGreaterThan(1.8);
-        double expected = Double.parseDouble(load.group(2));
-        assertThat(expected).isLessThan(1.1);
+        double predictedMaxOverMean = Double.parseDouble(load.group(2));
+        assertThat(predictedMaxOverMean).isLessThan(1.1);
 
-        JsonNode after = CommandRun.of(("rebalance" + options + " --json").split(" ", -1))
+        JsonNode reportAfterMove = CommandRun.of(("rebalance" + options + " --json").split(" ", -1))
                 .json();
-        assertThat(after.at("/load/maxOverMean").asDouble()).isCloseTo(expected, withinPercentage(10));
+        assertThat(reportAfterMove.at("/load/maxOverMean").asDouble())
+                .isCloseTo(predictedMaxOverMean, withinPercentage(10));
     }
 
     @Test
     @Tag("long")
     void weightsCannotBalanceASingleHotKey() {
-        send(Stream.concat(keys(1).stream(), Collections.nCopies(KEYS, "star").stream())
+        startTraffic(Stream.concat(keys(1).stream(), Collections.nCopies(KEYS, "star").stream())
                 .toList());
         CommandRun run = CommandRun.expecting(1, "rebalance" + options + " --move --yes");
         assertThat(run.text())
@@ -171,7 +173,7 @@ class RebalanceCommandTest {
         assertThat(CommandRun.expecting(2, "rebalance" + options).err())
                 .contains("measure while more traffic")
                 .hasLineCount(1);
-        send(keys(3));
+        startTraffic(keys(3));
         assertThat(CommandRun.expecting(1, "check" + options).text()).contains("uneven-load", "node \"a\" takes");
         JsonNode plan = CommandRun.expecting(0, "plan" + options + " --remove a --ask none --json")
                 .json();

@@ -30,14 +30,15 @@ class RecoverCommandTest {
             assertThat(site.run(0, "recover").text()).contains("Nothing to recover.");
             site.callNode("a", "FLUSHALL");
             site.callNode("b", "FLUSHALL");
-            Revision before = site.revision();
+            Revision revisionBeforeRecovery = site.revision();
 
             assertThat(site.run(1, "recover").text()).contains("restarted empty", "are lost");
             JsonNode report = site.run(1, "recover --json").json();
             assertThat(report.at("/end").asString()).isEqualTo("declined");
+            // Keys stored on both a and b are lost. That is one of three node pairs, or about 1/3 of the keys.
             assertThat(report.at("/loss/gone").asDouble()).isBetween(0.2, 0.5);
             assertThat(recoverWithAnswer("no", site).code()).isEqualTo(1);
-            assertThat(site.revision()).isEqualTo(before);
+            assertThat(site.revision()).isEqualTo(revisionBeforeRecovery);
 
             CommandRun run = recoverWithAnswer("yes", site);
 
@@ -70,11 +71,11 @@ class RecoverCommandTest {
                     .contains("failed together", "Do not empty or restart any node")
                     .doesNotContain("without its data");
 
-            Revision current = site.revision();
-            Replication replication = current.replication().orElseThrow();
-            Revision failedOver = current.thenMembers(
-                    replication.withFailed(replication.member("a").orElseThrow(), current.version() + 1));
-            Files.writeString(site.file, TopologyDocument.write(failedOver, DocumentFormat.YAML));
+            Revision currentRevision = site.revision();
+            Replication replication = currentRevision.replication().orElseThrow();
+            Revision revisionAfterFailover = currentRevision.thenMembers(
+                    replication.withFailed(replication.member("a").orElseThrow(), currentRevision.version() + 1));
+            Files.writeString(site.file, TopologyDocument.write(revisionAfterFailover, DocumentFormat.YAML));
             assertThat(site.run(1, "recover").text())
                     .contains("100.0 % revert to the data on disk of the node that was in sync last")
                     .doesNotContain("without its data", "failed together");

@@ -33,7 +33,7 @@ class ReplicatedDocumentTest {
             .withReplicas(2);
 
     private final Path file;
-    private final Revision allInSync = replicated(TOPOLOGY);
+    private final Revision allInSync = replicatedRevision(TOPOLOGY);
     private final Replication section = allInSync.replication().orElseThrow();
     private final Revision failedOver =
             allInSync.thenMembers(section.withFailed(section.members().get(1), 6));
@@ -48,7 +48,7 @@ class ReplicatedDocumentTest {
         }
     }
 
-    private static Revision replicated(Topology topology) {
+    private static Revision replicatedRevision(Topology topology) {
         List<Member> members = topology.nodes().stream()
                 .map(node -> Member.inSync(node.id(), "i-" + node.id().charAt(0), 5))
                 .toList();
@@ -64,9 +64,9 @@ class ReplicatedDocumentTest {
     }
 
     private void assertSectionKept(long version) {
-        Revision now = TopologyDocument.readRevision(file);
-        assertThat(now.version()).isEqualTo(version);
-        assertThat(now.replication()).isEqualTo(failedOver.replication());
+        Revision storedRevision = TopologyDocument.readRevision(file);
+        assertThat(storedRevision.version()).isEqualTo(version);
+        assertThat(storedRevision.replication()).isEqualTo(failedOver.replication());
     }
 
     @Test
@@ -75,11 +75,11 @@ class ReplicatedDocumentTest {
         assertSectionKept(7);
         run(0, "topology rollback 5 --yes");
         assertSectionKept(8);
-        Topology moved = TOPOLOGY.with(Node.of("c").withAddress("redis://127.0.0.1:4"));
+        Topology readdressedTopology = TOPOLOGY.with(Node.of("c").withAddress("redis://127.0.0.1:4"));
         run(
                 0,
                 "topology apply "
-                        + write("old.yaml", allInSync.withTopology(moved).withVersion(9)));
+                        + write("old.yaml", allInSync.withTopology(readdressedTopology).withVersion(9)));
         assertSectionKept(9);
         run(0, "topology apply --over 9 " + write("bare.yaml", Revision.of(20, TOPOLOGY)));
         assertSectionKept(20);
@@ -97,7 +97,7 @@ class ReplicatedDocumentTest {
         assertThat(run(2, "plan --address a=redis://127.0.0.1:2 --apply").err()).contains("distinct servers");
         Path ketama = write(
                 "k.yaml",
-                replicated(TopologyDocument.parse(
+                replicatedRevision(TopologyDocument.parse(
                         "clockwise: 1\nplacement: { dialect: twemproxy-ketama }\nreplicas: 2\nnodes: [{ id: 'a:1' }, { id: 'b:1' }]\n",
                         "k")));
         assertThat(CommandRun.expecting(2, "adopt " + ketama).err())
@@ -108,9 +108,9 @@ class ReplicatedDocumentTest {
 
     @Test
     void aStoreWithoutADocumentGetsTheNewestSection() throws IOException {
-        Path empty = file.resolveSibling("empty.yaml");
-        CommandRun.expecting(0, "topology apply -t " + empty + " " + file);
-        assertThat(TopologyDocument.readRevision(empty)).isEqualTo(failedOver);
+        Path emptyStore = file.resolveSibling("empty.yaml");
+        CommandRun.expecting(0, "topology apply -t " + emptyStore + " " + file);
+        assertThat(TopologyDocument.readRevision(emptyStore)).isEqualTo(failedOver);
 
         Files.delete(file);
         run(0, "topology rollback 5 --yes");
@@ -119,35 +119,36 @@ class ReplicatedDocumentTest {
 
     @Test
     void aRestoredStoreDoesNotOvertakeTheRoutersWithItsOldSection() throws IOException {
-        Path restored = write("restored.yaml", allInSync);
-        Path newest = write("newest.yaml", failedOver.withVersion(10));
-        assertThat(CommandRun.expecting(2, "topology apply --over 5 -t " + restored + " " + newest)
+        Path restoredStore = write("restored.yaml", allInSync);
+        Path newestDraft = write("newest.yaml", failedOver.withVersion(10));
+        assertThat(CommandRun.expecting(2, "topology apply --over 5 -t " + restoredStore + " " + newestDraft)
                         .err())
                 .contains("delete its document");
 
-        Files.delete(restored);
-        CommandRun.expecting(0, "topology apply -t " + restored + " " + newest);
-        assertThat(TopologyDocument.readRevision(restored).replication()).isEqualTo(failedOver.replication());
+        Files.delete(restoredStore);
+        CommandRun.expecting(0, "topology apply -t " + restoredStore + " " + newestDraft);
+        assertThat(TopologyDocument.readRevision(restoredStore).replication()).isEqualTo(failedOver.replication());
     }
 
     @Test
     void thePlanNamesTheStoredCopiesThatMove() throws IOException {
         assertThat(run(0, "plan --remove b").text()).contains("With 2 copies of each key", "use clockwise move");
-        Path three = write("three.yaml", Revision.of(7, TOPOLOGY.withReplicas(3)));
-        assertThat(CommandRun.expecting(0, "plan " + file + " " + three).text())
+        Path threeReplicaFile = write("three.yaml", Revision.of(7, TOPOLOGY.withReplicas(3)));
+        assertThat(CommandRun.expecting(0, "plan " + file + " " + threeReplicaFile).text())
                 .contains(
                         "No key changes owner.",
                         "From 2 to 3 copies of each key: 100.0 % created, 200.0 % kept, 0.0 % dropped (exact");
 
-        Path drawn = write(
+        Path rendezvousFile = write(
                 "drawn.yaml",
-                replicated(TopologyDocument.parse(
+                replicatedRevision(TopologyDocument.parse(
                         "clockwise: 1\nplacement: { type: rendezvous }\nreplicas: 2\nnodes: [{ id: a }, { id: b }, { id: c }]\n",
                         "d")));
-        JsonNode copies = CommandRun.expecting(0, "plan --add d --json -t " + drawn)
+        JsonNode copies = CommandRun.expecting(0, "plan --add d --json -t " + rendezvousFile)
                 .json()
                 .get("copies");
         assertThat(copies.get("method").asString()).isEqualTo("counted");
+        // With 2 copies on 4 nodes, the new node stores half of the keys.
         assertThat(copies.at("/created/share").asDouble()).isBetween(0.48, 0.52);
     }
 
@@ -174,13 +175,13 @@ class ReplicatedDocumentTest {
                 .filter(each -> placement.owner(each).id().equals("b"))
                 .findFirst()
                 .orElseThrow();
-        String heir = placement.owners(key, 2).get(1).id();
+        String newPrimary = placement.owners(key, 2).get(1).id();
 
         assertThat(run(0, "explain " + key).text())
-                .contains("primary   " + heir + ", in-sync", "replica   b, out-of-sync since version 6");
+                .contains("primary   " + newPrimary + ", in-sync", "replica   b, out-of-sync since version 6");
         JsonNode json = run(0, "explain -n 1 --json " + key).json();
         assertThat(json.at("/owner").asString()).isEqualTo("b");
-        assertThat(json.at("/replication/primary").asString()).isEqualTo(heir);
+        assertThat(json.at("/replication/primary").asString()).isEqualTo(newPrimary);
     }
 
     @Test

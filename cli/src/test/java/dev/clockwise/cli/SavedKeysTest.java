@@ -85,10 +85,11 @@ class SavedKeysTest {
         assertThat(owner.text()).isEqualTo(OWNERS);
         assertThat(owner.err()).isEmpty();
         for (String verb : COUNTING_VERBS) {
-            String clean = runOnFile(verb, KEYS.getBytes(UTF_8)).text();
-            for (CommandRun saved : List.of(runOnFile(verb, form.encode(KEYS)), run(verb + " -", form.encode(KEYS)))) {
-                assertThat(saved.text()).as(verb).isNotEmpty().isEqualTo(clean);
-                assertThat(saved.err()).as(verb).isEmpty();
+            String referenceOutput = runOnFile(verb, KEYS.getBytes(UTF_8)).text();
+            for (CommandRun encodedRun : List.of(runOnFile(verb, form.encode(KEYS)),
+                    run(verb + " -", form.encode(KEYS)))) {
+                assertThat(encodedRun.text()).as(verb).isNotEmpty().isEqualTo(referenceOutput);
+                assertThat(encodedRun.err()).as(verb).isEmpty();
             }
         }
         assertIdentical(runOnFile("diff RING --owners", form.encode(OWNERS)));
@@ -115,17 +116,18 @@ class SavedKeysTest {
     @ParameterizedTest
     @EnumSource(names = {"CR", "CRLF", "GZIP_OF_POWERSHELL", "BLANK_LINES"})
     void formatsWorkAcrossBlocksAndThreads(SavedForm form) throws IOException {
-        String many = keys(80_000);
+        String manyKeys = keys(80_000);
         String verb = COUNTING_VERBS.get(0);
-        CommandRun saved = runOnFile(verb, form.encode(many));
-        assertThat(saved.err()).isEmpty();
-        assertThat(saved.text()).isEqualTo(runOnFile(verb, many.getBytes(UTF_8)).text());
+        CommandRun encodedRun = runOnFile(verb, form.encode(manyKeys));
+        assertThat(encodedRun.err()).isEmpty();
+        assertThat(encodedRun.text()).isEqualTo(runOnFile(verb, manyKeys.getBytes(UTF_8)).text());
     }
 
     @Test
     void concatenatedFilesAndBlankLinesAreRead() {
-        String joined = "\ufeff" + KEYS.replace("café:20", "\ufeffcafé:20").replace("café:30", " \t\u00a0\ncafé:30");
-        CommandRun owner = run("owner -t RING", joined.replace("\n", "\r\r\n"));
+        String concatenatedKeys = "\ufeff" + KEYS.replace("café:20", "\ufeffcafé:20")
+                .replace("café:30", " \t\u00a0\ncafé:30");
+        CommandRun owner = run("owner -t RING", concatenatedKeys.replace("\n", "\r\r\n"));
         assertThat(owner.text()).isEqualTo(OWNERS);
         assertThat(owner.err()).isEmpty();
     }
@@ -169,9 +171,9 @@ class SavedKeysTest {
     @Test
     void headerRowIsSkippedUnlessItIsTheOnlyLine() {
         assertThat(run("owner -t RING", "\n\"key\"\n" + KEYS).text()).isEqualTo(OWNERS);
-        CommandRun alone = run("owner -t RING", "key\n");
-        assertThat(alone.text()).isEqualTo("key\t" + RING.owner("key").id() + "\n");
-        assertThat(alone.err()).isEmpty();
+        CommandRun headerOnlyRun = run("owner -t RING", "key\n");
+        assertThat(headerOnlyRun.text()).isEqualTo("key\t" + RING.owner("key").id() + "\n");
+        assertThat(headerOnlyRun.err()).isEmpty();
     }
 
     @Test
@@ -216,9 +218,9 @@ class SavedKeysTest {
 
     @Test
     void aHeaderRowThatArrivesAloneGetsAWarning() {
-        InputStream slow = new SequenceInputStream(
+        InputStream splitInput = new SequenceInputStream(
                 new ByteArrayInputStream("key\n".getBytes(UTF_8)), new ByteArrayInputStream(KEYS.getBytes(UTF_8)));
-        assertThat(CommandRun.onScreen(slow, "owner", "--nodes", "n").err()).contains("header row");
+        assertThat(CommandRun.onScreen(splitInput, "owner", "--nodes", "n").err()).contains("header row");
     }
 
     @Test
@@ -251,14 +253,14 @@ class SavedKeysTest {
 
     @Test
     void textOfAnotherEncodingThatWasAppendedIsNoticed() {
-        String wide = new String(KEYS.replace("é", "e").getBytes(UTF_16LE), ISO_8859_1);
-        assertThat(run("owner -t RING", ("user:1\r\nuser:2\r\n" + wide).getBytes(ISO_8859_1))
+        String utf16Keys = new String(KEYS.replace("é", "e").getBytes(UTF_16LE), ISO_8859_1);
+        assertThat(run("owner -t RING", ("user:1\r\nuser:2\r\n" + utf16Keys).getBytes(ISO_8859_1))
                         .err())
                 .contains("one encoding");
-        CommandRun marked =
-                run("owner -t RING", ("\377\376" + wide + "user:41\nuser:42\nuser:43\n").getBytes(ISO_8859_1));
-        assertThat(marked.err()).contains("invalid in that encoding");
-        assertThat(marked.code()).isEqualTo(2);
+        CommandRun runWithByteOrderMark =
+                run("owner -t RING", ("\377\376" + utf16Keys + "user:41\nuser:42\nuser:43\n").getBytes(ISO_8859_1));
+        assertThat(runWithByteOrderMark.err()).contains("invalid in that encoding");
+        assertThat(runWithByteOrderMark.code()).isEqualTo(2);
         assertThat(run("owner -t RING", "\ufeff上海上海上海上海\n".getBytes(UTF_16LE)).text())
                 .startsWith("上海上海上海上海\t");
     }

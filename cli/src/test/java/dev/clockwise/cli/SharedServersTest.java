@@ -51,9 +51,9 @@ class SharedServersTest {
             }
         }
         Path source = Files.writeString(folder.resolve("nutcracker.yml"), pool);
-        CommandRun imported = CommandRun.of("import", source.toString());
-        assertThat(imported.text()).as(imported.err()).isNotEmpty();
-        fleet = RoutedFile.start(Files.write(folder.resolve("t.yaml"), imported.out()), resources);
+        CommandRun importRun = CommandRun.of("import", source.toString());
+        assertThat(importRun.text()).as(importRun.err()).isNotEmpty();
+        fleet = RoutedFile.start(Files.write(folder.resolve("t.yaml"), importRun.out()), resources);
         client = resources.add(fleet.connect());
         assertThat(client.call(WRITE_ALL)).startsWith("+OK");
     }
@@ -66,15 +66,15 @@ class SharedServersTest {
 
     @Test
     void keyListingsReadEachServerOnce() throws IOException {
-        List<String> scanned = new ArrayList<>();
+        List<String> scannedKeys = new ArrayList<>();
         String cursor = "0";
         do {
             List<String> reply =
                     client.call("SCAN " + cursor + " COUNT 5000").lines().toList();
             cursor = reply.get(2);
-            reply.stream().filter(line -> line.startsWith("k")).forEach(scanned::add);
+            reply.stream().filter(line -> line.startsWith("k")).forEach(scannedKeys::add);
         } while (!cursor.equals("0"));
-        assertThat(scanned).containsExactlyInAnyOrderElementsOf(KEYS);
+        assertThat(scannedKeys).containsExactlyInAnyOrderElementsOf(KEYS);
         assertThat(client.call("KEYS *")).startsWith("*1000\r\n");
         assertThat(client.call("RANDOMKEY")).contains(":key");
         assertThat(callFirstServer("INFO commandstats")).contains("cmdstat_scan:calls=1,", "cmdstat_keys:calls=1,");
@@ -98,12 +98,12 @@ class SharedServersTest {
                 folder.resolve("aliases.yaml"),
                 "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + port
                         + "' }, { id: b, address: 'redis://localhost:" + port + "' }]\n");
-        TestClient aliased = resources.add(RoutedFile.start(file, resources).connect());
+        TestClient aliasClient = resources.add(RoutedFile.start(file, resources).connect());
         for (int round = 0; round < 20; round++) {
             String flush = round % 2 == 0 ? "FLUSHALL" : "FLUSHDB";
-            aliased.send((flush + "\r\n" + WRITE_ALL + "\r\n").getBytes(UTF_8));
-            assertThat(aliased.read()).isEqualTo(aliased.read()).asString(UTF_8).isEqualTo("+OK\r\n");
-            assertThat(aliased.call("EXISTS " + String.join(" ", KEYS))).isEqualTo(":1000\r\n");
+            aliasClient.send((flush + "\r\n" + WRITE_ALL + "\r\n").getBytes(UTF_8));
+            assertThat(aliasClient.read()).isEqualTo(aliasClient.read()).asString(UTF_8).isEqualTo("+OK\r\n");
+            assertThat(aliasClient.call("EXISTS " + String.join(" ", KEYS))).isEqualTo(":1000\r\n");
         }
     }
 
@@ -122,11 +122,11 @@ class SharedServersTest {
 
     @Test
     void functionsAreLoadedOnceWhileANodeJoinsOnAServerInUse() throws IOException {
-        Revision current = TopologyDocument.readRevision(fleet.file());
-        Revision copying =
-                current.thenCopying(current.topology().plus(Node.of("new").withAddress(address(0))));
-        Files.writeString(fleet.file(), TopologyDocument.write(copying, DocumentFormat.YAML));
-        await().until(() -> fleet.json("/page/fleet").get("version").asLong() == copying.version());
+        Revision currentRevision = TopologyDocument.readRevision(fleet.file());
+        Revision copyingRevision =
+                currentRevision.thenCopying(currentRevision.topology().plus(Node.of("new").withAddress(address(0))));
+        Files.writeString(fleet.file(), TopologyDocument.write(copyingRevision, DocumentFormat.YAML));
+        await().until(() -> fleet.json("/page/fleet").get("version").asLong() == copyingRevision.version());
         assertThat(loadLibrary("")).isEqualTo("$3\r\nlib\r\n");
         assertThat(client.call("FUNCTION DELETE lib")).startsWith("+OK");
         assertThat(callFirstServer("INFO commandstats")).contains("cmdstat_function|delete:calls=1,");
@@ -176,10 +176,10 @@ class SharedServersTest {
     @Test
     void moveDetectsThatTheRouterServesAnotherTopology() throws IOException {
         awaitAnnouncements();
-        Path other = Files.writeString(
+        Path otherTopologyFile = Files.writeString(
                 fleet.file().resolveSibling("other.yaml"),
                 Files.readString(fleet.file()).replace("d3", "d4"));
-        assertThat(CommandRun.expecting(1, "move --remove a0 -t " + other).text())
+        assertThat(CommandRun.expecting(1, "move --remove a0 -t " + otherTopologyFile).text())
                 .contains("another topology is served");
     }
 
@@ -187,6 +187,7 @@ class SharedServersTest {
     void auditRemovesOnlyKeysOfOtherServers() throws IOException {
         awaitAnnouncements();
         assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
+        // Write every key directly to the first server, so that it has stray copies of the other servers' keys.
         callFirstServer(WRITE_ALL);
         fleet.run(0, "audit --remove --yes");
         assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
@@ -220,6 +221,7 @@ class SharedServersTest {
         assertAllKeysExist();
     }
 
+    /** Waits until each server lists the router's announcement for all four of its nodes. */
     private void awaitAnnouncements() {
         for (RedisServer server : servers) {
             await().until(() -> call(server, "CLIENT LIST")

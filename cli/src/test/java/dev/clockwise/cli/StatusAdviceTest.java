@@ -26,7 +26,7 @@ class StatusAdviceTest {
 
     private static final String REFUSED = "Connection refused";
     private static final String TIMEOUT = "connection timed out";
-    private static final String REPLACE =
+    private static final String REPLACE_COMMAND =
             "clockwise move -t etcd://store/cache --nodes-ca /ca.pem --replace a=rediss://HOST:PORT";
 
     @RegisterExtension
@@ -34,64 +34,68 @@ class StatusAdviceTest {
 
     @Test
     void failedOverNodeThatNoRouterReachesIsReplacedOnce() throws IOException {
-        String admins = serve(failedOver(REFUSED), failedOver(REFUSED).with("cluster", "alias"));
+        String admins = serve(failoverResponse(REFUSED), failoverResponse(REFUSED).with("cluster", "alias"));
 
-        assertThat(commands(admins)).containsExactly(REPLACE);
+        assertThat(commands(admins)).containsExactly(REPLACE_COMMAND);
         assertThat(status(admins)).containsOnlyOnce("next: ").contains("Start the server if it has stopped");
     }
 
     @Test
     void nodeThatAnotherRouterReachesIsANetworkProblem() throws IOException {
-        String cutOff = serve(failedOver(TIMEOUT));
-        String admins = cutOff + "," + serve(new Response().node("a", "up", "out-of-sync"));
+        String partitionedRouter = serve(failoverResponse(TIMEOUT));
+        String admins = partitionedRouter + "," + serve(new Response().node("a", "up", "out-of-sync"));
 
         assertThat(commands(admins)).isEmpty();
         assertThat(advice(admins).toString())
-                .contains("a is unreachable from " + cutOff, "network")
+                .contains("a is unreachable from " + partitionedRouter, "network")
                 .doesNotContain("Start");
     }
 
     @Test
     void partitionIsDescribedForEachRouterAndNotAsALossOfCopies() throws IOException {
-        String serving = serve(failedOver(TIMEOUT));
-        String cutOff = serve(new Response()
+        String servingRouter = serve(failoverResponse(TIMEOUT));
+        String partitionedRouter = serve(new Response()
                 .node("a", "up", "out-of-sync")
                 .problem("no-in-sync-copy", null, "no copy", 1)
                 .down("b", "in-sync", TIMEOUT)
                 .down("c", "in-sync", TIMEOUT));
 
-        assertThat(advice(serving + "," + cutOff).findValuesAsString("title"))
+        assertThat(advice(servingRouter + "," + partitionedRouter).findValuesAsString("title"))
                 .containsExactly(
-                        "b, c are unreachable from " + cutOff + ". 100.0 % of keys fail at " + cutOff + ".",
-                        "a is unreachable from " + serving + ".");
-        assertThat(advice(serving + "," + cutOff).get(0).toString()).contains("All keys are served by " + serving);
+                        "b, c are unreachable from " + partitionedRouter + ". 100.0 % of keys fail at "
+                                + partitionedRouter + ".",
+                        "a is unreachable from " + servingRouter + ".");
+        assertThat(advice(servingRouter + "," + partitionedRouter).get(0).toString())
+                .contains("All keys are served by " + servingRouter);
     }
 
     @Test
     void routerThatServesReadsUnderAnOutdatedVersionIsReported() throws IOException {
-        Response outdated = new Response().with("storeAway", "timeout").problem("stale-topology", null, "timeout", 0);
-        outdated.fleet.put("version", 6);
+        Response outdatedResponse = new Response().with("storeAway", "timeout")
+                .problem("stale-topology", null, "timeout", 0);
+        outdatedResponse.fleet.put("version", 6);
 
-        assertThat(advice(serve(outdated, new Response())).toString()).contains("may be returning stale values");
+        assertThat(advice(serve(outdatedResponse, new Response())).toString())
+                .contains("may be returning stale values");
     }
 
     @Test
     void silentNodeIsNotReplacedUntilEveryConnectedRouterWasAsked() throws IOException {
-        String first = serve(failedOver(TIMEOUT).connectedRouters(2));
+        String firstRouter = serve(failoverResponse(TIMEOUT).connectedRouters(2));
 
-        assertThat(commands(first)).isEmpty();
-        assertThat(status(first)).contains("may be paused or unreachable", "--admin");
-        assertThat(commands(first + "," + serve(failedOver(TIMEOUT).connectedRouters(2))))
-                .containsExactly(REPLACE);
+        assertThat(commands(firstRouter)).isEmpty();
+        assertThat(status(firstRouter)).contains("may be paused or unreachable", "--admin");
+        assertThat(commands(firstRouter + "," + serve(failoverResponse(TIMEOUT).connectedRouters(2))))
+                .containsExactly(REPLACE_COMMAND);
     }
 
     @Test
     void nodeIsNotReplacedBeforeItsFailoverOrDuringAnotherFailure() throws IOException {
         assertThat(commands(serve(new Response().down("a", "in-sync", REFUSED))))
                 .isEmpty();
-        assertThat(commands(serve(failedOver(REFUSED).down("b", "out-of-sync", TIMEOUT))))
+        assertThat(commands(serve(failoverResponse(REFUSED).down("b", "out-of-sync", TIMEOUT))))
                 .isEmpty();
-        assertThat(commands(serve(failedOver(REFUSED).problem("no-in-sync-copy", null, "lost", 0.3))))
+        assertThat(commands(serve(failoverResponse(REFUSED).problem("no-in-sync-copy", null, "lost", 0.3))))
                 .isEmpty();
     }
 
@@ -99,7 +103,8 @@ class StatusAdviceTest {
     @ValueSource(strings = {"stale-topology", "store-unwritable", "isolated"})
     void noCommandIsSuggestedWhileARouterCannotUseTheStore(String cause) throws IOException {
         for (Response response :
-                List.of(failedOver(REFUSED), restarted(), new Response().problem("move-stuck", null, "overdue", 0.2))) {
+                List.of(failoverResponse(REFUSED), restartResponse(), new Response()
+                        .problem("move-stuck", null, "overdue", 0.2))) {
             String healthyStore = serve(response);
             assertThat(commands(healthyStore)).hasSize(1);
             assertThat(commands(healthyStore + "," + serve(response.problem(cause, null, "no space", 0))))
@@ -110,24 +115,28 @@ class StatusAdviceTest {
     @Test
     @Tag("long")
     void routerThatTimesOutIsNotAssumedToHaveStopped() throws IOException {
-        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CommandRun run = CommandRun.of("status", "--admin", "http://127.0.0.1:" + unresponsive.getLocalPort());
+        try (ServerSocket unresponsiveSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CommandRun run =
+                    CommandRun.of("status", "--admin", "http://127.0.0.1:" + unresponsiveSocket.getLocalPort());
             assertThat(run.text() + run.err()).contains("overloaded").doesNotContain("start clockwise up");
         }
     }
 
     @Test
     void routerThatAloneCannotReachTheStoreIsNamed() throws IOException {
-        String healthy = serve(new Response());
-        String cutOff = serve(new Response().with("storeAway", TIMEOUT).problem("stale-topology", null, TIMEOUT, 0));
+        String healthyRouter = serve(new Response());
+        String partitionedRouter =
+                serve(new Response().with("storeAway", TIMEOUT).problem("stale-topology", null, TIMEOUT, 0));
 
-        assertThat(advice(healthy + "," + cutOff).toString())
-                .contains("The store is reachable from " + healthy, "network and credentials of " + cutOff);
+        assertThat(advice(healthyRouter + "," + partitionedRouter).toString())
+                .contains("The store is reachable from " + healthyRouter, "network and credentials of "
+                        + partitionedRouter);
     }
 
     @Test
     void isolatedRouterGivesNoAdviceAboutNodes() throws IOException {
-        String admin = serve(failedOver(TIMEOUT).down("b", "in-sync", TIMEOUT).problem("isolated", null, "alone", 0));
+        String admin =
+                serve(failoverResponse(TIMEOUT).down("b", "in-sync", TIMEOUT).problem("isolated", null, "alone", 0));
 
         assertThat(advice(admin)).hasSize(1);
         assertThat(advice(admin).toString()).contains("isolated").doesNotContain("Start", "clockwise ");
@@ -135,7 +144,7 @@ class StatusAdviceTest {
 
     @Test
     void isolatedRouterStillReportsServersThatHaveStopped() throws IOException {
-        String admin = serve(failedOver(REFUSED).problem("isolated", null, "alone", 0));
+        String admin = serve(failoverResponse(REFUSED).problem("isolated", null, "alone", 0));
 
         assertThat(advice(admin).toString())
                 .contains("start the store if it has stopped", "Start the server if it has stopped");
@@ -144,28 +153,28 @@ class StatusAdviceTest {
 
     @Test
     void recoveryIsSuggestedOnlyIfEveryNodeIsReachableAndNoneIsRejoining() throws IOException {
-        assertThat(commands(serve(restarted())))
+        assertThat(commands(serve(restartResponse())))
                 .containsExactly("clockwise recover -t etcd://store/cache --nodes-ca /ca.pem");
-        assertThat(commands(serve(restarted().down("c", "in-sync", TIMEOUT)))).isEmpty();
+        assertThat(commands(serve(restartResponse().down("c", "in-sync", TIMEOUT)))).isEmpty();
         assertThat(commands(serve(
                         new Response().node("a", "up", "joining").problem("no-in-sync-copy", null, "resync", 0.3))))
                 .isEmpty();
-        assertThat(commands(serve(restarted(), new Response()))).isEmpty();
+        assertThat(commands(serve(restartResponse(), new Response()))).isEmpty();
     }
 
     @Test
     void routerThatCannotBeQueriedSuppressesCommands() throws IOException {
-        String stopped = "http://127.0.0.1:" + FreePorts.take(1).get(0);
-        String admins = serve(failedOver(REFUSED)) + "," + stopped;
+        String stoppedRouter = "http://127.0.0.1:" + FreePorts.take(1).get(0);
+        String admins = serve(failoverResponse(REFUSED)) + "," + stoppedRouter;
 
         assertThat(commands(admins)).isEmpty();
-        assertThat(advice(admins).toString()).contains(stopped);
+        assertThat(advice(admins).toString()).contains(stoppedRouter);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"standalone", "replicated", "cluster"})
     void remediesOfThePreviousReleaseAreNotRepeated(String backend) throws IOException {
-        Response response = failedOver(TIMEOUT).with("backend", backend);
+        Response response = failoverResponse(TIMEOUT).with("backend", backend);
         response.fleet.remove(List.of("topology", "nodeOptions", "storeAway", "replicationProblem"));
 
         assertThat(status(serve(response))).contains("a is down.").doesNotContain("next:", "Restart");
@@ -173,17 +182,17 @@ class StatusAdviceTest {
 
     @Test
     void fleetsWithTheSameNameAndOtherServersAreAdvisedSeparately() throws IOException {
-        Response other = new Response();
-        other.fleet.withArray("nodes").forEach(node -> ((ObjectNode) node).put("address", "rediss://other:1"));
+        Response otherFleet = new Response();
+        otherFleet.fleet.withArray("nodes").forEach(node -> ((ObjectNode) node).put("address", "rediss://other:1"));
 
-        assertThat(commands(serve(failedOver(REFUSED), other))).containsExactly(REPLACE);
+        assertThat(commands(serve(failoverResponse(REFUSED), otherFleet))).containsExactly(REPLACE_COMMAND);
     }
 
-    private static Response failedOver(String reason) {
+    private static Response failoverResponse(String reason) {
         return new Response().down("a", "out-of-sync", reason);
     }
 
-    private static Response restarted() {
+    private static Response restartResponse() {
         return new Response()
                 .problem("no-in-sync-copy", null, "restarted", 0.3)
                 .node("a", "flushed", "in-sync")

@@ -101,10 +101,11 @@ class StatusCommandTest {
 
         Process watch = start("status --watch");
         awaitLine(watch, "DEGRADED");
-        Revision present = TopologyDocument.readRevision(file);
+        Revision currentRevision = TopologyDocument.readRevision(file);
         Files.writeString(
                 file,
-                TopologyDocument.write(present.thenCopying(present.topology().minus("b")), DocumentFormat.YAML));
+                TopologyDocument.write(currentRevision.thenCopying(currentRevision.topology().minus("b")),
+                        DocumentFormat.YAML));
         awaitLine(watch, "move: step copy");
         up.toHandle().destroy();
         awaitLine(watch, "could not query");
@@ -124,7 +125,7 @@ class StatusCommandTest {
     @Test
     void verbsUseTheOnlyLocalTopologyAndRefuseToGuess() throws Exception {
         writeTopology(resources.add(RedisServer.start()), resources.add(RedisServer.start()));
-        Process first = up("shop.yaml");
+        Process standaloneRouter = up("shop.yaml");
         for (String verb : List.of(
                 "owner k",
                 "explain k",
@@ -154,7 +155,7 @@ class StatusCommandTest {
                 .contains("(standalone", "(cluster")
                 .doesNotContain("s3cret");
 
-        first.destroyForcibly();
+        standaloneRouter.destroyForcibly();
         await().untilAsserted(
                         () -> assertThat(CommandRun.expecting(0, "owner k").text())
                                 .contains(":" + cluster.primaries().get(0).port()));

@@ -88,6 +88,7 @@ class SuggestedCommandTest {
         servers.get(0).close();
         runInShell(0, awaitCommand("move").replace("HOST:PORT", "127.0.0.1:" + ports.get(2)) + " --yes");
 
+        // Suspend both servers before killing either, so that they fail together.
         for (int i : List.of(1, 2)) {
             resources.add(servers.get(i).connect()).call("SAVE");
             servers.get(i).signal("STOP");
@@ -98,9 +99,9 @@ class SuggestedCommandTest {
         }
         startTlsServer(ports.get(1));
         startTlsServer(ports.get(2));
-        String recover = awaitCommand("recover");
+        String recoverCommand = awaitCommand("recover");
         assertThat(CommandRun.of("status").text()).doesNotContain("lost their data", "lost its data", "Restart");
-        runInShell(0, recover + " --yes");
+        runInShell(0, recoverCommand + " --yes");
 
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
             CommandRun.expecting(0, "status");
@@ -117,11 +118,11 @@ class SuggestedCommandTest {
         up("--port=0", "--admin-port=0", "--threads=1", "-t", "cluster://:s3cret@" + seed + "?wait=1s");
         cluster.primaries().get(1).close();
 
-        String check = awaitCommand("check");
+        String checkCommand = awaitCommand("check");
 
-        assertThat(check).isEqualTo("clockwise check -t 'cluster://USER:PASSWORD@" + seed + "?wait=1s'");
+        assertThat(checkCommand).isEqualTo("clockwise check -t 'cluster://USER:PASSWORD@" + seed + "?wait=1s'");
         assertThat(CommandRun.of("status", "--json").text()).doesNotContain("s3cret");
-        runInShell(1, check);
+        runInShell(1, checkCommand);
     }
 
     @Test
@@ -130,12 +131,12 @@ class SuggestedCommandTest {
         site.run(0, "move --replicas 2 --yes");
         up("--port=0", "--admin-port=0", "--threads=1", "-t", "t.yaml");
 
-        Revision current = site.revision();
-        Replication replication = current.replication().orElseThrow();
-        Revision copying = current.thenCopying(current.topology().minus("c"))
+        Revision currentRevision = site.revision();
+        Replication replication = currentRevision.replication().orElseThrow();
+        Revision copyingRevision = currentRevision.thenCopying(currentRevision.topology().minus("c"))
                 .withReplication(
                         Optional.of(replication.movingTo(replication.members().subList(0, 2))));
-        Files.writeString(site.file, TopologyDocument.write(copying, DocumentFormat.YAML));
+        Files.writeString(site.file, TopologyDocument.write(copyingRevision, DocumentFormat.YAML));
         runInShell(0, awaitCommand("move"));
 
         for (String id : List.of("a", "b", "c")) {

@@ -20,14 +20,14 @@ class TabSeparatedTest {
     @TempDir
     Path folder;
 
-    private String oddIds() throws IOException {
+    private String writeTopologyWithSpecialIds() throws IOException {
         return Files.writeString(folder.resolve("odd.yaml"), """
                         clockwise: 1
                         nodes: [{ id: p }, { id: "p,q" }, { id: "=r" }, { id: "s\\tt " }, { id: '"u"' }, { id: '\\x41' }]
                         """).toString();
     }
 
-    private static List<String> printed(String... keys) {
+    private static List<String> printedKeys(String... keys) {
         List<String> arguments = new ArrayList<>(List.of("owner", "--nodes", "n", "--"));
         arguments.addAll(List.of(keys));
         return CommandRun.of(arguments.toArray(String[]::new)).lines().stream()
@@ -38,12 +38,12 @@ class TabSeparatedTest {
     @Test
     void ordinaryKeysPrintAsTheyAre() {
         String[] keys = {"a=b", "dir\\new", "a,b", "-12", "+4930123", "@anna", "say \"hi\"", "é", "f(x)", "a\\x"};
-        assertThat(printed(keys)).containsExactly(keys);
+        assertThat(printedKeys(keys)).containsExactly(keys);
     }
 
     @Test
     void separatorsAndFormulasAreEscaped() {
-        assertThat(printed("a\tb", "a\nb\r", "=1+1", "@SUM(A1)", "-2|x", "\"=1\"", "a\\x41"))
+        assertThat(printedKeys("a\tb", "a\nb\r", "=1+1", "@SUM(A1)", "-2|x", "\"=1\"", "a\\x41"))
                 .containsExactly(
                         "a\\x09b", "a\\x0ab\\x0d", "\\x3d1+1", "\\x40SUM(A1)", "\\x2d2|x", "\\x22=1\"", "a\\x5cx41");
     }
@@ -62,7 +62,7 @@ class TabSeparatedTest {
 
     @Test
     void anyKeysAndIdsAreReadBack() throws IOException {
-        String topology = oddIds();
+        String topology = writeTopologyWithSpecialIds();
         List<String> pieces = List.of(
                 "\t", "\n", "\r", "=", "\"", "\\", "x", "41", "\\x09", ",", " ", "\ufeffa", "\u001b", "é", "-", "(");
         Property.check("keys are read back", 10, random -> {
@@ -84,15 +84,15 @@ class TabSeparatedTest {
 
     @Test
     void anotherProgramNeedNotEscapeAComma() throws IOException {
-        Path one = Files.writeString(folder.resolve("one.yaml"), "clockwise: 1\nnodes: [{ id: 'v,w' }]\n");
-        assertThat(CommandRun.withInput("k\tv,w\n".getBytes(UTF_8), "diff", one.toString(), "--owners", "-")
+        Path oneNodeFile = Files.writeString(folder.resolve("one.yaml"), "clockwise: 1\nnodes: [{ id: 'v,w' }]\n");
+        assertThat(CommandRun.withInput("k\tv,w\n".getBytes(UTF_8), "diff", oneNodeFile.toString(), "--owners", "-")
                         .text())
                 .contains("Identical: both sides agree on the owners of 1 key");
     }
 
     @Test
     void coldKeysHaveThreeColumnsAndNoFormula() throws IOException {
-        Path cold = folder.resolve("cold.tsv");
+        Path movedKeysFile = folder.resolve("cold.tsv");
         CommandRun run = CommandRun.withInput(
                 "k\r\nl\tm\r\n=n\r\n".getBytes(UTF_8),
                 "plan",
@@ -105,9 +105,9 @@ class TabSeparatedTest {
                 "--keys",
                 "-",
                 "--cold",
-                cold.toString());
+                movedKeysFile.toString());
         assertThat(run.code()).isZero();
-        assertThat(Files.readAllLines(cold))
+        assertThat(Files.readAllLines(movedKeysFile))
                 .containsExactly("k\told\t\\x3dnew", "l\\x09m\told\t\\x3dnew", "\\x3dn\told\t\\x3dnew");
     }
 }

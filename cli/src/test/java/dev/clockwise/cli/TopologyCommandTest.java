@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 /** In the commands, STORE stands for the store, and ~ for the folder of the test. */
 class TopologyCommandTest {
     private static final String SECRET = "s3cret";
-    private static final String TWO =
+    private static final String TWO_NODES =
             "clockwise: 1\nnodes: [{ id: a, address: 'redis://:" + SECRET + "@a.example' }, { id: b }]\n";
     private static final String EMBEDDED = "clockwise: 1\nnodes: [{ id: a, address: embedded }]\n";
 
@@ -37,14 +37,14 @@ class TopologyCommandTest {
 
     TopologyCommandTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        store = write("store.yaml", TWO).toString();
-        write("two.yaml", TWO);
+        store = write("store.yaml", TWO_NODES).toString();
+        write("two.yaml", TWO_NODES);
     }
 
     @Test
     void fileSupportsApplyHistoryAndRollback() throws IOException {
         store = folder.resolve("new.yaml").toString();
-        fromTheFirstVersionToARollback();
+        assertApplyHistoryAndRollback();
     }
 
     @Tag("long")
@@ -52,13 +52,13 @@ class TopologyCommandTest {
     @ValueSource(strings = {"zk", "etcd"})
     void everyVerbTakesAStore(String scheme) throws Exception {
         try (Ensemble ensemble = Ensemble.start(scheme, 1);
-                RedisServer first = RedisServer.start();
-                RedisServer second = RedisServer.start();
-                TestClient connection = second.connect()) {
+                RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                TestClient connection = serverB.connect()) {
             store = ensemble.storeUri("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
             write("embedded.yaml", EMBEDDED);
             assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a topology file");
-            fromTheFirstVersionToARollback();
+            assertApplyHistoryAndRollback();
             assertThat(run(2, "plan -t STORE --address b=embedded --apply --force")
                             .err())
                     .contains("only in a topology file");
@@ -69,17 +69,17 @@ class TopologyCommandTest {
                     "check -t STORE",
                     "compare -t STORE",
                     "adopt STORE --out ~/adopted.yaml")) {
-                CommandRun run = CommandRun.of(words(command));
+                CommandRun run = CommandRun.of(argumentsOf(command));
                 assertThat(run.code())
                         .as(run.err())
-                        .isEqualTo(CommandRun.of(words(command.replace("STORE", "~/two.yaml")))
+                        .isEqualTo(CommandRun.of(argumentsOf(command.replace("STORE", "~/two.yaml")))
                                 .code());
                 assertThat(run.text() + run.err()).doesNotContain(SECRET);
             }
             run(
                     0,
-                    "plan -t STORE --apply --weight b=0 --address a=127.0.0.1:" + first.port()
-                            + " --address b=127.0.0.1:" + second.port());
+                    "plan -t STORE --apply --weight b=0 --address a=127.0.0.1:" + serverA.port()
+                            + " --address b=127.0.0.1:" + serverB.port());
             connection.call("SET stray 1");
             assertThat(run(0, "audit -t STORE --remove --yes --trust-file").text())
                     .contains("Removed 1 key");
@@ -87,12 +87,12 @@ class TopologyCommandTest {
         }
     }
 
-    private void fromTheFirstVersionToARollback() throws IOException {
+    private void assertApplyHistoryAndRollback() throws IOException {
         assertThat(run(2, "topology history -t STORE").err()).hasLineCount(1);
         assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).endsWith("is now at version 1\n");
         assertThat(run(0, "topology apply -t STORE ~/two.yaml").text()).contains("nothing to apply");
         run(0, "plan -t STORE --apply --address b=redis://:" + SECRET + "@b.example");
-        JsonNode planned = run(0, "plan -t STORE --add c --address c=c.example --save ~/next.yaml --json")
+        JsonNode savedPlan = run(0, "plan -t STORE --add c --address c=c.example --save ~/next.yaml --json")
                 .json();
         assertThat(run(0, "topology apply -t STORE ~/next.yaml --json")
                         .json()
@@ -107,9 +107,10 @@ class TopologyCommandTest {
         run(0, "diff STORE ~/two.yaml");
 
         JsonNode history = run(0, "topology history -t STORE --json").json().get("versions");
+        // Version 2 changes only an address, so it keeps the epoch.
         assertThat(history.valueStream().map(entry -> entry.get("epoch").asInt()))
                 .containsExactly(1, 1, 2, 3);
-        assertThat(history.at("/2/plan/flows")).isEqualTo(planned.get("flows"));
+        assertThat(history.at("/2/plan/flows")).isEqualTo(savedPlan.get("flows"));
         assertThat(history.at("/1/command").asString())
                 .startsWith("clockwise plan -t ")
                 .contains("redis://b.example");
@@ -161,9 +162,9 @@ class TopologyCommandTest {
     void rollbackPromptsAndFailsOnConcurrentChange() {
         run(0, "plan -t STORE --add c --apply");
         assertThat(rollBack("no", () -> {}).code()).isEqualTo(1);
-        CommandRun late = rollBack("yes", () -> run(0, "plan -t STORE --add d --apply"));
-        assertThat(late.err()).contains("read at version 2, now at version 3", "d joined");
-        assertThat(late.code()).isEqualTo(2);
+        CommandRun conflictingRollback = rollBack("yes", () -> run(0, "plan -t STORE --add d --apply"));
+        assertThat(conflictingRollback.err()).contains("read at version 2, now at version 3", "d joined");
+        assertThat(conflictingRollback.code()).isEqualTo(2);
         assertThat(rollBack("yes", () -> {}).text()).contains("d left").endsWith("version 4\n");
     }
 
@@ -187,7 +188,7 @@ class TopologyCommandTest {
 
     @Test
     void aRestoredStoreCanJumpAboveTheVersionOfItsRouters() throws IOException {
-        write("next.yaml", TWO + "version: 40\nepoch: 30\n");
+        write("next.yaml", TWO_NODES + "version: 40\nepoch: 30\n");
         assertThat(run(2, "topology apply -t STORE ~/next.yaml --over 7").err()).contains("now at version 1");
         assertThat(run(0, "topology apply -t STORE ~/next.yaml").text()).contains("nothing to apply", "--over 1");
         assertThat(run(0, "topology apply -t STORE ~/next.yaml --over 1").text())
@@ -235,14 +236,14 @@ class TopologyCommandTest {
     @Test
     void aConfigMapIsRefusedByName() throws IOException {
         Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
-        store = Files.createSymbolicLink(folder.resolve("mounted.yaml"), write("..data/mounted.yaml", TWO))
+        store = Files.createSymbolicLink(folder.resolve("mounted.yaml"), write("..data/mounted.yaml", TWO_NODES))
                 .toString();
         assertThat(run(2, "plan -t STORE --add c --apply").err()).contains("ConfigMap");
     }
 
     @Test
     void anotherRuleNeedsForce() throws IOException {
-        write("next.yaml", TWO + "version: 2\nplacement: { dialect: twemproxy-ketama }\n");
+        write("next.yaml", TWO_NODES + "version: 2\nplacement: { dialect: twemproxy-ketama }\n");
         assertThat(run(1, "topology apply -t STORE ~/next.yaml --json")
                         .json()
                         .get("applied")
@@ -254,10 +255,11 @@ class TopologyCommandTest {
 
     @Test
     void aMoveIsShownAndNotDisturbed() throws IOException {
-        Topology two = TopologyDocument.parse(TWO, "two");
+        Topology twoNodeTopology = TopologyDocument.parse(TWO_NODES, "two");
         write(
                 "store.yaml",
-                TopologyDocument.write(Revision.of(two).thenCopying(two.plus(Node.of("c"))), DocumentFormat.YAML));
+                TopologyDocument.write(Revision.of(twoNodeTopology).thenCopying(twoNodeTopology.plus(Node.of("c"))),
+                        DocumentFormat.YAML));
         assertThat(run(0, "topology show -t STORE").text()).contains("state: copying", "After the move:", "3 nodes");
         for (String command : List.of(
                 "plan -t STORE --add d --apply",
@@ -289,25 +291,26 @@ class TopologyCommandTest {
         assertThat(run(2, command).err()).hasLineCount(1);
     }
 
-    private CommandRun rollBack(String answer, Runnable meanwhile) {
-        InputStream typed = new ByteArrayInputStream((answer + "\n").getBytes(StandardCharsets.UTF_8)) {
+    private CommandRun rollBack(String answer, Runnable actionDuringPrompt) {
+        InputStream answerStream = new ByteArrayInputStream((answer + "\n").getBytes(StandardCharsets.UTF_8)) {
             @Override
             public synchronized int read(byte[] into, int offset, int length) {
-                meanwhile.run();
+                actionDuringPrompt.run();
                 return super.read(into, offset, length);
             }
         };
-        return CommandRun.typing(typed, words("topology rollback -t STORE 1"));
+        return CommandRun.typing(answerStream, argumentsOf("topology rollback -t STORE 1"));
     }
 
+    /** Runs a command, and checks its exit code and that its output does not contain the password. */
     private CommandRun run(int code, String command) {
-        CommandRun run = CommandRun.of(words(command));
+        CommandRun run = CommandRun.of(argumentsOf(command));
         assertThat(run.code()).as("%s: %s", command, run.err()).isEqualTo(code);
         assertThat(run.text() + run.err()).doesNotContain(SECRET);
         return run;
     }
 
-    private String[] words(String command) {
+    private String[] argumentsOf(String command) {
         return Stream.of(command.split(" ", -1))
                 .map(word -> word.replace("~", folder.toString()).replace("STORE", store))
                 .toArray(String[]::new);

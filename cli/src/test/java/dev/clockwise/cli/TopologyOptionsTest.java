@@ -32,8 +32,8 @@ class TopologyOptionsTest {
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
         assertThat(run.json().get("nodes")).hasSize(3);
-        double most = run.json().get("maxOverMean").asDouble();
-        assertThat(most).isBetween(1.0, 1.4);
+        double maxOverMean = run.json().get("maxOverMean").asDouble();
+        assertThat(maxOverMean).isBetween(1.0, 1.4);
     }
 
     private static String errorFor(String placement) {
@@ -76,12 +76,12 @@ class TopologyOptionsTest {
         for (String placement : List.of("libmemcached-modula", "{ dialect: libmemcached-modula }")) {
             CommandRun run = CommandRun.of(
                     "owner", "--nodes", "b:11211,a:11211", "--placement", placement, "--json", "key1", "key2", "key3");
-            CommandRun other = CommandRun.of(
+            CommandRun reversedOrderRun = CommandRun.of(
                     "owner", "--nodes", "a:11211,b:11211", "--placement", placement, "--json", "key1", "key2", "key3");
             assertThat(run.err()).isEmpty();
             for (int i = 0; i < 3; i++) {
                 assertThat(run.jsonLines().get(i).get("owner").asString())
-                        .isNotEqualTo(other.jsonLines().get(i).get("owner").asString());
+                        .isNotEqualTo(reversedOrderRun.jsonLines().get(i).get("owner").asString());
             }
         }
     }
@@ -91,9 +91,9 @@ class TopologyOptionsTest {
         CommandRun run = CommandRun.of("plan", "--nodes", "p2,p1,p0", "--placement", "kafka", "--add", "p3", "--json");
         assertThat(run.err()).doesNotContain("order");
         assertThat(run.json().get("after").get("nodes")).hasToString("4");
-        CommandRun compared = CommandRun.of("compare", "--nodes", "p2,p1,p0", "--placement", "kafka");
-        assertThat(compared.code()).isZero();
-        assertThat(compared.text()).doesNotContain("cannot add a node");
+        CommandRun compareRun = CommandRun.of("compare", "--nodes", "p2,p1,p0", "--placement", "kafka");
+        assertThat(compareRun.code()).isZero();
+        assertThat(compareRun.text()).doesNotContain("cannot add a node");
     }
 
     /** Another system's slot assignment cannot be derived from the node IDs. */
@@ -141,9 +141,9 @@ class TopologyOptionsTest {
         Path file = Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnode:\n  servers:\n    - a\n");
         assertThat(CommandRun.of("owner", "-t", file.toString(), "k").err())
                 .startsWith("clockwise owner: " + file + ":2:1: unknown field \"node\"");
-        Path none = Files.writeString(folder.resolve("none.yaml"), "alpha: 1\n");
-        assertThat(CommandRun.of("owner", "-t", none.toString(), "k").err())
-                .startsWith("clockwise owner: " + none + ":1:1: unknown field \"alpha\"");
+        Path unrelatedFile = Files.writeString(folder.resolve("none.yaml"), "alpha: 1\n");
+        assertThat(CommandRun.of("owner", "-t", unrelatedFile.toString(), "k").err())
+                .startsWith("clockwise owner: " + unrelatedFile + ":1:1: unknown field \"alpha\"");
     }
 
     /** The value is inserted into a YAML document, so it must not be able to inject other fields. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the parsing of lists, IDs and addresses in flags, including common typing mistakes. */
 class TypedFlagsTest {
 
-    private static final String ADDRESSED = "{ id: p, address: 'redis://127.0.0.1:1' }";
+    private static final String NODE_WITH_ADDRESS = "{ id: p, address: 'redis://127.0.0.1:1' }";
 
     @TempDir
     Path folder;
@@ -33,7 +33,7 @@ class TypedFlagsTest {
         return CommandRun.of(arguments.toArray(String[]::new));
     }
 
-    private Topology changed(String nodes, String... change) throws IOException {
+    private Topology topologyAfterChange(String nodes, String... change) throws IOException {
         Path file = document(nodes);
         CommandRun run = apply(file, change);
         assertThat(run.code()).as(run.err()).isZero();
@@ -76,7 +76,7 @@ class TypedFlagsTest {
 
     @Test
     void everyChangeTakesAList() throws IOException {
-        assertThat(changed(
+        assertThat(topologyAfterChange(
                         "{ id: p }, { id: q }, { id: r }",
                         "--add",
                         "s, t=2",
@@ -98,7 +98,8 @@ class TypedFlagsTest {
     @Test
     void storedIdsAreNamedByTheirExactBytes() throws IOException {
         String nodes = "{ id: p }, { id: q }, { id: 'p,q' }, { id: ' p' }, { id: 'rack 1' }";
-        assertThat(changed(nodes, "--remove", "p,q", "--weight", " p=2", "--add", "rack 2", "--zone", "q=a,b")
+        assertThat(
+                topologyAfterChange(nodes, "--remove", "p,q", "--weight", " p=2", "--add", "rack 2", "--zone", "q=a,b")
                         .nodes())
                 .containsExactly(
                         Node.of(" p").withWeight("2"),
@@ -119,7 +120,7 @@ class TypedFlagsTest {
 
     @Test
     void checkTakesListsWithBlanks() {
-        CommandRun typed = CommandRun.of(
+        CommandRun runWithSpaces = CommandRun.of(
                 "check",
                 "--nodes",
                 "p,q",
@@ -129,21 +130,21 @@ class TypedFlagsTest {
                 "p=1, q=2",
                 "--accept",
                 "one-copy, modulo");
-        CommandRun clean = CommandRun.of(
+        CommandRun runWithoutSpaces = CommandRun.of(
                 "check", "--nodes", "p,q", "--load", "p=1,q=3", "--size", "p=1,q=2", "--accept", "one-copy,modulo");
-        assertThat(typed.text()).isNotEmpty().isEqualTo(clean.text());
+        assertThat(runWithSpaces.text()).isNotEmpty().isEqualTo(runWithoutSpaces.text());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"redis://app_cache_2:6380", "REDIS://127.0.0.1:2", "Rediss://u:p%40@127.0.0.1:2"})
     void addressesAreTakenAsTyped(String address) throws IOException {
-        assertThat(changed(ADDRESSED, "--add", "q", "--address", "q=" + address).node("q"))
+        assertThat(topologyAfterChange(NODE_WITH_ADDRESS, "--add", "q", "--address", "q=" + address).node("q"))
                 .contains(Node.of("q").withAddress(address));
     }
 
     @Test
     void anAtSignInAPasswordIsStoredEncoded() throws IOException {
-        Path file = document(ADDRESSED);
+        Path file = document(NODE_WITH_ADDRESS);
         CommandRun run = apply(file, "--add", "q", "--address", "q=redis://:sec@ret@127.0.0.1:2");
         assertThat(run.err()).contains("%40");
         assertThat(run.text() + run.err()).doesNotContain("sec", "ret@");
@@ -172,7 +173,8 @@ class TypedFlagsTest {
 
     @Test
     void rejectedAddressIsReportedWithItsCause() throws IOException {
-        CommandRun run = apply(document(ADDRESSED), "--add", "q", "--address", "q=redis://:sec/ret@127.0.0.1:2");
+        CommandRun run =
+                apply(document(NODE_WITH_ADDRESS), "--add", "q", "--address", "q=redis://:sec/ret@127.0.0.1:2");
         assertThat(run.err()).contains("%2F").doesNotContain("sec", "ret@");
         assertThat(run.code()).isEqualTo(2);
     }

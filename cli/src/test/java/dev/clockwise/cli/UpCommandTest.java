@@ -111,8 +111,8 @@ class UpCommandTest {
                 InputStream in = client.getInputStream();
                 assertThat(in.readNBytes(5)).asString(StandardCharsets.US_ASCII).isEqualTo("+OK\r\n");
             }
-            JsonNode explained = MAPPER.readTree(up.get("/explain?key=user:42").body());
-            String owner = explained.get("owner").asString();
+            JsonNode explanation = MAPPER.readTree(up.get("/explain?key=user:42").body());
+            String owner = explanation.get("owner").asString();
             assertThat(up.get("/metrics").body())
                     .contains("clockwise_commands_total{cluster=\"redis\",kind=\"overwrite\",node=\"" + owner
                             + "\",outcome=\"answered\"} 1.0")
@@ -154,35 +154,35 @@ class UpCommandTest {
     @Test
     void clientsAreServedWhileNodesFailAndJoin() throws Exception {
         Path file;
-        try (LocalRedis third = LocalRedis.start();
+        try (LocalRedis newServer = LocalRedis.start();
                 Up up = up("--embedded", "2", "--admin-port", "off")) {
             file = Path.of(up.first(TOPOLOGY));
             int port = Integer.parseInt(up.first(SERVING));
-            String killed = keyOf("node-1", file);
-            String other = keyOf("node-2", file);
-            assertThat(firstReplyLine(port, "SET " + killed + " a")).isEqualTo("+OK");
-            assertThat(firstReplyLine(port, "SET " + other + " b")).isEqualTo("+OK");
+            String keyOfKilledNode = keyOf("node-1", file);
+            String keyOfSurvivor = keyOf("node-2", file);
+            assertThat(firstReplyLine(port, "SET " + keyOfKilledNode + " a")).isEqualTo("+OK");
+            assertThat(firstReplyLine(port, "SET " + keyOfSurvivor + " b")).isEqualTo("+OK");
 
-            int node = Integer.parseInt(
+            int nodePort = Integer.parseInt(
                     up.first(Pattern.compile("  node-1 at redis://127\\.0\\.0\\.1:([0-9]+), embedded .*")));
-            assertThat(firstReplyLine(node, "SHUTDOWN NOSAVE")).isNull();
-            assertThat(firstReplyLine(port, "GET " + killed)).startsWith("-").contains("\"node-1\"");
-            assertThat(firstReplyLine(port, "STRLEN " + other)).isEqualTo(":1");
+            assertThat(firstReplyLine(nodePort, "SHUTDOWN NOSAVE")).isNull();
+            assertThat(firstReplyLine(port, "GET " + keyOfKilledNode)).startsWith("-").contains("\"node-1\"");
+            assertThat(firstReplyLine(port, "STRLEN " + keyOfSurvivor)).isEqualTo(":1");
 
-            Path next = folder.resolve("next.yaml");
-            String address = "node-3=redis://127.0.0.1:" + third.port();
-            String plan = "plan -t " + file + " --remove node-1 --add node-3 --address " + address + " --save " + next;
+            Path draft = folder.resolve("next.yaml");
+            String address = "node-3=redis://127.0.0.1:" + newServer.port();
+            String plan = "plan -t " + file + " --remove node-1 --add node-3 --address " + address + " --save " + draft;
             assertThat(CommandRun.of(plan.split(" ", -1)).code()).isZero();
-            Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
-            String joined = keyOf("node-3", file);
-            while (!"+OK".equals(firstReplyLine(port, "SET " + joined + " c"))
-                    || !":1".equals(firstReplyLine(third.port(), "EXISTS " + joined))) {
+            Files.move(draft, file, StandardCopyOption.REPLACE_EXISTING);
+            String keyOfNewNode = keyOf("node-3", file);
+            while (!"+OK".equals(firstReplyLine(port, "SET " + keyOfNewNode + " c"))
+                    || !":1".equals(firstReplyLine(newServer.port(), "EXISTS " + keyOfNewNode))) {
                 Thread.onSpinWait();
             }
-            assertThat(firstReplyLine(port, "STRLEN " + killed))
+            assertThat(firstReplyLine(port, "STRLEN " + keyOfKilledNode))
                     .as("what node-1 had is gone")
                     .isEqualTo(":0");
-            assertThat(firstReplyLine(port, "STRLEN " + other)).isEqualTo(":1");
+            assertThat(firstReplyLine(port, "STRLEN " + keyOfSurvivor)).isEqualTo(":1");
             up.process().destroy(); // SIGTERM
             assertThat(up.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
@@ -214,15 +214,15 @@ class UpCommandTest {
     @Test
     void passwordsNeverAppearInOutputLogsOrReplies() throws Exception {
         String secret = "s3cretW0rd";
-        try (ServerSocket parrot = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread repeats = new Thread(() -> runEchoServer(parrot));
-            repeats.setDaemon(true);
-            repeats.start();
+        try (ServerSocket echoServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Thread echoThread = new Thread(() -> runEchoServer(echoServer));
+            echoThread.setDaemon(true);
+            echoThread.start();
             Path topology = Files.writeString(
                     folder.resolve("topology.yaml"),
                     "clockwise: 1\nepoch: 3\nnodes:\n  - { id: a, address: \"redis://u:" + secret
                             + "@127.0.0.1:1\" }\n  - { id: b, address: \"redis://u:" + secret + "@127.0.0.1:"
-                            + parrot.getLocalPort() + "\" }\n");
+                            + echoServer.getLocalPort() + "\" }\n");
             try (Up up = up("-t", topology.toString(), "--admin-port", "0", "--log", "json")) {
                 List<JsonNode> events = events(up);
                 while (events.stream()
@@ -262,12 +262,12 @@ class UpCommandTest {
     private static void runEchoServer(ServerSocket server) {
         while (!server.isClosed()) {
             try (Socket socket = server.accept()) {
-                String asked = new String(socket.getInputStream().readNBytes(20), StandardCharsets.US_ASCII);
-                String rest = new String(
+                String requestStart = new String(socket.getInputStream().readNBytes(20), StandardCharsets.US_ASCII);
+                String requestRemainder = new String(
                         socket.getInputStream()
                                 .readNBytes(socket.getInputStream().available()),
                         StandardCharsets.US_ASCII);
-                Matcher words = Pattern.compile("\\$[0-9]+\r\n([^\r]*)\r\n").matcher(asked + rest);
+                Matcher words = Pattern.compile("\\$[0-9]+\r\n([^\r]*)\r\n").matcher(requestStart + requestRemainder);
                 List<String> arguments = new ArrayList<>();
                 while (words.find() && arguments.size() < 3) {
                     arguments.add("'" + words.group(1) + "'");
@@ -285,14 +285,16 @@ class UpCommandTest {
 
     @Test
     void adminPortInUseIsReported() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket occupiedSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CommandRun run = CommandRun.of(
-                    "up", "--port", "0", "--embedded", "1", "--admin-port", Integer.toString(taken.getLocalPort()));
+                    "up", "--port", "0", "--embedded", "1", "--admin-port",
+                            Integer.toString(occupiedSocket.getLocalPort()));
             assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
             assertThat(run.text()).isEmpty();
             assertThat(run.err())
                     .startsWith(
-                            "clockwise up: the admin server cannot listen on localhost:" + taken.getLocalPort() + " (")
+                            "clockwise up: the admin server cannot listen on localhost:"
+                                    + occupiedSocket.getLocalPort() + " (")
                     .endsWith("or choose another port, or 0 for any free one (--admin-port 0), or use --admin-port"
                             + " off; nothing was started\n")
                     .hasLineCount(1);
@@ -311,10 +313,10 @@ class UpCommandTest {
         "--open, --admin-port=off, --open requires the admin",
         "--log, xml, '--log must be text or json (was \"xml\")'"
     })
-    void invalidOptionsAreReported(String option, String value, String told) {
+    void invalidOptionsAreReported(String option, String value, String expectedMessage) {
         CommandRun run = CommandRun.of("up", option, value);
         assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(run.err()).startsWith("clockwise up: ").contains(told).hasLineCount(1);
+        assertThat(run.err()).startsWith("clockwise up: ").contains(expectedMessage).hasLineCount(1);
     }
 
     /** Redis users expect hash tags to work by default. Untagged keys must still agree with {@code clockwise owner}. */
@@ -386,14 +388,15 @@ class UpCommandTest {
             twemproxy | p: { servers: ["127.0.0.1:1:1"], redis: true, redis_db: 3 } | move the keys to database 0
             """)
     void anImportedPoolThatCannotBeServedIsRefused(String format, String text, String reason) throws IOException {
-        CommandRun imported =
+        CommandRun importRun =
                 CommandRun.withInput(text.getBytes(StandardCharsets.UTF_8), "import", "-", "--format", format);
-        Path file = Files.writeString(folder.resolve("t.yaml"), imported.text());
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CommandRun run = CommandRun.of("up", "-t", file.toString(), "--port", String.valueOf(taken.getLocalPort()));
+        Path file = Files.writeString(folder.resolve("t.yaml"), importRun.text());
+        try (ServerSocket occupiedSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CommandRun run =
+                    CommandRun.of("up", "-t", file.toString(), "--port", String.valueOf(occupiedSocket.getLocalPort()));
             assertThat(run.code()).isEqualTo(2);
             assertThat(run.err()).contains(reason).hasLineCount(1);
         }
-        assertThat(imported.err()).contains("clockwise up serves only");
+        assertThat(importRun.err()).contains("clockwise up serves only");
     }
 }

@@ -31,41 +31,42 @@ class UpDescriptorsTest {
 
     @Test
     void descriptorsAreReservedForNodesTopologyAndHealth() throws Exception {
-        try (RedisServer first = RedisServer.start();
-                RedisServer second = RedisServer.start();
-                TestClient atSecond = second.connect()) {
-            Process up = up(topology(1, first));
+        try (RedisServer firstServer = RedisServer.start();
+                RedisServer secondServer = RedisServer.start();
+                TestClient secondServerClient = secondServer.connect()) {
+            Process up = up(writeTopology(1, firstServer));
             int port = port(up, "serving");
-            int admin = port(up, "admin");
-            TestClient ordinary = closeLater(new TestClient(port));
+            int adminPort = port(up, "admin");
+            TestClient ordinaryClient = closeLater(new TestClient(port));
 
-            List<TestClient> greedy = connectUntilRejected(port);
-            assertThat(greedy).hasSizeBetween(20, 200);
+            List<TestClient> saturatingClients = connectUntilRejected(port);
+            assertThat(saturatingClients).hasSizeBetween(20, 200);
             List<String> replies = new ArrayList<>();
-            for (TestClient client : greedy) {
+            for (TestClient client : saturatingClients) {
                 replies.add(client.call("WATCH k"));
             }
             assertThat(replies).contains("+OK\r\n").last().asString().contains("raise ulimit -n");
-            assertThat(ordinary.call("BLPOP q 0")).contains("raise ulimit -n");
-            assertThat(ordinary.call("SCRIPT KILL")).contains("raise ulimit -n");
+            assertThat(ordinaryClient.call("BLPOP q 0")).contains("raise ulimit -n");
+            assertThat(ordinaryClient.call("SCRIPT KILL")).contains("raise ulimit -n");
             for (int i = 0; i < 300; i++) {
                 closeLater(new TestClient(port));
-                closeLater(new TestClient(admin));
+                closeLater(new TestClient(adminPort));
             }
 
-            assertThat(health(admin)).startsWith("HTTP/1.1 200");
-            assertThat(atSecond.call("SET where second")).isEqualTo("+OK\r\n");
-            topology(2, second);
+            assertThat(health(adminPort)).startsWith("HTTP/1.1 200");
+            assertThat(secondServerClient.call("SET where second")).isEqualTo("+OK\r\n");
+            writeTopology(2, secondServer);
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> ordinary.call("GET where").contains("second"));
+                    .until(() -> ordinaryClient.call("GET where").contains("second"));
 
-            for (TestClient client : greedy) {
+            for (TestClient client : saturatingClients) {
                 client.close();
             }
-            List<TestClient> later = new ArrayList<>();
+            List<TestClient> laterClients = new ArrayList<>();
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> later.addAll(connectUntilRejected(port)) && later.size() >= greedy.size());
-            assertThat(ordinary.call("WATCH k")).isEqualTo("+OK\r\n");
+                    .until(() -> laterClients.addAll(connectUntilRejected(port)) && laterClients.size() >=
+                            saturatingClients.size());
+            assertThat(ordinaryClient.call("WATCH k")).isEqualTo("+OK\r\n");
             assertThat(folder.resolve("log"))
                     .content(UTF_8)
                     .contains("ulimit -n")
@@ -95,7 +96,7 @@ class UpDescriptorsTest {
         return each;
     }
 
-    private Path topology(int epoch, RedisServer node) throws IOException {
+    private Path writeTopology(int epoch, RedisServer node) throws IOException {
         return Files.writeString(
                 folder.resolve("topology.yaml"),
                 "clockwise: 1\nepoch: " + epoch + "\nnodes:\n  - { id: a, address: \"127.0.0.1:" + node.port()
@@ -123,8 +124,8 @@ class UpDescriptorsTest {
         return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
     }
 
-    private static String health(int admin) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), admin)) {
+    private static String health(int adminPort) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), adminPort)) {
             socket.setSoTimeout(30_000);
             socket.getOutputStream().write("GET /health HTTP/1.0\r\n\r\n".getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);

@@ -37,7 +37,7 @@ class UpDocumentTest {
     @TempDir
     private Path folder;
 
-    private @Nullable Process started;
+    private @Nullable Process startedProcess;
 
     private Process start(String document) throws IOException {
         Path file = folder.resolve("server.yaml");
@@ -47,11 +47,11 @@ class UpDocumentTest {
         Process process = new ProcessBuilder(command)
                 .redirectError(folder.resolve("errors.txt").toFile())
                 .start();
-        started = process;
+        startedProcess = process;
         return process;
     }
 
-    private void topology(int port) throws IOException {
+    private void writeTopology(int port) throws IOException {
         Files.writeString(
                 folder.resolve("topology.yaml"),
                 "clockwise: 1\nnodes:\n  - { id: a, address: \"redis://127.0.0.1:" + port + "\" }\n");
@@ -64,8 +64,8 @@ class UpDocumentTest {
 
     @AfterEach
     void tearDown() {
-        if (started != null) {
-            Process unused = started.destroyForcibly();
+        if (startedProcess != null) {
+            Process unused = startedProcess.destroyForcibly();
         }
     }
 
@@ -106,22 +106,23 @@ class UpDocumentTest {
     @Test
     void sigtermCompletesPendingRequestsAndRejectsNewClients() throws Exception {
         try (RedisServer redis = RedisServer.start()) {
-            topology(redis.port());
+            writeTopology(redis.port());
             Process process = start(document(0, "2s"));
             int port = port(process.inputReader(StandardCharsets.UTF_8));
-            try (Socket direct = connect(redis.port());
-                    Socket served = connect(port);
-                    Socket waiting = connect(port)) {
-                send(served, "PING");
-                assertThat(read(served, 7)).isEqualTo("+PONG\r\n");
-                send(served, "BLPOP list 0");
-                send(waiting, "BLPOP none 0");
-                awaitBlocked(direct);
+            try (Socket directClient = connect(redis.port());
+                    Socket servedClient = connect(port);
+                    Socket waitingClient = connect(port)) {
+                send(servedClient, "PING");
+                assertThat(read(servedClient, 7)).isEqualTo("+PONG\r\n");
+                send(servedClient, "BLPOP list 0");
+                send(waitingClient, "BLPOP none 0");
+                awaitBlocked(directClient);
                 process.destroy();
                 awaitRefused(port);
-                send(direct, "RPUSH list v");
-                assertThat(read(served, 22)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
+                send(directClient, "RPUSH list v");
+                assertThat(read(servedClient, 22)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
                 assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+                // 143 is 128 + SIGTERM.
                 assertThat(process.exitValue()).isEqualTo(143);
                 assertThat(Files.readAllLines(folder.resolve("errors.txt")))
                         .singleElement()
@@ -132,29 +133,29 @@ class UpDocumentTest {
         }
     }
 
-    private static void awaitBlocked(Socket direct) throws IOException {
-        InputStream in = direct.getInputStream();
-        byte[] some = new byte[1 << 16];
-        String told = "";
+    private static void awaitBlocked(Socket directClient) throws IOException {
+        InputStream in = directClient.getInputStream();
+        byte[] buffer = new byte[1 << 16];
+        String clientInfo = "";
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!told.contains("blocked_clients:2\r\n") && System.nanoTime() < end) {
-            send(direct, "INFO clients");
-            told = "";
-            while (!told.endsWith("\r\n\r\n") && !told.contains("clients_in_timeout_table")) {
-                told += new String(some, 0, in.read(some), StandardCharsets.UTF_8);
+        while (!clientInfo.contains("blocked_clients:2\r\n") && System.nanoTime() < end) {
+            send(directClient, "INFO clients");
+            clientInfo = "";
+            while (!clientInfo.endsWith("\r\n\r\n") && !clientInfo.contains("clients_in_timeout_table")) {
+                clientInfo += new String(buffer, 0, in.read(buffer), StandardCharsets.UTF_8);
             }
         }
-        assertThat(told).contains("blocked_clients:2\r\n");
+        assertThat(clientInfo).contains("blocked_clients:2\r\n");
     }
 
     @Test
-    void secondInstanceFailsAndIdentifiesTheFirst() throws Exception {
-        topology(1);
+    void secondInstanceFailsAndNamesThePortInUse() throws Exception {
+        writeTopology(1);
         Process process = start(document(0, "1s"));
         int port = port(process.inputReader(StandardCharsets.UTF_8));
-        Path second = folder.resolve("second.yaml");
-        Files.writeString(second, document(port, "1s"));
-        CommandRun run = CommandRun.of("up", "-c", second.toString());
+        Path secondDocument = folder.resolve("second.yaml");
+        Files.writeString(secondDocument, document(port, "1s"));
+        CommandRun run = CommandRun.of("up", "-c", secondDocument.toString());
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err())
                 .endsWith("clockwise up: cannot listen on 127.0.0.1:" + port
@@ -162,7 +163,7 @@ class UpDocumentTest {
                         + " another port, or 0 for any free one; nothing was started\n");
     }
 
-    private static final String TWO = """
+    private static final String TWO_CLUSTER_DOCUMENT = """
             clockwise: 1
             admin: { address: 127.0.0.1:%d, token: 0123456789abcdef }
             threads: 1
@@ -174,8 +175,8 @@ class UpDocumentTest {
     @Test
     void adminReportsEveryFleet() throws Exception {
         try (RedisServer redis = RedisServer.start()) {
-            topology(redis.port());
-            BufferedReader out = start(TWO.formatted(0, 0)).inputReader(StandardCharsets.UTF_8);
+            writeTopology(redis.port());
+            BufferedReader out = start(TWO_CLUSTER_DOCUMENT.formatted(0, 0)).inputReader(StandardCharsets.UTF_8);
             assertThat(out.readLine()).startsWith("see your fleet: http://127.0.0.1:");
             assertThat(out.readLine()).startsWith("serving cluster sessions on 127.0.0.1:");
             assertThat(out.readLine()).startsWith("serving cluster cache on 127.0.0.1:");
@@ -205,26 +206,27 @@ class UpDocumentTest {
 
     @Test
     void adminPortInUseFailsStartup() throws Exception {
-        topology(1);
-        int clients = FreePorts.take();
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        writeTopology(1);
+        int clientPort = FreePorts.take();
+        try (ServerSocket occupiedSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Path file = folder.resolve("server.yaml");
-            Files.writeString(file, TWO.formatted(taken.getLocalPort(), clients));
+            Files.writeString(file, TWO_CLUSTER_DOCUMENT.formatted(occupiedSocket.getLocalPort(), clientPort));
             CommandRun run = CommandRun.of("up", "-c", file.toString());
             assertThat(run.code()).isEqualTo(2);
             assertThat(run.text()).isEmpty();
             assertThat(run.err())
-                    .endsWith("clockwise up: the admin server cannot listen on 127.0.0.1:" + taken.getLocalPort()
+                    .endsWith("clockwise up: the admin server cannot listen on 127.0.0.1:"
+                            + occupiedSocket.getLocalPort()
                             + " (Address already in use): stop the process that is using the port, or choose"
                             + " another port, or 0 for any free one (under \"admin\" in " + file
                             + "), or set \"admin: off\"; nothing was started\n");
-            awaitRefused(clients);
+            awaitRefused(clientPort);
         }
     }
 
     @Test
     void anInsecureStartWarns() throws Exception {
-        topology(1);
+        writeTopology(1);
         Process process =
                 start(document(0, "1s").replace("127.0.0.1:0", "0.0.0.0:0, insecure: true, allow: [127.0.0.0/8]"));
         assertThat(process.inputReader(StandardCharsets.UTF_8).readLine())
@@ -256,7 +258,7 @@ class UpDocumentTest {
 
     @Test
     void warnsIfReplicasAreSetWithoutReplication() throws IOException {
-        topology(1);
+        writeTopology(1);
         Path file = folder.resolve("topology.yaml");
         Files.writeString(file, Files.readString(file) + "replicas: 2\n");
         assertThat(port(start(document(0, "1s")).inputReader(StandardCharsets.UTF_8)))
@@ -267,10 +269,10 @@ class UpDocumentTest {
 
     @Test
     void aConfigurationOfAnotherSystemMustBeImportedFirst() throws IOException {
-        Path foreign = Files.copy(Path.of(ExampleFiles.path("twemproxy.yml")), folder.resolve("topology.yaml"));
+        Path twemproxyFile = Files.copy(Path.of(ExampleFiles.path("twemproxy.yml")), folder.resolve("topology.yaml"));
         Path file = Files.writeString(folder.resolve("server.yaml"), document(0, "1s"));
         CommandRun run = CommandRun.of("up", "-c", file.toString());
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("clockwise import " + foreign).hasLineCount(1);
+        assertThat(run.err()).contains("clockwise import " + twemproxyFile).hasLineCount(1);
     }
 }

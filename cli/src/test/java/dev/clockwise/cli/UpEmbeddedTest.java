@@ -31,7 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code up} starts real servers, with and without an installed Redis, and leaves nothing behind. */
+/**
+ * {@code up} starts real servers, with and without an installed Redis, and leaves nothing behind. The expected exit
+ * codes are 128 plus the signal number: 130 for SIGINT, 137 for SIGKILL and 143 for SIGTERM.
+ */
 @Timeout(120)
 @Tag("long")
 class UpEmbeddedTest {
@@ -40,9 +43,9 @@ class UpEmbeddedTest {
     private Path folder = Path.of("");
 
     @TempDir
-    private Path temporary = Path.of("");
+    private Path processTempFolder = Path.of("");
 
-    private final List<Process> started = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
 
     /** Starts {@code up} as a process group leader, as a shell would, with only {@code folder} on its PATH. */
     private Process up(String... arguments) throws IOException {
@@ -50,7 +53,7 @@ class UpEmbeddedTest {
                 Peer.named("setsid").require().toString(),
                 Peer.named("env").require().toString(),
                 "--default-signal=INT")); // background builds ignore SIGINT, and children inherit that
-        command.addAll(ClockwiseJvm.command("-Djava.io.tmpdir=" + temporary));
+        command.addAll(ClockwiseJvm.command("-Djava.io.tmpdir=" + processTempFolder));
         command.add("up");
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -58,13 +61,13 @@ class UpEmbeddedTest {
         builder.environment().put("CLOCKWISE_STATE", folder.resolve("state").toString());
         builder.environment().remove("CLOCKWISE_REDIS");
         Process process = builder.start();
-        started.add(process);
+        processes.add(process);
         return process;
     }
 
     @AfterEach
     void tearDown() {
-        started.forEach(Process::destroyForcibly);
+        processes.forEach(Process::destroyForcibly);
     }
 
     /** Connects to the port in the next output line that has the given prefix. */
@@ -74,50 +77,51 @@ class UpEmbeddedTest {
 
     private static int port(Process up, String linePrefix) throws IOException {
         BufferedReader out = up.inputReader(StandardCharsets.UTF_8);
-        List<String> others = new ArrayList<>();
+        List<String> skippedLines = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.startsWith(linePrefix)) {
                 return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
             }
-            others.add(line);
+            skippedLines.add(line);
         }
-        throw new AssertionError("it ended: " + others);
+        throw new AssertionError("it ended: " + skippedLines);
     }
 
     /** A minus before the process id sends the signal to the whole group. */
-    private static void signal(Process up, String kill) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", kill + up.pid()).start().waitFor())
+    private static void signal(Process up, String killCommand) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", killCommand + up.pid()).start().waitFor())
                 .isZero();
     }
 
     @ParameterizedTest
     @CsvSource({"true, kill -INT -, 130", "false, 'kill -KILL ', 137"})
-    void demoServesAndCleansUpOnExit(boolean installed, String kill, int code) throws Exception {
-        if (installed) {
+    void demoServesAndCleansUpOnExit(boolean redisInstalled, String killCommand, int code) throws Exception {
+        if (redisInstalled) {
             Files.createSymbolicLink(
                     folder.resolve("redis-server"), RedisServer.version().path());
         }
-        Process up = up("--port", "0", "--admin-port", "off", "--threads", "1", "--allow-slowlog=" + installed);
+        Process up = up("--port", "0", "--admin-port", "off", "--threads", "1", "--allow-slowlog=" + redisInstalled);
         try (TestClient client = connect(up, "serving");
                 TestClient node = connect(up, "  node-1")) {
             assertThat(client.call("MSET a 1 b 2 c 3 d 4")).isEqualTo("+OK\r\n");
-            assertThat(client.call("SLOWLOG LEN")).startsWith(installed ? ":" : "-NOPERM");
-            assertThat(node.call("INFO server")).contains("executable:" + (installed ? folder : temporary));
+            assertThat(client.call("SLOWLOG LEN")).startsWith(redisInstalled ? ":" : "-NOPERM");
+            assertThat(node.call("INFO server"))
+                    .contains("executable:" + (redisInstalled ? folder : processTempFolder));
             assertThat(node.call("CONFIG SET dir /")).startsWith("-");
             assertThat(node.call("CONFIG GET maxmemory")).startsWith("*2");
         }
         Files.deleteIfExists(folder.resolve("redis-server")); // JUnit warns of links
         List<ProcessHandle> children = up.descendants().toList();
         assertThat(children).hasSizeGreaterThan(4);
-        assertThat(temporary).isNotEmptyDirectory();
+        assertThat(processTempFolder).isNotEmptyDirectory();
 
-        signal(up, kill);
+        signal(up, killCommand);
         assertThat(up.waitFor()).isEqualTo(code);
         // A zombie process counts as alive until it is reaped, but it has no command.
         while (children.stream().anyMatch(child -> child.info().command().isPresent())) {
             TimeUnit.MILLISECONDS.sleep(10);
         }
-        assertThat(temporary).isEmptyDirectory();
+        assertThat(processTempFolder).isEmptyDirectory();
     }
 
     @ParameterizedTest
@@ -128,8 +132,8 @@ class UpEmbeddedTest {
         "false, 'kill -TERM ', 143"
     })
     @Tag("exhaustive")
-    void demoCleansUpAfterOtherSignals(boolean installed, String kill, int code) throws Exception {
-        demoServesAndCleansUpOnExit(installed, kill, code);
+    void demoCleansUpAfterOtherSignals(boolean redisInstalled, String killCommand, int code) throws Exception {
+        demoServesAndCleansUpOnExit(redisInstalled, killCommand, code);
     }
 
     @Test
@@ -187,14 +191,14 @@ class UpEmbeddedTest {
         try (EtcdEnsemble etcd = EtcdEnsemble.start(1);
                 RedisServer redis = RedisServer.start();
                 Store store = Stores.open("etcd://127.0.0.1:" + etcd.ports().get(0) + "/cache")) {
-            Revision first = Revision.of(Topology.of(Node.of("a").withAddress("127.0.0.1:" + redis.port())));
-            StoreSource.create(store, first, "test", false);
+            Revision firstRevision = Revision.of(Topology.of(Node.of("a").withAddress("127.0.0.1:" + redis.port())));
+            StoreSource.create(store, firstRevision, "test", false);
             Process up = up("-t", store.name(), "--port", "0", "--admin-port", "off", "--threads", "1");
             try (TestClient client = connect(up, "serving");
                     TopologySource source = TopologySource.open(store.name())) {
                 // The first connection needs the store, to give the server its fence.
                 assertThat(client.call("SET k 0")).isEqualTo("+OK\r\n");
-                source.propose(1, first.then(Topology.of(Node.of("a").withAddress("embedded"))), "test")
+                source.propose(1, firstRevision.then(Topology.of(Node.of("a").withAddress("embedded"))), "test")
                         .toCompletableFuture()
                         .get();
                 assertThat(up.inputReader(StandardCharsets.UTF_8)

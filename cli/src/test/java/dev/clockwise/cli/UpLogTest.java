@@ -57,53 +57,54 @@ class UpLogTest {
 
     @Test
     void clientsAreServedWhileThePipeOfTheLogIsFull() throws Exception {
-        RedisServer first = server("first");
-        RedisServer second = server("second");
+        RedisServer firstServer = server("first");
+        RedisServer secondServer = server("second");
         assertThat(start(new ProcessBuilder("mkfifo", log().toString())).waitFor())
                 .isZero();
         InputStream pipe = new FileInputStream(
                 closeLater(new RandomAccessFile(log().toFile(), "rw")).getFD()); // "r" would wait for a writer
-        write(1, node("a", first));
+        writeTopology(1, node("a", firstServer));
         Up up = up();
         awaitServedBy(up, "first");
 
         // This write exceeds the pipe's capacity, so it fills the pipe and blocks.
         Process filler = start(new ProcessBuilder("dd", "if=/dev/zero", "of=" + log(), "bs=4194304", "count=1"));
         eventually(() -> assertThat(pipe.available()).isGreaterThanOrEqualTo(4096));
-        int full = pipe.available();
+        int bytesInFullPipe = pipe.available();
 
         // The only event loop logs that a node is lost. Then a new topology is logged.
-        first.close();
+        firstServer.close();
         eventually(() -> assertThat(ask(up, "GET where")).startsWith("-").contains("is down"));
-        write(2, node("a", second));
+        writeTopology(2, node("a", secondServer));
         awaitServedBy(up, "second");
 
         assertThat(filler.isAlive()).isTrue();
-        assertThat(pipe.available()).as("no byte has fitted in since").isEqualTo(full);
+        assertThat(pipe.available()).as("no byte has fitted in since").isEqualTo(bytesInFullPipe);
         filler.destroyForcibly().waitFor();
-        StringBuilder late = new StringBuilder();
+        StringBuilder delayedLog = new StringBuilder();
         eventually(() -> {
             byte[] bytes = new byte[pipe.available()];
-            late.append(new String(bytes, 0, pipe.read(bytes), UTF_8).replace("\0", ""));
-            assertThat(late).contains("is down", "topology version 2 is active");
+            delayedLog.append(new String(bytes, 0, pipe.read(bytes), UTF_8).replace("\0", ""));
+            assertThat(delayedLog).contains("is down", "topology version 2 is active");
         });
     }
 
     @Test
     void emptyTopologyAndDuplicateAddressesAreLogged() throws Exception {
-        RedisServer first = server("first");
-        write(1, node("a", first) + ", " + node("b", server("second")));
+        RedisServer firstServer = server("first");
+        writeTopology(1, node("a", firstServer) + ", " + node("b", server("second")));
         Up up = up();
 
-        write(2, "");
+        writeTopology(2, "");
         awaitWarning("the new topology has no node with a weight above 0");
         assertThat(log()).content(UTF_8).doesNotContain("the same address");
         eventually(() -> assertThat(ask(up, "GET where")).startsWith("-"));
 
-        String address = "localhost:" + first.port();
-        write(
+        String address = "localhost:" + firstServer.port();
+        writeTopology(
                 3,
-                "{ id: a, address: \"redis://:secret@LocalHost:" + first.port() + "\" }, { id: b, address: \"" + address
+                "{ id: a, address: \"redis://:secret@LocalHost:" + firstServer.port() + "\" }, { id: b, address: \""
+                        + address
                         + "\" }");
         awaitWarning("the same address, " + address);
         assertThat(log()).content(UTF_8).doesNotContain("secret");
@@ -115,22 +116,22 @@ class UpLogTest {
         if (inEtcd) {
             store = closeLater(Stores.open(closeLater(EtcdEnsemble.start(1)).storeUri("/site")));
         }
-        RedisServer first = server("first");
-        RedisServer second = server("second");
-        setFence(first, Long.MAX_VALUE - 1);
-        setFence(second, Long.MAX_VALUE - 1);
-        write(Long.MAX_VALUE, node("a", first));
-        Up stuck = up();
-        awaitServedBy(stuck, "first");
-        String rest = ", send DEL " + Fence.KEY
+        RedisServer firstServer = server("first");
+        RedisServer secondServer = server("second");
+        setFence(firstServer, Long.MAX_VALUE - 1);
+        setFence(secondServer, Long.MAX_VALUE - 1);
+        writeTopology(Long.MAX_VALUE, node("a", firstServer));
+        Up stuckRouter = up();
+        awaitServedBy(stuckRouter, "first");
+        String adviceSuffix = ", send DEL " + Fence.KEY
                 + " to each server, delete the routers' local copies of the topology, and restart the routers";
-        assertThat(replace(second).err()).contains("stop all routers, set a lower epoch", rest);
-        write(1, node("a", second));
-        awaitWarning("no higher epoch exists, so stop all routers, set a lower epoch" + rest);
+        assertThat(replace(secondServer).err()).contains("stop all routers, set a lower epoch", adviceSuffix);
+        writeTopology(1, node("a", secondServer));
+        awaitWarning("no higher epoch exists, so stop all routers, set a lower epoch" + adviceSuffix);
 
-        stuck.process().destroy();
-        stuck.process().waitFor(); // the lower epoch is set already
-        for (RedisServer server : List.of(first, second)) {
+        stuckRouter.process().destroy();
+        stuckRouter.process().waitFor(); // the lower epoch is set already
+        for (RedisServer server : List.of(firstServer, secondServer)) {
             try (TestClient direct = server.connect()) {
                 assertThat(direct.call("DEL " + Fence.KEY)).isEqualTo(":1\r\n");
             }
@@ -138,12 +139,12 @@ class UpLogTest {
         if (inEtcd) {
             Files.move(folder.resolve("copies"), folder.resolve("deleted"));
         }
-        Up again = up();
+        Up restartedRouter = up();
 
-        awaitServedBy(again, "second");
-        CommandRun change = replace(first);
+        awaitServedBy(restartedRouter, "second");
+        CommandRun change = replace(firstServer);
         assertThat(change.code()).as(change.err()).isZero();
-        awaitServedBy(again, "first");
+        awaitServedBy(restartedRouter, "first");
     }
 
     @ParameterizedTest
@@ -156,8 +157,8 @@ class UpLogTest {
     /** Sets the server's fence, as a move at this version would. */
     private static void setFence(RedisServer server, long version) throws IOException {
         try (TestClient direct = server.connect()) {
-            String run = direct.call("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
-            direct.send("SET", Fence.KEY, Fence.encode(version, run));
+            String runId = direct.call("INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
+            direct.send("SET", Fence.KEY, Fence.encode(version, runId));
             assertThat(direct.read()).asString(UTF_8).isEqualTo("+OK\r\n");
         }
     }
@@ -180,7 +181,7 @@ class UpLogTest {
         return "{ id: " + id + ", address: \"127.0.0.1:" + server.port() + "\" }";
     }
 
-    private void write(long epoch, String nodes) throws IOException {
+    private void writeTopology(long epoch, String nodes) throws IOException {
         byte[] document = ("clockwise: 1\nepoch: " + epoch + "\nnodes: [" + nodes + "]\n").getBytes(UTF_8);
         if (store == null) {
             Path next = Files.write(folder.resolve("next.yaml"), document);

@@ -28,7 +28,7 @@ class UpReplicatedTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final List<Process> started = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
 
     private Process start(String... arguments) throws IOException {
         List<String> command = ClockwiseJvm.command("-Djava.io.tmpdir=" + folder);
@@ -40,13 +40,13 @@ class UpReplicatedTest {
         builder.environment().put("PATH", folder.toString());
         builder.environment().remove("CLOCKWISE_REDIS");
         Process process = builder.start();
-        started.add(process);
+        processes.add(process);
         return process;
     }
 
     @AfterEach
     void tearDown() throws InterruptedException {
-        for (Process process : started) {
+        for (Process process : processes) {
             process.toHandle().destroy();
             process.waitFor();
         }
@@ -55,14 +55,14 @@ class UpReplicatedTest {
     /** Returns the next output line that contains the text. */
     private static String awaitLine(Process process, String part) throws IOException {
         BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
-        List<String> others = new ArrayList<>();
+        List<String> skippedLines = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.contains(part)) {
                 return line;
             }
-            others.add(line);
+            skippedLines.add(line);
         }
-        throw new AssertionError("it ended: " + others);
+        throw new AssertionError("it ended: " + skippedLines);
     }
 
     private static TestClient connect(Process up) throws IOException {
@@ -75,7 +75,7 @@ class UpReplicatedTest {
         return line.replaceFirst(".* process ", "");
     }
 
-    private static void assertKept(TestClient client) throws IOException {
+    private static void assertAllKeysReadable(TestClient client) throws IOException {
         for (int i = 0; i < KEYS; i++) {
             assertThat(client.call("GET k" + i)).endsWith("\n" + i + "\r\n");
         }
@@ -83,21 +83,21 @@ class UpReplicatedTest {
 
     private void move(String change) throws Exception {
         Process move = start("move", change, "--yes", "--patience=10");
-        String printed = new String(move.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(move.waitFor()).as(printed).isZero();
+        String output = new String(move.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(move.waitFor()).as(output).isZero();
     }
 
     @Test
     void demoCrashAndLaterMovesLoseNoKeys() throws Exception {
-        List<String> shown = Stream.of(
+        List<String> documentedLines = Stream.of(
                         Files.readString(ExampleFiles.root().resolve("docs/guides/choosing-a-backend.md"))
                                 .split("```\\w*\n", -1))
                 .filter(block -> block.contains("kill -9"))
                 .flatMap(String::lines)
                 .map(line -> line.replaceFirst("^#\\s+| +#.*", ""))
                 .toList();
-        assertThat(shown).hasSize(5);
-        Process up = start(shown.get(0).replace("./clockwise ", "").split(" ", -1));
+        assertThat(documentedLines).hasSize(5);
+        Process up = start(documentedLines.get(0).replace("./clockwise ", "").split(" ", -1));
         try (TestClient client = connect(up)) {
             String pid = pid(awaitLine(up, "  node-1 at"));
             for (int i = 0; i < KEYS; i++) {
@@ -105,21 +105,22 @@ class UpReplicatedTest {
             }
             awaitLine(up, "traffic on 4 nodes (4 in sync)");
 
-            String kill = shown.get(1).replaceFirst("\\d+$", pid);
+            String kill = documentedLines.get(1).replaceFirst("\\d+$", pid);
             assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
             assertThat(awaitLine(up, "is out of sync")).contains("\"node-1\"");
-            assertKept(client);
+            assertAllKeysReadable(client);
             assertThat(awaitLine(up, "is back without its data")).contains("\"node-1\"");
-            assertThat(awaitLine(up, " got ")).containsPattern(shown.get(3).replaceAll("\\b\\d+ ", "[1-9]\\\\d+ "));
+            assertThat(awaitLine(up, " got "))
+                    .containsPattern(documentedLines.get(3).replaceAll("\\b\\d+ ", "[1-9]\\\\d+ "));
             assertThat(awaitLine(up, "is in sync")).contains("\"node-1\"");
-            assertThat(awaitLine(up, shown.get(4).replaceFirst(":.*", ""))).contains(NOTHING_LOST);
-            assertKept(client);
+            assertThat(awaitLine(up, documentedLines.get(4).replaceFirst(":.*", ""))).contains(NOTHING_LOST);
+            assertAllKeysReadable(client);
 
             move("--add=node-5");
             assertThat(awaitLine(up, "traffic on 5 nodes (5 in sync)")).contains(NOTHING_LOST);
             move("--replicas=3");
             awaitLine(up, "is active, 3 replicas");
-            assertKept(client);
+            assertAllKeysReadable(client);
         }
     }
 
@@ -129,21 +130,21 @@ class UpReplicatedTest {
                         folder.resolve("t.yaml"),
                         "clockwise: 1\nnodes: [{ id: a, address: embedded }, { id: b, address: embedded }]")
                 .toString();
-        Process first = start("up", "-t", file, "--replicas=2");
-        try (TestClient client = connect(first)) {
+        Process firstRouter = start("up", "-t", file, "--replicas=2");
+        try (TestClient client = connect(firstRouter)) {
             assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
         }
         tearDown();
 
-        Process second = start("up", "-t", file);
-        assertThat(awaitLine(second, "is replicated")).contains("replication restarts with no keys");
-        try (TestClient client = connect(second)) {
-            ProcessHandle server = ProcessHandle.of(Long.parseLong(pid(awaitLine(second, "  a at"))))
+        Process secondRouter = start("up", "-t", file);
+        assertThat(awaitLine(secondRouter, "is replicated")).contains("replication restarts with no keys");
+        try (TestClient client = connect(secondRouter)) {
+            ProcessHandle server = ProcessHandle.of(Long.parseLong(pid(awaitLine(secondRouter, "  a at"))))
                     .orElseThrow();
             assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
             server.destroyForcibly();
-            assertThat(ProcessHandle.of(Long.parseLong(pid(awaitLine(second, "restarted the embedded server")))))
-                    .hasValueSatisfying(again -> assertThat(again.isAlive()).isTrue());
+            assertThat(ProcessHandle.of(Long.parseLong(pid(awaitLine(secondRouter, "restarted the embedded server")))))
+                    .hasValueSatisfying(restartedServer -> assertThat(restartedServer.isAlive()).isTrue());
             assertThat(client.call("GET k")).isEqualTo("$1\r\n1\r\n");
         }
     }

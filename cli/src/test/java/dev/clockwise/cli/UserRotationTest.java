@@ -31,6 +31,7 @@ class UserRotationTest {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private String clusterName = "c";
+    /** The admin port, then the client port. */
     private List<Integer> ports = List.of();
 
     private void configure(String tokens, String users) throws IOException {

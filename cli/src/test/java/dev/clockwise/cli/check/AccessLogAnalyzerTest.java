@@ -27,39 +27,41 @@ class AccessLogAnalyzerTest {
     private static final Placement FOUR_NODES = Placement.ring("a", "b", "c", "d");
 
     private static AccessLogReport report(Placement placement, Iterable<String> accesses) {
-        AccessLogAnalyzer survey = new AccessLogAnalyzer(placement);
+        AccessLogAnalyzer analyzer = new AccessLogAnalyzer(placement);
         accesses.forEach(access -> {
+            // The leading byte makes each key start at a non-zero offset.
             byte[] bytes = ("<" + access).getBytes(StandardCharsets.UTF_8);
-            survey.add(bytes, 1, bytes.length - 1);
+            analyzer.add(bytes, 1, bytes.length - 1);
         });
-        return survey.report(Balance.of(placement));
+        return analyzer.report(Balance.of(placement));
     }
 
-    private static String text(HeavyKey heavy) {
-        return new String(heavy.key().leadingBytes(), StandardCharsets.UTF_8);
+    private static String text(HeavyKey heavyKey) {
+        return new String(heavyKey.key().leadingBytes(), StandardCharsets.UTF_8);
     }
 
     /** With more keys than the sketch can track, the frequent keys must still be found. */
     @Test
     void boundsContainTrueCountsWhenSketchOverflows() {
         SplittableRandom random = new SplittableRandom(20);
-        Map<String, Integer> truth = new HashMap<>();
+        Map<String, Integer> trueCounts = new HashMap<>();
         KeyBalance counter = Balance.counting(FOUR_NODES);
         List<String> accesses = new ArrayList<>();
         for (int i = 0; i < 120_000; i++) {
             int pick = random.nextInt(100);
             String key = pick < 12 ? "hot:1" : pick < 17 ? "hot:2" : "user:" + random.nextInt(60_000) + ":cart";
             accesses.add(key);
-            truth.merge(key, 1, Integer::sum);
+            trueCounts.merge(key, 1, Integer::sum);
             counter.add(key.getBytes(StandardCharsets.UTF_8));
         }
         AccessLogReport report = report(FOUR_NODES, accesses);
         assertThat(report.accesses()).isEqualTo(120_000);
-        assertThat(report.distinctKeys()).isCloseTo(truth.size(), within(truth.size() / 66L));
+        assertThat(report.distinctKeys()).isCloseTo(trueCounts.size(), within(trueCounts.size() / 66L));
         assertThat(report.keys()).extracting(AccessLogAnalyzerTest::text).containsExactly("hot:1", "hot:2");
+        // The sketch has 2^14 entries, and its error must not exceed 3.5 / 2^14 (0.02 %) of the accesses.
         assertThat(report.keyError()).isPositive().isLessThan(120_000L * 35 / 10 / (1 << 14) + 1);
         for (HeavyKey key : report.keys()) {
-            assertThat((long) truth.getOrDefault(text(key), 0)).isBetween(key.minCount(), key.maxCount());
+            assertThat((long) trueCounts.getOrDefault(text(key), 0)).isBetween(key.minCount(), key.maxCount());
             assertThat(key.maxCount() - key.minCount()).isLessThanOrEqualTo(report.keyError());
             assertThat(key.node()).isEqualTo(FOUR_NODES.owner(text(key)));
             assertThat(key.key().isTruncated()).isFalse();
@@ -88,35 +90,35 @@ class AccessLogAnalyzerTest {
 
     @Test
     void aHashTagTiesItsKeysToANode() {
-        Placement tagged = RingRule.NATIVE.withTag(HashTag.BRACES).place(FOUR_NODES.topology());
+        Placement taggedRing = RingRule.NATIVE.withTag(HashTag.BRACES).place(FOUR_NODES.topology());
         List<String> accesses = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             accesses.add(i + "{tenant}");
             accesses.add("x" + i + "y");
         }
-        HeavyKey prefix = report(tagged, accesses).prefixes().get(0);
+        HeavyKey prefix = report(taggedRing, accesses).prefixes().get(0);
         assertThat(text(prefix)).isEqualTo("{tenant}");
         assertThat(prefix.minCount()).isEqualTo(500);
-        assertThat(prefix.node()).isEqualTo(tagged.owner("{tenant}"));
+        assertThat(prefix.node()).isEqualTo(taggedRing.owner("{tenant}"));
         assertThat(prefix.countOnNode()).isEqualTo(500);
         assertThat(report(FOUR_NODES, accesses).prefixes().get(0).countOnNode()).isLessThan(250);
     }
 
     @Test
     void prefixesEndWithSeparatorsAndAreNeverTheWholeKey() {
-        assertThat(parts("user:42:cart")).containsExactly("user:", "user:42:");
-        assertThat(parts("a/b.c-d")).containsExactly("a/", "a/b.", "a/b.c-");
-        assertThat(parts("user:")).isEmpty();
-        assertThat(parts("plain")).isEmpty();
-        assertThat(parts("")).isEmpty();
-        assertThat(parts("{tag}")).isEmpty();
-        assertThat(parts("x{tag}y")).containsExactly("{tag}");
-        assertThat(parts("{}x")).isEmpty();
-        assertThat(parts("-".repeat(50))).hasSize(8);
-        assertThat(parts("k".repeat(200) + ":x")).isEmpty();
+        assertThat(prefixesOf("user:42:cart")).containsExactly("user:", "user:42:");
+        assertThat(prefixesOf("a/b.c-d")).containsExactly("a/", "a/b.", "a/b.c-");
+        assertThat(prefixesOf("user:")).isEmpty();
+        assertThat(prefixesOf("plain")).isEmpty();
+        assertThat(prefixesOf("")).isEmpty();
+        assertThat(prefixesOf("{tag}")).isEmpty();
+        assertThat(prefixesOf("x{tag}y")).containsExactly("{tag}");
+        assertThat(prefixesOf("{}x")).isEmpty();
+        assertThat(prefixesOf("-".repeat(50))).hasSize(8);
+        assertThat(prefixesOf("k".repeat(200) + ":x")).isEmpty();
     }
 
-    private static List<String> parts(String key) {
+    private static List<String> prefixesOf(String key) {
         byte[] bytes = ("<<" + key).getBytes(StandardCharsets.UTF_8);
         List<String> parts = new ArrayList<>();
         new PrefixExtractor(FOUR_NODES.keyHash())
@@ -149,21 +151,21 @@ class AccessLogAnalyzerTest {
 
     @Test
     void skewIsAttributedToPlacementKeysOrChance() {
-        List<String> many = new ArrayList<>();
+        List<String> distinctKeys = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
-            many.add("k" + i);
+            distinctKeys.add("k" + i);
         }
-        Placement uneven = RingRule.ofPoints(3).place(FOUR_NODES.topology());
-        Placement even = SlotsRule.NATIVE.place(FOUR_NODES.topology());
-        assertThat(report(uneven, many).cause()).isEqualTo(AccessLogReport.Cause.RING);
-        assertThat(report(even, many.subList(0, 50)).cause()).isEqualTo(AccessLogReport.Cause.CHANCE);
-        List<String> hot = new ArrayList<>(many);
-        hot.addAll(Collections.nCopies(3000, "hot"));
-        AccessLogReport keys = report(even, hot);
-        assertThat(keys.cause()).isEqualTo(AccessLogReport.Cause.KEYS);
-        assertThat(keys.verdict())
+        Placement unevenRing = RingRule.ofPoints(3).place(FOUR_NODES.topology());
+        Placement evenSlots = SlotsRule.NATIVE.place(FOUR_NODES.topology());
+        assertThat(report(unevenRing, distinctKeys).cause()).isEqualTo(AccessLogReport.Cause.RING);
+        assertThat(report(evenSlots, distinctKeys.subList(0, 50)).cause()).isEqualTo(AccessLogReport.Cause.CHANCE);
+        List<String> accessesWithHotKey = new ArrayList<>(distinctKeys);
+        accessesWithHotKey.addAll(Collections.nCopies(3000, "hot"));
+        AccessLogReport hotKeyReport = report(evenSlots, accessesWithHotKey);
+        assertThat(hotKeyReport.cause()).isEqualTo(AccessLogReport.Cause.KEYS);
+        assertThat(hotKeyReport.verdict())
                 .startsWith("keys. Accesses have max/mean "
-                        + Formatting.ratio(keys.accessBalance().maxOverMean().toDouble()));
+                        + Formatting.ratio(hotKeyReport.accessBalance().maxOverMean().toDouble()));
     }
 
     @Test
@@ -180,19 +182,19 @@ class AccessLogAnalyzerTest {
         Balance ring = Balance.of(FOUR_NODES);
         double bound = AccessLogReport.skewBound(ring, 1000, Balance.NodeShare::share);
         int timesExceeded = 0;
-        double greatest = 0;
+        double maxSkew = 0;
         for (int seed = 0; seed < 400; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             KeyBalance counter = Balance.counting(FOUR_NODES);
             for (int i = 0; i < 1000; i++) {
                 counter.add(Long.toString(random.nextLong()).getBytes(StandardCharsets.US_ASCII));
             }
-            double counted = counter.balance().maxOverMean().toDouble();
-            greatest = Math.max(greatest, counted);
-            timesExceeded += counted > bound ? 1 : 0;
+            double sampleSkew = counter.balance().maxOverMean().toDouble();
+            maxSkew = Math.max(maxSkew, sampleSkew);
+            timesExceeded += sampleSkew > bound ? 1 : 0;
         }
         assertThat(timesExceeded).isLessThanOrEqualTo(20);
-        assertThat(bound).isLessThan(1.1 * greatest);
+        assertThat(bound).isLessThan(1.1 * maxSkew);
         assertThat(AccessLogReport.skewBound(ring, 1, Balance.NodeShare::share)).isLessThanOrEqualTo(4.0);
     }
 

@@ -17,16 +17,16 @@ class AddressCheckTest {
 
     private static final AddressCheck CHECK = new AddressCheck();
 
-    private static final Node ONE = Node.of("c1").withAddress("10.0.0.1:11211").withAttribute("order", "0");
-    private static final Node TWO = Node.of("c2").withAddress("10.0.0.2:11211").withAttribute("order", "1");
-    private static final Node THREE =
+    private static final Node NODE_1 = Node.of("c1").withAddress("10.0.0.1:11211").withAttribute("order", "0");
+    private static final Node NODE_2 = Node.of("c2").withAddress("10.0.0.2:11211").withAttribute("order", "1");
+    private static final Node NODE_3 =
             Node.of("c3").withAddress("10.0.0.3:11211").withAttribute("order", "2");
 
     private static PlacementRule dialect(String name) {
         return Dialects.named(name).orElseThrow().rule();
     }
 
-    private static List<CheckFinding> of(PlacementRule rule, Node... nodes) {
+    private static List<CheckFinding> findingsFor(PlacementRule rule, Node... nodes) {
         return Inputs.of(Placement.of(Topology.of(rule, nodes))).findings(CHECK);
     }
 
@@ -43,7 +43,7 @@ class AddressCheckTest {
                 "envoy-ring-hash"
             })
     void reportsIdsHashedInsteadOfAddresses(String name) {
-        CheckFinding finding = of(dialect(name), ONE, TWO, THREE).get(0);
+        CheckFinding finding = findingsFor(dialect(name), NODE_1, NODE_2, NODE_3).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.ADDRESSES_NOT_HASHED);
         assertThat(finding.value()).isBetween(0.4, 0.9);
         assertThat(finding.description())
@@ -57,23 +57,25 @@ class AddressCheckTest {
     @Test
     void noFindingIfHashedStringIsExplicit() {
         PlacementRule ketama = dialect("libmemcached-ketama");
-        assertThat(of(ketama, server(ONE), server(TWO)))
+        assertThat(findingsFor(ketama, withServerAttribute(NODE_1), withServerAttribute(NODE_2)))
                 .as("the server is named")
                 .isEmpty();
-        assertThat(of(ketama, Node.of("10.0.0.1:11211").withAddress("10.0.0.1:11211"), server(TWO)))
+        assertThat(findingsFor(ketama, Node.of("10.0.0.1:11211").withAddress("10.0.0.1:11211"),
+                withServerAttribute(NODE_2)))
                 .as("the id is the address")
                 .isEmpty();
-        assertThat(of(ketama, Node.of("c1"), Node.of("c2"))).as("no address").isEmpty();
-        assertThat(of(ketama, Node.of("c1").withAddress("rack 7"), Node.of("c2")))
+        assertThat(findingsFor(ketama, Node.of("c1"), Node.of("c2"))).as("no address").isEmpty();
+        assertThat(findingsFor(ketama, Node.of("c1").withAddress("rack 7"), Node.of("c2")))
                 .as("an address of another kind")
                 .isEmpty();
-        assertThat(of(ketama, ONE.withWeight(0), server(TWO))).as("drained").isEmpty();
+        assertThat(findingsFor(ketama, NODE_1.withWeight(0), withServerAttribute(NODE_2))).as("drained").isEmpty();
         PlacementRule twemproxy = dialect("twemproxy-ketama");
-        assertThat(of(twemproxy, ONE.withAttribute("name", "c1"), TWO.withAttribute("name", "c2")))
+        assertThat(findingsFor(twemproxy, NODE_1.withAttribute("name", "c1"), NODE_2.withAttribute("name", "c2")))
                 .as("a name is hashed, whatever the server")
                 .isEmpty();
-        assertThat(of(dialect("nginx-hash"), ONE, TWO)).as("places decide").isEmpty();
-        assertThat(of(RingRule.NATIVE, ONE.withAttribute("order", null), TWO.withAttribute("order", null)))
+        assertThat(findingsFor(dialect("nginx-hash"), NODE_1, NODE_2)).as("places decide").isEmpty();
+        assertThat(
+                findingsFor(RingRule.NATIVE, NODE_1.withAttribute("order", null), NODE_2.withAttribute("order", null)))
                 .as("a native rule hashes ids")
                 .isEmpty();
     }
@@ -81,11 +83,11 @@ class AddressCheckTest {
     @Test
     void schemeIsStrippedFromServer() {
         Node node = Node.of("c1").withAddress("redis://10.0.0.1:6379");
-        assertThat(of(dialect("libmemcached-ketama"), node, server(TWO)).get(0).remedy())
+        assertThat(findingsFor(dialect("libmemcached-ketama"), node, withServerAttribute(NODE_2)).get(0).remedy())
                 .startsWith("set server: \"10.0.0.1:6379\" on node");
     }
 
-    private static Node server(Node node) {
+    private static Node withServerAttribute(Node node) {
         return node.withAttribute("server", node.address());
     }
 }

@@ -27,20 +27,20 @@ class BalanceCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1.2", "1.1", "1.05"})
-    void unevenRingGetsSuggestedPointCount(String wanted) {
-        Inputs inputs = Inputs.of(RingRule.NATIVE, Inputs.ids("n", 10)).wanted(wanted);
+    void unevenRingGetsSuggestedPointCount(String balanceLimit) {
+        Inputs inputs = Inputs.of(RingRule.NATIVE, Inputs.ids("n", 10)).wanted(balanceLimit);
         List<CheckFinding> findings = inputs.findings(CHECK);
         assertThat(findings).extracting(CheckFinding::name).containsExactly(FindingName.TOO_FEW_POINTS);
         CheckFinding finding = findings.get(0);
         CheckInput input = inputs.input();
         assertThat(finding.value()).isEqualTo(input.balance().maxOverMean().toDouble());
-        assertThat(finding.limit()).isEqualTo("max/mean " + wanted + " (--balance)");
+        assertThat(finding.limit()).isEqualTo("max/mean " + balanceLimit + " (--balance)");
         Matcher points = POINTS.matcher(finding.remedy());
         assertThat(points.find()).as(finding.remedy()).isTrue();
-        RingRule enough = RingRule.ofPoints(Integer.parseInt(points.group(1)));
-        Share even = Balance.of(enough.place(input.topology())).maxOverMean();
-        assertThat(even).isLessThanOrEqualTo(CheckInput.toFraction(new BigDecimal(wanted)));
-        assertThat(Formatting.ratio(even.toDouble())).isEqualTo(points.group(2));
+        RingRule suggestedRule = RingRule.ofPoints(Integer.parseInt(points.group(1)));
+        Share suggestedMaxOverMean = Balance.of(suggestedRule.place(input.topology())).maxOverMean();
+        assertThat(suggestedMaxOverMean).isLessThanOrEqualTo(CheckInput.toFraction(new BigDecimal(balanceLimit)));
+        assertThat(Formatting.ratio(suggestedMaxOverMean.toDouble())).isEqualTo(points.group(2));
     }
 
     @Test
@@ -51,35 +51,38 @@ class BalanceCheckTest {
 
     @Test
     void reportsIfNoPointCountIsEnough() {
-        RingRule capped = RingRule.NATIVE.withMaxPoints(20_000);
-        CheckFinding finding = Inputs.of(capped, Inputs.ids("n", 10))
+        RingRule cappedRing = RingRule.NATIVE.withMaxPoints(20_000);
+        CheckFinding finding = Inputs.of(cappedRing, Inputs.ids("n", 10))
                 .wanted("1.0001")
                 .findings(CHECK)
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.TOO_FEW_POINTS);
-        Share most = Balance.of(capped.withPoints(1999)
-                        .place(Inputs.of(capped, Inputs.ids("n", 10)).input().topology()))
+        // The search reserves one point per node for rounding: (20,000 - 10) / 10 nodes = 1,999.
+        Share maxOverMeanAtCap = Balance.of(cappedRing.withPoints(1999)
+                        .place(Inputs.of(cappedRing, Inputs.ids("n", 10)).input().topology()))
                 .maxOverMean();
         assertThat(finding.remedy())
                 .startsWith(
-                        "even 1,999 points are too few (gives max/mean " + Formatting.ratio(most.toDouble()) + "): ")
+                        "even 1,999 points are too few (gives max/mean "
+                                + Formatting.ratio(maxOverMeanAtCap.toDouble()) + "): ")
                 .doesNotContain("set points");
     }
 
     @Test
     void pointSearchIsAccurateToOneSixteenth() {
         CheckInput input = Inputs.of(RingRule.ofPoints(10), Inputs.ids("m", 7)).input();
-        Share wanted = CheckInput.toFraction(new BigDecimal("1.1"));
-        PointSearch enough = PointSearch.search(
-                input.topology(), RingRule.ofPoints(10), input.balance().maxOverMean(), wanted);
-        assertThat(enough.maxOverMean()).isLessThanOrEqualTo(wanted);
-        boolean uneven = false;
-        for (int points = enough.points() - enough.points() / 16 - 1; points < enough.points(); points++) {
-            Share tried = Balance.of(RingRule.ofPoints(points).place(input.topology()))
+        Share balanceLimit = CheckInput.toFraction(new BigDecimal("1.1"));
+        PointSearch searchResult = PointSearch.search(
+                input.topology(), RingRule.ofPoints(10), input.balance().maxOverMean(), balanceLimit);
+        assertThat(searchResult.maxOverMean()).isLessThanOrEqualTo(balanceLimit);
+        boolean fewerPointsExceedLimit = false;
+        for (int points =
+                searchResult.points() - searchResult.points() / 16 - 1; points < searchResult.points(); points++) {
+            Share maxOverMean = Balance.of(RingRule.ofPoints(points).place(input.topology()))
                     .maxOverMean();
-            uneven |= tried.compareTo(wanted) > 0;
+            fewerPointsExceedLimit |= maxOverMean.compareTo(balanceLimit) > 0;
         }
-        assertThat(uneven).isTrue();
+        assertThat(fewerPointsExceedLimit).isTrue();
     }
 
     @Test
@@ -91,10 +94,10 @@ class BalanceCheckTest {
                 .isEqualTo(slots.input().balance().maxOverMean().toDouble());
         assertThat(finding.remedy())
                 .isEqualTo("find a more even placement with clockwise compare -t t.yaml --within 1.25");
-        RingRule unnumbered = RingRule.of(PositionHash.of(HashFunction.MURMUR3_32, Space.bits(32)))
+        RingRule singlePointRing = RingRule.of(PositionHash.of(HashFunction.MURMUR3_32, Space.bits(32)))
                 .withPoints(1)
                 .withLabel("{id}");
-        assertThat(Inputs.of(unnumbered, "a", "b", "c")
+        assertThat(Inputs.of(singlePointRing, "a", "b", "c")
                         .wanted("1.03")
                         .findings(CHECK)
                         .get(0)
@@ -111,6 +114,7 @@ class BalanceCheckTest {
     void ringsThatShareTheirPointsAreSearchedUpToTheirCap() {
         for (WeightCount count : List.of(WeightCount.SHARE, WeightCount.FIXED)) {
             RingRule ring = RingRule.NATIVE.withCount(count).withPoints(10).withMaxPoints(2000);
+            // (2,000 - 3) / 3 nodes = 665, rounded down.
             assertThat(Inputs.of(ring, "a=0.001", "b=0.001", "c=0.001")
                             .wanted("1.0001")
                             .findings(CHECK)

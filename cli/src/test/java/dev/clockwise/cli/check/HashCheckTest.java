@@ -33,6 +33,7 @@ class HashCheckTest {
         CheckFinding finding =
                 Inputs.of(ring(2, 160), Inputs.ids("n", 4)).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
+        // 4 nodes have 640 points, and each pair of points collides with probability 1 / 2^16.
         assertThat(finding.value()).isEqualTo(640.0 * 639 / 2 / 65536);
         assertThat(finding.description())
                 .isEqualTo("640 points in a range of 2^16 hash values (md5, 2 bytes, space 2^16): 3.120 collisions"
@@ -48,14 +49,14 @@ class HashCheckTest {
 
     @Test
     void fewValuesMakeSharesCoarse() {
-        ModuloRule hundred = new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(100)));
-        CheckFinding finding = Inputs.of(hundred, "a", "b", "c").findings(CHECK).get(0);
+        ModuloRule modulo100 = new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(100)));
+        CheckFinding finding = Inputs.of(modulo100, "a", "b", "c").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
         assertThat(finding.value()).isEqualTo(33);
         assertThat(finding.description()).startsWith("the smallest node gets only 33 of 100 hash values");
-        ModuloRule tenThousand = new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(10_000)));
-        assertThat(Inputs.of(tenThousand, "a", "b", "c").names(CHECK)).isEmpty();
-        assertThat(Inputs.of(tenThousand, "a", "b", "c=0.001").names(CHECK)).containsExactly(FindingName.NARROW_HASH);
+        ModuloRule modulo10000 = new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(10_000)));
+        assertThat(Inputs.of(modulo10000, "a", "b", "c").names(CHECK)).isEmpty();
+        assertThat(Inputs.of(modulo10000, "a", "b", "c=0.001").names(CHECK)).containsExactly(FindingName.NARROW_HASH);
     }
 
     @Test

@@ -20,27 +20,27 @@ class HeadroomCheckTest {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=3", "b", "c", "d=2").utilization("0.8");
         CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NO_HEADROOM);
-        double fullest = 0;
-        for (String lost : List.of("a", "b", "c", "d")) {
-            fullest = Math.max(fullest, maxUtilizationAfterFailure(inputs.input(), lost, 0.8));
+        double maxUtilization = 0;
+        for (String failedId : List.of("a", "b", "c", "d")) {
+            maxUtilization = Math.max(maxUtilization, maxUtilizationAfterFailure(inputs.input(), failedId, 0.8));
         }
-        assertThat(finding.value()).isCloseTo(fullest, within(1e-12));
+        assertThat(finding.value()).isCloseTo(maxUtilization, within(1e-12));
         assertThat(finding.description())
                 .startsWith("if \"a\" fails, node \"")
                 .endsWith("; 4 of 4 node failures were simulated");
         assertThat(finding.limit()).isEqualTo("100 %, assuming a current utilization of 80 % (--utilization)");
     }
 
-    private static double maxUtilizationAfterFailure(CheckInput input, String lost, double used) {
-        double sum = input.activeShares().stream()
+    private static double maxUtilizationAfterFailure(CheckInput input, String failedId, double utilization) {
+        double totalWeight = input.activeShares().stream()
                 .mapToDouble(each -> each.node().weight().doubleValue())
                 .sum();
-        double fullest = 0;
-        for (Balance.NodeShare each : Balance.of(input.placement().minus(lost)).nodes()) {
-            double capacity = each.node().weight().doubleValue() / sum;
-            fullest = Math.max(fullest, used * each.share().toDouble() / capacity);
+        double maxUtilization = 0;
+        for (Balance.NodeShare each : Balance.of(input.placement().minus(failedId)).nodes()) {
+            double capacity = each.node().weight().doubleValue() / totalWeight;
+            maxUtilization = Math.max(maxUtilization, utilization * each.share().toDouble() / capacity);
         }
-        return fullest;
+        return maxUtilization;
     }
 
     /** Uses the node IDs of three-zones.yaml. Losing store-c2 is the worst case, although it is not the most loaded. */
@@ -64,11 +64,11 @@ class HeadroomCheckTest {
         Inputs inputs = Inputs.of(RingRule.ofPoints(3), Inputs.ids("n", 120));
         CheckFinding finding = inputs.findings(CHECK).get(0);
         assertThat(finding.description()).endsWith("; 120 of 120 node failures were simulated");
-        double fullest = 0;
+        double maxUtilization = 0;
         for (String id : Inputs.ids("n", 120)) {
-            fullest = Math.max(fullest, maxUtilizationAfterFailure(inputs.input(), id, 0.7));
+            maxUtilization = Math.max(maxUtilization, maxUtilizationAfterFailure(inputs.input(), id, 0.7));
         }
-        assertThat(finding.value()).isCloseTo(fullest, within(1e-9));
+        assertThat(finding.value()).isCloseTo(maxUtilization, within(1e-9));
     }
 
     @Test
@@ -86,13 +86,13 @@ class HeadroomCheckTest {
     /** Better balance does not help if even a perfectly balanced fleet would be overloaded. */
     @Test
     void suggestsBetterBalanceOnlyIfItHelps() {
-        CheckFinding three =
+        CheckFinding threeNodeFinding =
                 Inputs.of(RingRule.NATIVE, "a", "b", "c").findings(CHECK).get(0);
-        assertThat(three.remedy()).isEqualTo("keep utilization at or below 64 %, or add nodes");
-        CheckFinding six = Inputs.of(RingRule.ofPoints(4), Inputs.ids("n", 6))
+        assertThat(threeNodeFinding.remedy()).isEqualTo("keep utilization at or below 64 %, or add nodes");
+        CheckFinding sixNodeFinding = Inputs.of(RingRule.ofPoints(4), Inputs.ids("n", 6))
                 .findings(CHECK)
                 .get(0);
-        assertThat(six.remedy()).endsWith(", or add nodes, or distribute the keys more evenly");
+        assertThat(sixNodeFinding.remedy()).endsWith(", or add nodes, or distribute the keys more evenly");
     }
 
     /** The suggested utilization passes the check, and one percentage point more fails it. */
@@ -100,6 +100,7 @@ class HeadroomCheckTest {
     void remedyGivesSafeUtilization() {
         Inputs inputs = Inputs.of(RendezvousRule.NATIVE, "a", "b", "c").utilization("0.7");
         CheckFinding finding = inputs.findings(CHECK).get(0);
+        // Two nodes take the load of three: 0.7 * 3 / 2.
         assertThat(finding.value()).isCloseTo(1.05, within(1e-9));
         assertThat(finding.remedy()).startsWith("keep utilization at or below 66 %");
         assertThat(inputs.utilization("0.66").names(CHECK)).isEmpty();
@@ -133,6 +134,7 @@ class HeadroomCheckTest {
                 .utilization("0.7")
                 .findings(CHECK)
                 .get(0);
+        // Node a has 1e-18 of the capacity and takes the whole load of 0.7.
         assertThat(finding.value()).isCloseTo(7e17, within(1e6));
         assertThat(finding.remedy()).isEqualTo("add nodes as large as \"b\"");
     }

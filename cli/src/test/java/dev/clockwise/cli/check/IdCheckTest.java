@@ -80,21 +80,21 @@ class IdCheckTest {
         Inputs inputs = Inputs.of(RingRule.NATIVE, ids);
         CheckFinding finding = inputs.findings(CHECK).get(0);
         Placement before = inputs.input().placement();
-        String old = inputs.input().activeShares().stream()
+        String oldId = inputs.input().activeShares().stream()
                 .max(Comparator.comparing(Balance.NodeShare::share))
                 .orElseThrow()
                 .node()
                 .id();
-        Movement movement = Movement.between(before, before.minus(old).plus(Node.of(old + "-new")));
-        double stays = movement.heirs(old).stream()
-                .filter(flow -> flow.to().id().equals(old + "-new"))
+        Movement movement = Movement.between(before, before.minus(oldId).plus(Node.of(oldId + "-new")));
+        double retainedShare = movement.heirs(oldId).stream()
+                .filter(flow -> flow.to().id().equals(oldId + "-new"))
                 .mapToDouble(flow -> flow.share().toDouble())
                 .sum();
-        assertThat(stays).isGreaterThan(0);
-        assertThat(finding.value()).isCloseTo(movement.moved().toDouble() - stays, within(1e-12));
+        assertThat(retainedShare).isGreaterThan(0);
+        assertThat(finding.value()).isCloseTo(movement.moved().toDouble() - retainedShare, within(1e-12));
         assertThat(finding.value()).isBetween(0.2, 0.3);
         assertThat(finding.description())
-                .startsWith("8 ids look like an address: if the address of \"" + old + "\" changes, ");
+                .startsWith("8 ids look like an address: if the address of \"" + oldId + "\" changes, ");
     }
 
     @Test
@@ -115,12 +115,12 @@ class IdCheckTest {
         assertThat(finding.name()).isEqualTo(FindingName.IDS_LIKE_POSITIONS);
         Placement before = inputs.input().placement();
         Placement after = Placement.of(before.topology().minus("12"));
-        double stays = Movement.between(before, after).flows().stream()
+        double retainedShare = Movement.between(before, after).flows().stream()
                 .filter(flow -> flow.from().id().equals("12") && flow.to().id().equals("11"))
                 .map(Flow::share)
                 .mapToDouble(share -> share.toDouble())
                 .sum();
-        assertThat(finding.value()).isCloseTo(1 - stays, within(1e-12));
+        assertThat(finding.value()).isCloseTo(1 - retainedShare, within(1e-12));
         assertThat(finding.description()).startsWith("the ids are the numbers 1 to 12: if node \"1\" leaves");
     }
 

@@ -30,9 +30,9 @@ class KeyCheckTest {
         return keys;
     }
 
-    private static List<String> keys(int count, String hot, int times) {
+    private static List<String> keys(int count, String hotKey, int times) {
         List<String> keys = keys(count);
-        keys.addAll(Collections.nCopies(times, hot));
+        keys.addAll(Collections.nCopies(times, hotKey));
         return keys;
     }
 
@@ -65,12 +65,12 @@ class KeyCheckTest {
 
     @Test
     void replicaReadsAreNotSuggestedForOneCopy() {
-        Inputs one = Inputs.of(SlotsRule.NATIVE, "a", "b").accesses(keys(90, "hot", 100));
-        assertThat(one.findings(CHECK).get(0).remedy())
+        Inputs oneCopyInputs = Inputs.of(SlotsRule.NATIVE, "a", "b").accesses(keys(90, "hot", 100));
+        assertThat(oneCopyInputs.findings(CHECK).get(0).remedy())
                 .isEqualTo("cache the key in a client-side near cache, or split it into several keys;"
                         + " weights and points do not help");
-        Inputs two = Inputs.of(SlotsRule.NATIVE, "a", "b").replicas(2).accesses(keys(90, "hot", 100));
-        assertThat(two.findings(CHECK).get(0).remedy()).contains(", read it from all replicas, or split it");
+        Inputs twoCopyInputs = Inputs.of(SlotsRule.NATIVE, "a", "b").replicas(2).accesses(keys(90, "hot", 100));
+        assertThat(twoCopyInputs.findings(CHECK).get(0).remedy()).contains(", read it from all replicas, or split it");
     }
 
     /** Each primary owns one of three tags. The load is balanced, but no tag can be split across nodes. */
@@ -106,12 +106,13 @@ class KeyCheckTest {
     /** The finding blames a key rather than a tag if the key is untagged or gets all accesses to its tag. */
     @Test
     void singleHotKeyIsDetectedWithHashTags() {
-        RingRule tagged = RingRule.NATIVE.withTag(HashTag.BRACES);
-        for (String hot : List.of("hot", "{hot}:1")) {
-            CheckFinding finding = Inputs.of(tagged, "a", "b")
-                    .accesses(keys(90, hot, 100))
+        RingRule taggedRing = RingRule.NATIVE.withTag(HashTag.BRACES);
+        for (String hotKey : List.of("hot", "{hot}:1")) {
+            CheckFinding finding = Inputs.of(taggedRing, "a", "b")
+                    .accesses(keys(90, hotKey, 100))
                     .findings(CHECK)
                     .get(0);
+            // 100 of 190 accesses.
             assertThat(finding.description()).startsWith("one key takes 52.6 % of accesses");
         }
     }
@@ -132,8 +133,8 @@ class KeyCheckTest {
     @Test
     void skewOfKeysIsFoundWhereTheSharesAreEven() {
         List<String> accesses = keys(5000);
-        for (int hot = 0; hot < 60; hot++) {
-            accesses.addAll(Collections.nCopies(100, "hot-" + hot));
+        for (int hotIndex = 0; hotIndex < 60; hotIndex++) {
+            accesses.addAll(Collections.nCopies(100, "hot-" + hotIndex));
         }
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, Inputs.ids("n", 10)).accesses(accesses);
         List<CheckFinding> findings = inputs.findings(CHECK);

@@ -55,13 +55,13 @@ class LoadCheckTest {
     void proposedWeightsFollowTheLoad() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a=2", "b", "c", "z=0").load("a=20", "b=20", "c=10");
         assertThat(proposedWeights(inputs)).containsExactly("a=2.5", "b=0.625", "c=1.25");
-        LoadReport proposal = report(inputs.input());
+        LoadReport loadReport = report(inputs.input());
         Placement before = inputs.input().placement();
         Placement after = before.with(Node.of("a").withWeight("2.5"))
                 .with(Node.of("b").withWeight("0.625"))
                 .with(Node.of("c").withWeight("1.25"));
-        LoadReport.Proposal moved = Objects.requireNonNull(proposal.proposal());
-        assertThat(moved.moved()).isEqualTo(Movement.between(before, after).moved());
+        LoadReport.Proposal proposal = Objects.requireNonNull(loadReport.proposal());
+        assertThat(proposal.moved()).isEqualTo(Movement.between(before, after).moved());
     }
 
     /**
@@ -93,10 +93,10 @@ class LoadCheckTest {
 
     @Test
     void noWeightsAreProposedWithExplicitPoints() {
-        RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
+        RingRule explicitPointsRule = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
-        CheckInput input = Inputs.of(Placement.of(Topology.of(given, nodes)))
+        CheckInput input = Inputs.of(Placement.of(Topology.of(explicitPointsRule, nodes)))
                 .load("a=2", "b=1")
                 .input();
         assertThat(report(input).proposal()).isNull();
@@ -110,15 +110,15 @@ class LoadCheckTest {
         Topology before = planner.plan(Topology.of(RingRule.TOKENS, List.of()), Topology.of(RingRule.TOKENS, nodes));
         CheckInput input =
                 Inputs.of(Placement.of(before)).load("a=2", "b=1", "c=1").input();
-        LoadReport proposal = report(input);
-        LoadReport.Proposal moved = Objects.requireNonNull(proposal.proposal());
+        LoadReport loadReport = report(input);
+        LoadReport.Proposal proposal = Objects.requireNonNull(loadReport.proposal());
         Placement after = Placement.of(planner.plan(
                 before,
                 Topology.of(RingRule.TOKENS, Inputs.node("a=0.667"), Inputs.node("b=1.33"), Inputs.node("c=1.33"))));
-        assertThat(moved.moved())
+        assertThat(proposal.moved())
                 .isEqualTo(Movement.between(Placement.of(before), after).moved());
         // a gives up 1/3 − 1/5 of the keys
-        assertThat(moved.moved().toDouble()).isCloseTo(2.0 / 15, within(0.02));
+        assertThat(proposal.moved().toDouble()).isCloseTo(2.0 / 15, within(0.02));
     }
 
     @Test
@@ -164,10 +164,10 @@ class LoadCheckTest {
             CheckInput input =
                     Inputs.of(RendezvousRule.NATIVE, nodes).load(load).input();
             for (LoadReport.NodeLoad each : report(input).nodes()) {
-                BigDecimal four = BigDecimal.valueOf(4);
+                BigDecimal maxFactor = BigDecimal.valueOf(4);
                 assertThat(each.weight())
-                        .isLessThanOrEqualTo(each.node().weight().multiply(four));
-                assertThat(each.weight().multiply(four))
+                        .isLessThanOrEqualTo(each.node().weight().multiply(maxFactor));
+                assertThat(each.weight().multiply(maxFactor))
                         .isGreaterThanOrEqualTo(each.node().weight());
             }
         }
@@ -185,12 +185,12 @@ class LoadCheckTest {
 
     @Test
     void pointsAreTheRemedyWhereWeightsMoveNothing() {
-        RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
+        RingRule explicitPointsRule = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("A").withPoints(List.of(Position.of(12))),
                 Node.of("B").withPoints(List.of(Position.of(45))),
                 Node.of("C").withPoints(List.of(Position.of(78))));
-        Inputs inputs = Inputs.of(Placement.of(Topology.of(given, nodes))).load("A=1", "B=2", "C=3");
+        Inputs inputs = Inputs.of(Placement.of(Topology.of(explicitPointsRule, nodes))).load("A=1", "B=2", "C=3");
         assertThat(remedy(inputs))
                 .isEqualTo("give node \"C\" fewer keys, or raise --balance; this placement ignores weights");
         assertThat(report(inputs.input()).proposal()).isNull();

@@ -74,6 +74,7 @@ class PointsCheckTest {
 
     @Test
     void reportsRingNearMaxPoints() {
+        // The check reports a ring with more than 4/5 of its maximum, which is 320 points here.
         RingRule rule = RingRule.NATIVE.withPoints(100).withMaxPoints(400);
         CheckFinding finding =
                 Inputs.of(rule, "a", "b", "c", "d=0.3").findings(CHECK).get(0);
@@ -86,16 +87,17 @@ class PointsCheckTest {
 
     @Test
     void reportsHighMemoryUse() {
-        Placement small = Placement.ring("a", "b");
-        Footprint large = new Footprint(6_000_000, (64 << 20) + 1);
-        Placement heavy = (Placement) Proxy.newProxyInstance(
+        Placement smallRing = Placement.ring("a", "b");
+        // Report a footprint one byte above the 64 MiB limit, without building a ring of that size.
+        Footprint largeFootprint = new Footprint(6_000_000, (64 << 20) + 1);
+        Placement largeRing = (Placement) Proxy.newProxyInstance(
                 Placement.class.getClassLoader(),
                 new Class<?>[] {Placement.class},
                 (proxy, method, arguments) ->
-                        method.getName().equals("footprint") ? large : method.invoke(small, arguments));
-        CheckFinding finding = Inputs.of(heavy).findings(CHECK).get(0);
+                        method.getName().equals("footprint") ? largeFootprint : method.invoke(smallRing, arguments));
+        CheckFinding finding = Inputs.of(largeRing).findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.RING_MEMORY);
         assertThat(finding.value()).isEqualTo((64 << 20) + 1);
-        assertThat(Inputs.of(small).names(CHECK)).isEmpty();
+        assertThat(Inputs.of(smallRing).names(CHECK)).isEmpty();
     }
 }

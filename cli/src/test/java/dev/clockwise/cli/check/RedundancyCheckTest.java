@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** In the node lists, {@code a@x} is node a in zone x, and {@code =0} sets a node's weight to 0. */
 class RedundancyCheckTest {
 
     private static final RedundancyCheck CHECK = new RedundancyCheck();
@@ -34,32 +35,32 @@ class RedundancyCheckTest {
             2, a@x b@x=0,       '[one-zone, copies-over-nodes]'
             """)
     void checksReplicasAgainstNodesAndZones(int replicas, String nodes, String names) {
-        String[] spelled = nodes.replaceAll("@(\\w)=0", "=0@$1").split(" ", -1);
-        assertThat(Inputs.of(RingRule.NATIVE, spelled).replicas(replicas).names(CHECK))
+        String[] nodeSpecs = nodes.replaceAll("@(\\w)=0", "=0@$1").split(" ", -1);
+        assertThat(Inputs.of(RingRule.NATIVE, nodeSpecs).replicas(replicas).names(CHECK))
                 .hasToString(names);
     }
 
     @Test
     void findingValuesAreCopyNodeAndZoneCounts() {
-        Inputs one = Inputs.of(RingRule.NATIVE, "a", "b=3");
-        CheckFinding oneCopy = one.findings(CHECK).get(0);
+        Inputs oneCopyInputs = Inputs.of(RingRule.NATIVE, "a", "b=3");
+        CheckFinding oneCopy = oneCopyInputs.findings(CHECK).get(0);
         assertThat(oneCopy.value()).isEqualTo(1);
         assertThat(oneCopy.description())
                 .contains(
-                        "up to " + one.input().balance().nodes().get(1).share().toPercent(1));
-        CheckFinding zones = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c@y", "d@y")
+                        "up to " + oneCopyInputs.input().balance().nodes().get(1).share().toPercent(1));
+        CheckFinding zoneFinding = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c@y", "d@y")
                 .replicas(4)
                 .findings(CHECK)
                 .get(0);
-        assertThat(zones.value()).isEqualTo(2);
-        assertThat(zones.description())
+        assertThat(zoneFinding.value()).isEqualTo(2);
+        assertThat(zoneFinding.description())
                 .isEqualTo("4 copies of each key over 2 zones: losing a zone loses up to 3 of them");
-        CheckFinding nodes = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c=0@z")
+        CheckFinding nodeFinding = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c=0@z")
                 .replicas(3)
                 .findings(CHECK)
                 .get(0);
-        assertThat(nodes.value()).isEqualTo(2);
-        assertThat(nodes.limit()).isEqualTo("at least 3 active nodes");
+        assertThat(nodeFinding.value()).isEqualTo(2);
+        assertThat(nodeFinding.limit()).isEqualTo("at least 3 active nodes");
     }
 
     /** The reported value must equal the maximum number of copies in one zone in the actual preference lists. */
@@ -71,22 +72,22 @@ class RedundancyCheckTest {
             4, a@x b@x c@y d@y e,             4, 2
             6, a@x b@x c@x d@x e@y f g,       6, 3
             """)
-    void reportedCopiesPerZoneMatchPlacement(int replicas, String nodes, int placed, int most) {
+    void reportedCopiesPerZoneMatchPlacement(int replicas, String nodes, int placedCopies, int maxCopiesPerZone) {
         Inputs inputs = Inputs.of(RingRule.NATIVE, nodes.split(" ", -1)).replicas(replicas);
-        CheckFinding zones = inputs.findings(CHECK).get(0);
-        assertThat(zones.name()).isEqualTo(FindingName.COPIES_OVER_ZONES);
-        assertThat(zones.description())
-                .startsWith(placed + " copies of each key over ")
-                .endsWith(": losing a zone loses up to " + most + " of them");
-        long found = 0;
+        CheckFinding zoneFinding = inputs.findings(CHECK).get(0);
+        assertThat(zoneFinding.name()).isEqualTo(FindingName.COPIES_OVER_ZONES);
+        assertThat(zoneFinding.description())
+                .startsWith(placedCopies + " copies of each key over ")
+                .endsWith(": losing a zone loses up to " + maxCopiesPerZone + " of them");
+        long observedMaximum = 0;
         for (int key = 0; key < 200; key++) {
-            Map<String, Long> zoned = new HashMap<>();
+            Map<String, Long> copiesByZone = new HashMap<>();
             for (Node node : inputs.input().placement().owners("key:" + key, replicas)) {
-                zoned.merge(Objects.requireNonNullElse(node.zone(), node.id()), 1L, Long::sum);
+                copiesByZone.merge(Objects.requireNonNullElse(node.zone(), node.id()), 1L, Long::sum);
             }
-            found = Math.max(found, Collections.max(zoned.values()));
+            observedMaximum = Math.max(observedMaximum, Collections.max(copiesByZone.values()));
         }
-        assertThat(found).isEqualTo(most);
+        assertThat(observedMaximum).isEqualTo(maxCopiesPerZone);
     }
 
     @Test

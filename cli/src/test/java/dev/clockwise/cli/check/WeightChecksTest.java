@@ -24,74 +24,76 @@ import org.junit.jupiter.api.Test;
 
 class WeightChecksTest {
 
-    private static final SizeCheck SIZES = new SizeCheck();
-    private static final VanishingWeightCheck VANISHING = new VanishingWeightCheck();
+    private static final SizeCheck SIZE_CHECK = new SizeCheck();
+    private static final VanishingWeightCheck VANISHING_WEIGHT_CHECK = new VanishingWeightCheck();
 
     @Test
     void reportsEqualWeightsOnUnequalMachines() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "c").sizes("a=2");
-        CheckFinding finding = inputs.findings(SIZES).get(0);
+        CheckFinding finding = inputs.findings(SIZE_CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.EQUAL_WEIGHTS);
         List<Balance.NodeShare> nodes = inputs.input().balance().nodes();
-        double b = nodes.get(1).share().toDouble() * 4;
-        double c = nodes.get(2).share().toDouble() * 4;
-        assertThat(finding.value()).isCloseTo(Math.max(b, c), within(1e-12));
-        assertThat(finding.description()).contains("node \"" + (b > c ? "b" : "c") + "\" gets ");
+        // Nodes b and c each have 1/4 of the total size.
+        double loadOfB = nodes.get(1).share().toDouble() * 4;
+        double loadOfC = nodes.get(2).share().toDouble() * 4;
+        assertThat(finding.value()).isCloseTo(Math.max(loadOfB, loadOfC), within(1e-12));
+        assertThat(finding.description()).contains("node \"" + (loadOfB > loadOfC ? "b" : "c") + "\" gets ");
     }
 
     @Test
     void weightsThatFollowSizesAreFine() {
-        assertThat(Inputs.of(RingRule.NATIVE, "a=2", "b", "c").sizes("a=2").names(SIZES))
+        assertThat(Inputs.of(RingRule.NATIVE, "a=2", "b", "c").sizes("a=2").names(SIZE_CHECK))
                 .isEmpty();
-        assertThat(Inputs.of(RingRule.NATIVE, "a", "b", "c").sizes("a=1.00").names(SIZES))
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b", "c").sizes("a=1.00").names(SIZE_CHECK))
                 .isEmpty();
-        assertThat(Inputs.of(RingRule.NATIVE, "a", "b", "c").names(SIZES)).isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b", "c").names(SIZE_CHECK)).isEmpty();
     }
 
     @Test
     void reportsWeightsNotProportionalToSizes() {
         Inputs inputs = Inputs.of(SlotsRule.NATIVE, "a=2", "b", "c").sizes("b=2");
-        CheckFinding finding = inputs.findings(SIZES).get(0);
+        CheckFinding finding = inputs.findings(SIZE_CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.WEIGHTS_UNLIKE_SIZES);
         assertThat(finding.value())
                 .isCloseTo(inputs.input().balance().nodes().get(0).share().toDouble() * 4, within(1e-12));
-        assertThat(inputs.wanted("2.5").names(SIZES)).isEmpty();
+        assertThat(inputs.wanted("2.5").names(SIZE_CHECK)).isEmpty();
     }
 
     @Test
     void reportsWeightBelowOnePoint() {
         Inputs inputs = Inputs.of(RingRule.NATIVE, "a", "b", "tiny=0.001");
-        CheckFinding finding = inputs.findings(VANISHING).get(0);
+        CheckFinding finding = inputs.findings(VANISHING_WEIGHT_CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.VANISHING_WEIGHT);
-        Balance.NodeShare tiny = inputs.input().balance().nodes().get(2);
-        assertThat(finding.value()).isEqualTo(tiny.ratio().toDouble());
+        Balance.NodeShare tinyNode = inputs.input().balance().nodes().get(2);
+        assertThat(finding.value()).isEqualTo(tinyNode.ratio().toDouble());
         assertThat(finding.description())
                 .isEqualTo("node \"tiny\" with weight 0.001 should own 0.0500 % of keys but owns "
-                        + tiny.share().toPercent(4));
+                        + tinyNode.share().toPercent(4));
         // 160 × 0.00625 is one point exactly
-        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0.00625").names(VANISHING))
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0.00625").names(VANISHING_WEIGHT_CHECK))
                 .isEmpty();
-        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0").names(VANISHING)).isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0").names(VANISHING_WEIGHT_CHECK)).isEmpty();
     }
 
     /** SHARE uses only the ratios of the weights, and FIXED ignores them, so a small value alone is not a problem. */
     @Test
     void reportsSmallWeightOnRingWithSharedPointCount() {
-        RingRule shared = RingRule.NATIVE.withCount(WeightCount.SHARE);
-        assertThat(Inputs.of(shared, "a=0.001", "b=0.001").names(VANISHING)).isEmpty();
-        assertThat(Inputs.of(shared, "a", "b=0.001").names(VANISHING)).containsExactly(FindingName.VANISHING_WEIGHT);
-        RingRule fixed = RingRule.NATIVE.withCount(WeightCount.FIXED);
-        assertThat(Inputs.of(fixed, "a", "b=0.001").names(VANISHING)).isEmpty();
+        RingRule sharedCountRing = RingRule.NATIVE.withCount(WeightCount.SHARE);
+        assertThat(Inputs.of(sharedCountRing, "a=0.001", "b=0.001").names(VANISHING_WEIGHT_CHECK)).isEmpty();
+        assertThat(Inputs.of(sharedCountRing, "a", "b=0.001").names(VANISHING_WEIGHT_CHECK))
+                .containsExactly(FindingName.VANISHING_WEIGHT);
+        RingRule fixedCountRing = RingRule.NATIVE.withCount(WeightCount.FIXED);
+        assertThat(Inputs.of(fixedCountRing, "a", "b=0.001").names(VANISHING_WEIGHT_CHECK)).isEmpty();
     }
 
     /** With 600 points in 100 positions, node3 loses all its points to collisions, although the weights are equal. */
     @Test
     void collidingPointsAreNotBlamedOnWeight() {
-        RingRule narrow = RingRule.of(PositionHash.of(HashFunction.MD5, Space.modulus(100)))
+        RingRule narrowRing = RingRule.of(PositionHash.of(HashFunction.MD5, Space.modulus(100)))
                 .withLabel("{id}-{i}")
                 .withPoints(200);
         CheckFinding finding =
-                Inputs.of(narrow, Inputs.ids("node", 3)).findings(VANISHING).get(0);
+                Inputs.of(narrowRing, Inputs.ids("node", 3)).findings(VANISHING_WEIGHT_CHECK).get(0);
         assertThat(finding.description())
                 .startsWith("node \"node3\" with weight 1 should own 33.3333 % of keys but owns 0.0000 %");
         assertThat(finding.remedy())
@@ -121,23 +123,23 @@ class WeightChecksTest {
                                 LongStream.range(0, 100).mapToObj(Position::of).toList()),
                 Node.of("b"));
         CheckFinding finding = Inputs.of(Placement.of(Topology.of(SlotTableRule.ofSlots(100), nodes)))
-                .findings(VANISHING)
+                .findings(VANISHING_WEIGHT_CHECK)
                 .get(0);
         assertThat(finding.remedy()).startsWith("assign points or slots to the node");
     }
 
     private static String remedy(PlacementRule rule, String... nodes) {
-        return Inputs.of(rule, nodes).findings(VANISHING).get(0).remedy();
+        return Inputs.of(rule, nodes).findings(VANISHING_WEIGHT_CHECK).get(0).remedy();
     }
 
     @Test
     void weightsAreNotSuggestedIfPlacementIgnoresThem() {
-        RingRule given = RingRule.TOKENS.withSpace(Space.modulus(100));
+        RingRule explicitPointsRule = RingRule.TOKENS.withSpace(Space.modulus(100));
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(Position.of(1))), Node.of("b").withPoints(List.of(Position.of(60))));
-        CheckFinding finding = Inputs.of(Placement.of(Topology.of(given, nodes)))
+        CheckFinding finding = Inputs.of(Placement.of(Topology.of(explicitPointsRule, nodes)))
                 .sizes("a=2")
-                .findings(SIZES)
+                .findings(SIZE_CHECK)
                 .get(0);
         assertThat(finding.remedy()).contains("this placement ignores weights").doesNotContain("plan");
     }
@@ -145,15 +147,15 @@ class WeightChecksTest {
     @Test
     void reportsWeightBelowOneSlot() {
         Inputs inputs = Inputs.of(SlotsRule.ofBits(4), "a", "b", "tiny=0.001", "small=0.01");
-        CheckFinding finding = inputs.findings(VANISHING).get(0);
+        CheckFinding finding = inputs.findings(VANISHING_WEIGHT_CHECK).get(0);
         assertThat(finding.value()).isZero();
         assertThat(finding.description()).contains("owns 0.0000 %; 2 nodes have this problem");
         assertThat(Inputs.of(new MaglevRule(MaglevRule.NATIVE.keyHash(), 13), "a", "b", "tiny=0.001")
-                        .names(VANISHING))
+                        .names(VANISHING_WEIGHT_CHECK))
                 .containsExactly(FindingName.VANISHING_WEIGHT);
-        assertThat(Inputs.of(SlotsRule.ofBits(4), "a", "b", "c=0.5").names(VANISHING))
+        assertThat(Inputs.of(SlotsRule.ofBits(4), "a", "b", "c=0.5").names(VANISHING_WEIGHT_CHECK))
                 .isEmpty();
-        assertThat(Inputs.of(ModuloRule.NATIVE, "a", "b", "tiny=0.001").names(VANISHING))
+        assertThat(Inputs.of(ModuloRule.NATIVE, "a", "b", "tiny=0.001").names(VANISHING_WEIGHT_CHECK))
                 .isEmpty();
     }
 }

@@ -29,11 +29,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the advice of {@code compare} by setting thresholds just above and below the computed values. */
+/**
+ * Tests the advice of {@code compare} by setting thresholds just above and below the computed values. The arguments of
+ * {@code Thresholds} are the highest max/mean, its margin after a node failure, the node limit for rendezvous hashing,
+ * and the highest ratio of needless to ideal movement.
+ */
 @Tag("cpu-bound")
 class AdviceTest {
 
-    private static Topology nodes(PlacementRule rule, int count) {
+    private static Topology topologyOf(PlacementRule rule, int count) {
         return Topology.of(
                 rule,
                 IntStream.rangeClosed(1, count).mapToObj(i -> Node.of("n" + i)).toList());
@@ -56,33 +60,33 @@ class AdviceTest {
 
     @Test
     void keepsCurrentPlacementUpToTheThreshold() {
-        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 5));
-        double own = row(comparison, "ring of 160 points").maxOverMean();
-        Advice kept = advice(comparison, Thresholds.DEFAULT.withMaxRatio(own));
-        assertThat(kept.keepsCurrent()).isTrue();
-        assertThat(kept.migrationShare()).isNull();
-        assertThat(kept.describe()).startsWith("keep ring of 160 points: max/mean is 1.");
-        Advice changed = advice(comparison, Thresholds.DEFAULT.withMaxRatio(Math.nextDown(own)));
-        assertThat(changed.keepsCurrent()).isFalse();
+        PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 5));
+        double currentMaxOverMean = row(comparison, "ring of 160 points").maxOverMean();
+        Advice adviceToKeep = advice(comparison, Thresholds.DEFAULT.withMaxRatio(currentMaxOverMean));
+        assertThat(adviceToKeep.keepsCurrent()).isTrue();
+        assertThat(adviceToKeep.migrationShare()).isNull();
+        assertThat(adviceToKeep.describe()).startsWith("keep ring of 160 points: max/mean is 1.");
+        Advice adviceToChange = advice(comparison, Thresholds.DEFAULT.withMaxRatio(Math.nextDown(currentMaxOverMean)));
+        assertThat(adviceToChange.keepsCurrent()).isFalse();
     }
 
     @Test
     void recommendsRendezvousForFewNodes() {
-        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 5));
-        Advice few = advice(comparison, new Thresholds(1.02, 0.1, 5, 0.1));
-        assertThat(few.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
-        assertThat(few.reason())
+        PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 5));
+        Advice adviceWithinNodeLimit = advice(comparison, new Thresholds(1.02, 0.1, 5, 0.1));
+        assertThat(adviceWithinNodeLimit.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
+        assertThat(adviceWithinNodeLimit.reason())
                 .contains(
                         "fast enough with 5 nodes (the recommended maximum is 5)",
                         "1.000 (expected), while ring of 160 points has 1.");
-        Advice many = advice(comparison, new Thresholds(1.02, 0.1, 4, 0.1));
-        assertThat(many.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
-        assertThat(many.reason()).contains("needs no stored map");
+        Advice adviceAboveNodeLimit = advice(comparison, new Thresholds(1.02, 0.1, 4, 0.1));
+        assertThat(adviceAboveNodeLimit.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
+        assertThat(adviceAboveNodeLimit.reason()).contains("needs no stored map");
     }
 
     @Test
     void reportsKeysMovedBySwitching() {
-        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 5));
+        PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 5));
         Advice slots = advice(comparison, new Thresholds(1.02, 0.1, 0, 0.1));
         Movement change = Movement.between(
                 comparison.placement(row(comparison, "ring of 160 points")), comparison.placement(slots.choice()));
@@ -94,59 +98,60 @@ class AdviceTest {
 
     @Test
     void replacesPlacementWithNeedlessMovement() {
-        Advice advice = advice(compare(nodes(ModuloRule.NATIVE, 4)), Thresholds.DEFAULT);
+        Advice advice = advice(compare(topologyOf(ModuloRule.NATIVE, 4)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
+        // A fifth node should move 20 % of the keys. Modulo moves 80 %, so the excess is three times the ideal.
         assertThat(advice.reason()).contains("modulo has needless movement of 300.0 % of the ideal movement");
     }
 
     @Test
     @Tag("long")
     void recommendsCapacityBoundOnlyAsLastResort() {
-        PlacementComparison comparison = compare(nodes(RingRule.NATIVE, 60));
-        ComparisonRow capped = row(comparison, "slots 2^18 to 1.02");
+        PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 60));
+        ComparisonRow cappedRow = row(comparison, "slots 2^18 to 1.02");
         assertThat(row(comparison, "slots 2^18").maxOverMean()).isGreaterThan(1.025);
-        assertThat(capped.needlessRatio()).isPositive();
-        double within = capped.maxOverMean();
-        Advice advice = advice(comparison, new Thresholds(within, 0.1, 16, capped.needlessRatio()));
-        assertThat(advice.choice()).isEqualTo(capped);
+        assertThat(cappedRow.needlessRatio()).isPositive();
+        double maxRatio = cappedRow.maxOverMean();
+        Advice advice = advice(comparison, new Thresholds(maxRatio, 0.1, 16, cappedRow.needlessRatio()));
+        assertThat(advice.choice()).isEqualTo(cappedRow);
         assertThat(advice.reason()).contains("no stateless placement with minimal movement", "(slots 2^18 has 1.");
-        Advice strict = advice(comparison, new Thresholds(within, 0.1, 16, capped.needlessRatio() / 2));
-        assertThat(strict.choice().candidate().isPlanned()).isTrue();
-        assertThat(strict.reason()).contains("(slots 2^18 has 1.", "stores its map in the topology document");
-        Advice none = advice(comparison, new Thresholds(0.9, 0.1, 16, 0.1));
+        Advice strictAdvice = advice(comparison, new Thresholds(maxRatio, 0.1, 16, cappedRow.needlessRatio() / 2));
+        assertThat(strictAdvice.choice().candidate().isPlanned()).isTrue();
+        assertThat(strictAdvice.reason()).contains("(slots 2^18 has 1.", "stores its map in the topology document");
+        Advice fallbackAdvice = advice(comparison, new Thresholds(0.9, 0.1, 16, 0.1));
         // Two rows are more even. Rendezvous is too slow here, and jump moves keys needlessly.
-        assertThat(none.choice()).isEqualTo(comparison.rows().get(2));
-        assertThat(none.reason()).contains("none is within 0.9");
+        assertThat(fallbackAdvice.choice()).isEqualTo(comparison.rows().get(2));
+        assertThat(fallbackAdvice.reason()).contains("none is within 0.9");
     }
 
     @Test
     void requiresBalanceAfterNodeFailure() {
         PlacementComparison comparison = compare(Topology.of(
                 IntStream.rangeClosed(1, 5).mapToObj(i -> Node.of("cache-" + i)).toArray(Node[]::new)));
-        ComparisonRow own = row(comparison, "ring of 160 points");
-        double within = own.maxOverMean();
-        double loss = Objects.requireNonNull(own.failures())
+        ComparisonRow currentRow = row(comparison, "ring of 160 points");
+        double maxRatio = currentRow.maxOverMean();
+        double loss = Objects.requireNonNull(currentRow.failures())
                 .worstBalanced()
                 .maxOverMean()
                 .toDouble();
-        assertThat(loss).isGreaterThan(within);
-        double more = Math.nextUp(loss - within);
-        assertThat(advice(comparison, new Thresholds(within, more, 16, 0.1)).keepsCurrent())
+        assertThat(loss).isGreaterThan(maxRatio);
+        double failureMargin = Math.nextUp(loss - maxRatio);
+        assertThat(advice(comparison, new Thresholds(maxRatio, failureMargin, 16, 0.1)).keepsCurrent())
                 .isTrue();
-        Advice changed = advice(comparison, new Thresholds(within, more - 0.001, 16, 0.1));
-        assertThat(changed.keepsCurrent()).isFalse();
-        assertThat(changed.reason()).contains("ring of 160 points has 1.", " after a node failure");
+        Advice adviceToChange = advice(comparison, new Thresholds(maxRatio, failureMargin - 0.001, 16, 0.1));
+        assertThat(adviceToChange.keepsCurrent()).isFalse();
+        assertThat(adviceToChange.reason()).contains("ring of 160 points has 1.", " after a node failure");
     }
 
     @Test
     void replacesPlacementThatCannotAddNodes() {
-        RingRule given = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
+        RingRule explicitPointsRule = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
                 .withGivenPoints()
                 .withBoundary(Boundary.AT_OR_BEFORE);
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(new Position(0, 0))),
                 Node.of("b").withPoints(List.of(new Position(0, 1L << 31))));
-        Advice advice = advice(compare(Topology.of(given, nodes)), Thresholds.DEFAULT);
+        Advice advice = advice(compare(Topology.of(explicitPointsRule, nodes)), Thresholds.DEFAULT);
         assertThat(advice.keepsCurrent()).isFalse();
         assertThat(advice.reason()).contains("cannot add a node as configured");
     }
@@ -154,10 +159,10 @@ class AdviceTest {
     @Test
     @Tag("long")
     void rendezvousIsNotForManyNodes() {
-        Advice advice = advice(compare(nodes(RendezvousRule.NATIVE, 20)), Thresholds.DEFAULT);
+        Advice advice = advice(compare(topologyOf(RendezvousRule.NATIVE, 20)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
         assertThat(advice.reason()).contains("rendezvous scores all 20 nodes");
-        assertThat(advice(compare(nodes(RendezvousRule.NATIVE, 16)), Thresholds.DEFAULT)
+        assertThat(advice(compare(topologyOf(RendezvousRule.NATIVE, 16)), Thresholds.DEFAULT)
                         .keepsCurrent())
                 .isTrue();
     }
@@ -191,20 +196,20 @@ class AdviceTest {
         assertThat(advice.reason()).startsWith("the nodes are numbered shards of equal weight");
         assertThat(adviceForIds("bucket0", "bucket2", "bucket1").choice().type())
                 .isEqualTo("jump");
-        for (String[] other : new String[][] {
+        for (String[] nonShardIds : new String[][] {
             {"shard-1", "shard-3"}, {"shard-2", "shard-3"}, {"cache-1", "cache-2"}, {"shard-1", "shard-01"}
         }) {
-            assertThat(adviceForIds(other).choice().type()).isEqualTo("rendezvous");
+            assertThat(adviceForIds(nonShardIds).choice().type()).isEqualTo("rendezvous");
         }
-        Topology uneven = Topology.of(
+        Topology unevenTopology = Topology.of(
                 ModuloRule.NATIVE,
                 List.of(Node.of("shard-0"), Node.of("shard-1").withWeight(2)));
-        assertThat(advice(compare(uneven), Thresholds.DEFAULT).choice().type()).isEqualTo("rendezvous");
+        assertThat(advice(compare(unevenTopology), Thresholds.DEFAULT).choice().type()).isEqualTo("rendezvous");
     }
 
     @Test
     void aPlannedPlacementThatIsUnevenIsPlannedAgain() {
-        Topology uneven = Topology.of(
+        Topology unevenTopology = Topology.of(
                 SlotTableRule.ofSlots(600),
                 List.of(
                         Node.of("a")
@@ -219,22 +224,23 @@ class AdviceTest {
                                 .withPoints(LongStream.range(440, 600)
                                         .mapToObj(Position::of)
                                         .toList())));
-        PlacementComparison comparison = compare(uneven);
+        PlacementComparison comparison = compare(unevenTopology);
         Advice advice = advice(comparison, Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");
         assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "the placement type stays the same");
-        Topology again = Planner.of(uneven.rule()).orElseThrow().plan(uneven, uneven);
-        assertThat(comparison.placement(advice.choice()).topology().nodes()).isEqualTo(again.nodes());
+        Topology replannedTopology = Planner.of(unevenTopology.rule()).orElseThrow()
+                .plan(unevenTopology, unevenTopology);
+        assertThat(comparison.placement(advice.choice()).topology().nodes()).isEqualTo(replannedTopology.nodes());
         assertThat(advice.migrationShare())
-                .isEqualTo(Movement.between(Placement.of(uneven), Placement.of(again))
+                .isEqualTo(Movement.between(Placement.of(unevenTopology), Placement.of(replannedTopology))
                         .moved());
     }
 
     @Test
     void unchangedReplanIsOmitted() {
-        Topology wanted = nodes(RingRule.TOKENS, 3);
-        Topology planned = TokenPlanner.DEFAULT.plan(nodes(RingRule.TOKENS, 0), wanted);
-        PlacementComparison comparison = compare(planned);
+        Topology targetTopology = topologyOf(RingRule.TOKENS, 3);
+        Topology plannedTopology = TokenPlanner.DEFAULT.plan(topologyOf(RingRule.TOKENS, 0), targetTopology);
+        PlacementComparison comparison = compare(plannedTopology);
         assertThat(comparison.rows().stream().filter(row -> row.type().equals("tokens")))
                 .hasSize(1)
                 .allMatch(ComparisonRow::isCurrent);
@@ -242,7 +248,7 @@ class AdviceTest {
 
     @Test
     void oneNodeNeedsNoAdvice() {
-        Advice advice = advice(compare(nodes(ModuloRule.NATIVE, 1)), Thresholds.DEFAULT);
+        Advice advice = advice(compare(topologyOf(ModuloRule.NATIVE, 1)), Thresholds.DEFAULT);
         assertThat(advice.describe()).isEqualTo("keep modulo: one node owns every key");
     }
 }

@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Test;
 
 class ComparisonRowTest {
 
-    private static final Topology TWO = Topology.of(Node.of("a"), Node.of("b"));
+    private static final Topology TWO_NODES = Topology.of(Node.of("a"), Node.of("b"));
 
     private static ComparisonRow row(PlacementRule rule, @Nullable NodeMovement join) {
-        Placement placement = Placement.of(TWO.withRule(rule));
+        Placement placement = Placement.of(TWO_NODES.withRule(rule));
         Candidate candidate = new Candidate("it", rule, false, "");
         return new ComparisonRow(candidate, Balance.of(placement), 0, null, true, join, null, null, List.of());
     }
 
     @Test
     void needlessMovementIsRelativeToIdeal() {
-        Placement before = Placement.of(TWO.withRule(ModuloRule.NATIVE));
+        Placement before = Placement.of(TWO_NODES.withRule(ModuloRule.NATIVE));
         Movement join = Movement.between(before, before.plus(Node.of("c")));
         assertThat(row(ModuloRule.NATIVE, NodeMovement.ofJoin(join, "c")).needlessRatio())
                 .isEqualTo(join.needless().over(join.ideal()).toDouble())

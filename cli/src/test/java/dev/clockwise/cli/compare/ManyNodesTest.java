@@ -27,22 +27,24 @@ class ManyNodesTest {
     @Test
     void moduloShortcutMatchesFlows() {
         Property.check("a change under modulo", 40, random -> {
-            int heaviest = random.nextInt(1, 5);
+            int maxWeight = random.nextInt(1, 5);
             Topology topology =
-                    Topology.of(ModuloRule.NATIVE, nodes(random.nextInt(3, 12), i -> 1 + random.nextInt(heaviest)));
+                    Topology.of(ModuloRule.NATIVE, nodes(random.nextInt(3, 12), i -> 1 + random.nextInt(maxWeight)));
             String id = "n" + random.nextInt(3);
-            Placement with = Placement.of(topology);
-            Placement without = Placement.of(topology.minus(id));
-            NodeMovement found = ModuloChange.of(with, without, id).orElseThrow();
-            assertThat(found).isEqualTo(NodeMovement.ofLeave(Movement.of(with, without), id));
-            assertThat(found).isEqualTo(NodeMovement.ofJoin(Movement.of(without, with), id));
+            Placement placementWithNode = Placement.of(topology);
+            Placement placementWithoutNode = Placement.of(topology.minus(id));
+            NodeMovement shortcutMovement = ModuloChange.of(placementWithNode, placementWithoutNode, id).orElseThrow();
+            assertThat(shortcutMovement)
+                    .isEqualTo(NodeMovement.ofLeave(Movement.of(placementWithNode, placementWithoutNode), id));
+            assertThat(shortcutMovement)
+                    .isEqualTo(NodeMovement.ofJoin(Movement.of(placementWithoutNode, placementWithNode), id));
         });
     }
 
     @Test
     void slotSuccessorIsSecondInPreferenceList() {
-        for (int heaviest = 1; heaviest <= 3; heaviest++) {
-            int weights = heaviest;
+        for (int maxWeight = 1; maxWeight <= 3; maxWeight++) {
+            int weights = maxWeight;
             Slots slots = (Slots) Placement.of(Topology.of(SlotsRule.ofBits(10), nodes(9, i -> 1 + i % weights)))
                     .ownership();
             for (int slot = 0; slot < slots.cells(); slot++) {
@@ -54,12 +56,12 @@ class ManyNodesTest {
 
     @Test
     void slotsThatRankEveryNodeAreLeftOutOfLargeComparisonsUnlessTheyAreInUse() {
-        assertThat(leftOut(1_000)).isEmpty();
-        assertThat(leftOut(2_000)).containsExactly("slots 2^18", "slots 2^16 to 1.02");
-        assertThat(leftOut(10_000)).containsExactly("slots 2^18", "slots 2^16 to 1.02");
+        assertThat(skippedCandidates(1_000)).isEmpty();
+        assertThat(skippedCandidates(2_000)).containsExactly("slots 2^18", "slots 2^16 to 1.02");
+        assertThat(skippedCandidates(10_000)).containsExactly("slots 2^18", "slots 2^16 to 1.02");
     }
 
-    private static List<String> leftOut(int nodes) {
+    private static List<String> skippedCandidates(int nodes) {
         return Candidates.of(Topology.of(SlotsRule.ofBits(16), nodes(nodes, i -> 1))).stream()
                 .filter(candidate -> candidate.skipReason(nodes).isPresent())
                 .map(Candidate::name)

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScenarioTest {
 
     private static Topology topologyWithWeights(String weights) {
-        List<String> each = List.of(weights.split(" ", -1));
-        Node[] nodes = new Node[each.size()];
+        List<String> weightList = List.of(weights.split(" ", -1));
+        Node[] nodes = new Node[weightList.size()];
         for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = Node.of("n" + i).withWeight(each.get(i));
+            nodes[i] = Node.of("n" + i).withWeight(weightList.get(i));
         }
         return Topology.of(nodes);
     }
@@ -52,10 +52,11 @@ class ScenarioTest {
         Topology topology = Topology.of(nodes);
         assertThat(Scenario.of(topology).addedNode().zone()).isEqualTo("c");
         assertThat(Scenario.of(topology).zoneCount()).isEqualTo(3);
-        Topology drained = topology.with(Node.of("b1").withZone("b").withWeight(0));
-        assertThat(Scenario.of(drained).addedNode().zone()).isEqualTo("b");
-        Node named = Node.of("new").withWeight(3);
-        assertThat(Scenario.of(topology, named, Optional.of("a1")).addedNode()).isEqualTo(named.withZone("c"));
+        Topology topologyWithDrainedNode = topology.with(Node.of("b1").withZone("b").withWeight(0));
+        assertThat(Scenario.of(topologyWithDrainedNode).addedNode().zone()).isEqualTo("b");
+        Node requestedNode = Node.of("new").withWeight(3);
+        assertThat(Scenario.of(topology, requestedNode, Optional.of("a1")).addedNode())
+                .isEqualTo(requestedNode.withZone("c"));
         assertThat(Scenario.of(topologyWithWeights("1 1")).addedNode().zone()).isNull();
     }
 
@@ -68,8 +69,8 @@ class ScenarioTest {
 
     @Test
     void worksAtMaximumEpoch() {
-        Topology last = topologyWithWeights("1 0").withEpoch(Long.MAX_VALUE);
-        Scenario scenario = Scenario.of(last);
+        Topology topologyAtMaxEpoch = topologyWithWeights("1 0").withEpoch(Long.MAX_VALUE);
+        Scenario scenario = Scenario.of(topologyAtMaxEpoch);
         assertThat(scenario.topology().plus(scenario.addedNode()).nodes()).hasSize(3);
         assertThat(scenario.activeNodeCount()).isEqualTo(1);
         assertThat(scenario.hasEqualWeights()).isTrue();

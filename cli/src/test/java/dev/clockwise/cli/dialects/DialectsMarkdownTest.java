@@ -31,31 +31,31 @@ class DialectsMarkdownTest {
 
     @Test
     void theDocumentListsEveryDialect() throws IOException {
-        dialects();
-        refused();
+        appendDialects();
+        appendUnsupportedPlacements();
         Generated.check(Generated.path("docs/reference/dialects.md"), out.toString(), DialectsMarkdownTest.class);
         assertThat(HEAD.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(120));
     }
 
-    private void dialects() {
-        row("Dialect", "System", "Parameters");
-        row("---", "---", "---");
+    private void appendDialects() {
+        appendRow("Dialect", "System", "Parameters");
+        appendRow("---", "---", "---");
         for (Dialect dialect : Dialects.all()) {
-            row(
+            appendRow(
                     code(dialect.name()) + (dialect.proof() == Dialect.Proof.RUN ? "" : "†"),
                     dialect.system(),
                     dialect.parameters().stream().map(each -> code(each.name())).collect(Collectors.joining(", ")));
         }
     }
 
-    private void refused() {
+    private void appendUnsupportedPlacements() {
         out.append("\n## Unsupported placements\n\n");
-        row("System and rule", "Reason");
-        row("---", "---");
-        Dialects.refused().forEach(refused -> row(refused.system(), refused.reason()));
+        appendRow("System and rule", "Reason");
+        appendRow("---", "---");
+        Dialects.refused().forEach(refused -> appendRow(refused.system(), refused.reason()));
     }
 
-    private void row(String... cells) {
+    private void appendRow(String... cells) {
         for (String cell : cells) {
             out.append("| ").append(cell.replace("|", "\\|")).append(cell.isEmpty() ? "" : " ");
         }

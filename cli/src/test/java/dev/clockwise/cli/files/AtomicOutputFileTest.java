@@ -24,11 +24,12 @@ class AtomicOutputFileTest {
     @Test
     void writeIsAtomic() throws IOException {
         Path target = folder.resolve("page.html");
+        // Closing without a commit must discard the content.
         try (AtomicOutputFile file = new AtomicOutputFile(target, false)) {
             file.write(new byte[] {'a'});
         }
-        try (Stream<Path> left = Files.list(folder)) {
-            assertThat(left).isEmpty();
+        try (Stream<Path> remainingFiles = Files.list(folder)) {
+            assertThat(remainingFiles).isEmpty();
         }
         write(target, "whole");
         assertThat(target).hasContent("whole");
@@ -64,11 +65,11 @@ class AtomicOutputFileTest {
     void temporaryFileIsPrivateWhenReplacingPrivateFile() throws IOException {
         Path target = Files.writeString(folder.resolve("page.html"), "old");
         Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r-----"));
-        Path left = Files.writeString(
+        Path staleTemporaryFile = Files.writeString(
                 folder.resolve(".page.html." + ProcessHandle.current().pid()), "of a process that was killed");
         try (AtomicOutputFile file = new AtomicOutputFile(target, false)) {
             file.write("new");
-            assertThat(modes(left)).containsValue("rw-------");
+            assertThat(modes(staleTemporaryFile)).containsValue("rw-------");
             file.commit();
         }
         assertThat(modes()).isEqualTo(Map.of("page.html", "rw-r-----"));

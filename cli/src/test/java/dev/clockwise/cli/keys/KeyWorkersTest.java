@@ -49,7 +49,7 @@ class KeyWorkersTest {
     private static final class ShortReadStream extends InputStream {
         private final byte[] bytes;
         private final SplittableRandom random;
-        private int at;
+        private int position;
 
         ShortReadStream(byte[] bytes, SplittableRandom random) {
             this.bytes = bytes;
@@ -63,12 +63,12 @@ class KeyWorkersTest {
 
         @Override
         public int read(byte[] into, int offset, int length) {
-            if (at == bytes.length) {
+            if (position == bytes.length) {
                 return -1;
             }
-            int read = Math.min(1 + random.nextInt(length), bytes.length - at);
-            System.arraycopy(bytes, at, into, offset, read);
-            at += read;
+            int read = Math.min(1 + random.nextInt(length), bytes.length - position);
+            System.arraycopy(bytes, position, into, offset, read);
+            position += read;
             return read;
         }
     }
@@ -141,15 +141,16 @@ class KeyWorkersTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void overlongLineFailsAfterAllEarlierLines(int threads) {
-        for (int before = 0; before < 50; before += 7) {
+        for (int precedingLinePairs = 0; precedingLinePairs < 50; precedingLinePairs += 7) {
             for (String end : List.of("", "\n", "\nmore\n")) {
-                String longest = "l".repeat(MAX_KEY_BYTES);
-                String text = (longest + "\nx\n").repeat(before) + longest + "l" + end;
+                String longestValidKey = "l".repeat(MAX_KEY_BYTES);
+                String text = (longestValidKey + "\nx\n").repeat(precedingLinePairs) + longestValidKey + "l" + end;
                 KeyWorkers workers =
-                        workers(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 10 + before);
+                        workers(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 10
+                                + precedingLinePairs);
                 assertThatThrownBy(() -> workers.run(sinks(threads)))
                         .isInstanceOf(BlockReader.LineTooLongException.class);
-                assertThat(workers.lines()).isEqualTo(2L * before);
+                assertThat(workers.lines()).isEqualTo(2L * precedingLinePairs);
             }
         }
     }
@@ -157,7 +158,7 @@ class KeyWorkersTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void readFailureStopsAllWorkers(int threads) {
-        InputStream broken = new InputStream() {
+        InputStream failingStream = new InputStream() {
             private int reads;
 
             @Override
@@ -175,7 +176,7 @@ class KeyWorkersTest {
                 return 1;
             }
         };
-        KeyWorkers workers = workers(broken, 16);
+        KeyWorkers workers = workers(failingStream, 16);
         assertThatThrownBy(() -> workers.run(sinks(threads)))
                 .isInstanceOf(IOException.class)
                 .hasMessage("disk is gone");
@@ -186,16 +187,16 @@ class KeyWorkersTest {
     @ValueSource(ints = {1, 2, 3, 4})
     void sinkExceptionIsRethrown(int threads) {
         byte[] lines = "k\n".repeat(10_000).getBytes(StandardCharsets.UTF_8);
-        for (Throwable thrown : List.of(new CliException("no"), new OutOfMemoryError("full"))) {
+        for (Throwable failure : List.of(new CliException("no"), new OutOfMemoryError("full"))) {
             List<KeyReader.Sink> sinks = Collections.nCopies(threads, (bytes, offset, length) -> {
-                if (thrown instanceof Error error) {
+                if (failure instanceof Error error) {
                     throw error;
                 }
-                throw (CliException) thrown;
+                throw (CliException) failure;
             });
             assertThatThrownBy(
                             () -> workers(new ByteArrayInputStream(lines), 16).run(sinks))
-                    .isSameAs(thrown);
+                    .isSameAs(failure);
         }
     }
 

@@ -29,13 +29,14 @@ class NewlinesTest {
                     expected[count++] = i + 1;
                 }
             }
-            int room = random.nextInt(12);
-            int[] behind = new int[room + 1];
-            behind[0] = -1;
-            int found = Newlines.find(bytes, from, to, behind);
-            assertThat(found).isEqualTo(Math.min(count, room));
-            assertThat(behind[0]).isEqualTo(-1);
-            assertThat(Arrays.copyOfRange(behind, 1, found + 1)).isEqualTo(Arrays.copyOf(expected, found));
+            int capacity = random.nextInt(12);
+            int[] lineStarts = new int[capacity + 1];
+            lineStarts[0] = -1;
+            int foundCount = Newlines.find(bytes, from, to, lineStarts);
+            assertThat(foundCount).isEqualTo(Math.min(count, capacity));
+            assertThat(lineStarts[0]).isEqualTo(-1);
+            assertThat(Arrays.copyOfRange(lineStarts, 1, foundCount + 1))
+                    .isEqualTo(Arrays.copyOf(expected, foundCount));
             assertThat(Newlines.afterLast(bytes, from, to)).isEqualTo(count == 0 ? from : expected[count - 1]);
         }
     }

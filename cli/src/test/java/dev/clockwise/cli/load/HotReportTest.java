@@ -16,12 +16,14 @@ class HotReportTest {
     }
 
     @Test
-    void routersAreAddedUpByDigest() {
-        BusyKey read = new BusyKey(null, 0, "d", "a", 3000, 0, 0.75, START.plusSeconds(1), "near-cache", true);
-        BusyKey written = new BusyKey(new byte[] {'k'}, 1, "d", "a", 0, 1000, 0.5, START, "sub-keys", false);
+    void routerLoadsAreSummedAndKeysAreMergedByDigest() {
+        BusyKey readKey = new BusyKey(null, 0, "d", "a", 3000, 0, 0.75, START.plusSeconds(1), "near-cache", true);
+        BusyKey writtenKey = new BusyKey(new byte[] {'k'}, 1, "d", "a", 0, 1000, 0.5, START, "sub-keys", false);
         HotReport report = HotReport.of(
                 List.of(router(0, 0, 100), router(0, 0, 0), router(0, 0, 900)),
-                List.of(router(2, 4000, 2100, read), router(1, 2000, 2000, written), router(1, 2000, 5)));
+                List.of(router(2, 4000, 2100, readKey), router(1, 2000, 2000, writtenKey), router(1, 2000, 5)));
+        // The rates add up to 4,000 + 2,000 + 2,000. The sent rate is (2,100 - 100) / 2 s + 2,000 / 1 s. The third
+        // router's counter has decreased, which indicates a restart.
         assertThat(report.nodes())
                 .as("a router that has restarted adds nothing to what was sent")
                 .containsExactly(new HotReport.NodeLoad("a", 8000, 3000));

@@ -41,6 +41,7 @@ class FullPipeTest {
 
     private void flood() {
         for (int i = 0; i < EVENTS; i++) {
+            // Start a new window for each event, so that the rate limiter suppresses nothing.
             clock.addAndGet(LogRateLimiter.WINDOW.toNanos());
             LOG.info("{} event {}", "x".repeat(1000), i);
         }
@@ -50,24 +51,24 @@ class FullPipeTest {
     void eachLineIsWrittenOrCountedInItsPlace() throws IOException {
         flood();
         BufferedReader reader = new BufferedReader(Channels.newReader(pipe.source(), UTF_8));
-        int written = 0;
-        int dropped = 0;
-        while (written + dropped < EVENTS) {
+        int writtenLines = 0;
+        int droppedLines = 0;
+        while (writtenLines + droppedLines < EVENTS) {
             String line = reader.readLine();
             if (line.contains("log lines were dropped")) {
-                dropped += Integer.parseInt(line.split(" ", -1)[2]);
+                droppedLines += Integer.parseInt(line.split(" ", -1)[2]);
             } else {
-                assertThat(line).endsWith(" event " + (written + dropped));
-                written++;
+                assertThat(line).endsWith(" event " + (writtenLines + droppedLines));
+                writtenLines++;
             }
         }
-        assertThat(dropped).isPositive().isEqualTo(EVENTS - written);
+        assertThat(droppedLines).isPositive().isEqualTo(EVENTS - writtenLines);
         LOG.info("goes on");
         assertThat(reader.readLine()).endsWith("goes on");
     }
 
     @Test
-    void theLogCanBeClosed() {
+    void closeDoesNotBlockOnAFullPipe() {
         flood();
         logs.close();
     }

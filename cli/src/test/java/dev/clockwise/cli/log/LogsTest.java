@@ -58,15 +58,15 @@ class LogsTest {
                     "a fault", new IllegalStateException("first", new IllegalArgumentException("the cause")));
         }
         JsonMapper mapper = JsonMapper.builder().build();
-        JsonNode lost = mapper.readTree(lines().get(0));
-        assertThat(lost.get("time").asString()).matches(TIME);
-        assertThat(lost.get("level").asString()).isEqualTo("WARN");
-        assertThat(lost.get("message").asString()).isEqualTo("node \"a\" is lost: a\nreason");
-        assertThat(lost.get("event").asString()).isEqualTo("{} is lost: {}");
-        assertThat(lost.get("logger").asString()).isEqualTo("dev.clockwise.test");
-        assertThat(lost.has("stack")).isFalse();
-        JsonNode fault = mapper.readTree(lines().get(1));
-        assertThat(fault.get("stack").get(0).asString()).isEqualTo("java.lang.IllegalStateException: first");
+        JsonNode warningEvent = mapper.readTree(lines().get(0));
+        assertThat(warningEvent.get("time").asString()).matches(TIME);
+        assertThat(warningEvent.get("level").asString()).isEqualTo("WARN");
+        assertThat(warningEvent.get("message").asString()).isEqualTo("node \"a\" is lost: a\nreason");
+        assertThat(warningEvent.get("event").asString()).isEqualTo("{} is lost: {}");
+        assertThat(warningEvent.get("logger").asString()).isEqualTo("dev.clockwise.test");
+        assertThat(warningEvent.has("stack")).isFalse();
+        JsonNode errorEvent = mapper.readTree(lines().get(1));
+        assertThat(errorEvent.get("stack").get(0).asString()).isEqualTo("java.lang.IllegalStateException: first");
     }
 
     @Test
@@ -78,6 +78,7 @@ class LogsTest {
             }
             CLOCKWISE_LOGGER.warn("something else");
             logs.flush();
+            // The limit of 10 repeated messages, plus "something else".
             assertThat(lines()).hasSize(11);
             assertThat(lines().get(10)).endsWith("something else");
 

@@ -23,8 +23,8 @@ class SentinelLogTest {
     @Test
     void warnsIfASentinelIsDownOrNotConfigured() throws Exception {
         List<Integer> ports = FreePorts.take(3);
-        int alive = ports.get(0);
-        int dead = ports.get(1);
+        int livePort = ports.get(0);
+        int deadPort = ports.get(1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (RedisServer primary = RedisServer.start();
                 RunningPeer sentinel = new RunningPeer("redis-server");
@@ -36,23 +36,23 @@ class SentinelLogTest {
                     sentinel known-sentinel shop 127.0.0.1 %d %s
                     sentinel known-sentinel shop 127.0.0.1 %d %s
                     """.formatted(
-                            alive, primary.port(), dead, "a".repeat(40), ports.get(2), "b".repeat(40)));
+                            livePort, primary.port(), deadPort, "a".repeat(40), ports.get(2), "b".repeat(40)));
             sentinel.start(
                     () -> {
-                        new TestClient(alive).close();
+                        new TestClient(livePort).close();
                         return true;
                     },
                     List.of(file.toString(), "--sentinel"));
             Path topology = Files.writeString(
                     sentinel.directory().resolve("shop.yaml"),
-                    "clockwise: 1\nnodes: [{ id: a, address: 'redis-sentinel://127.0.0.1:" + alive + ",127.0.0.1:"
-                            + dead + "/shop' }]");
+                    "clockwise: 1\nnodes: [{ id: a, address: 'redis-sentinel://127.0.0.1:" + livePort + ",127.0.0.1:"
+                            + deadPort + "/shop' }]");
             try (TopologySource source = TopologySource.open(topology);
                     Router router = Router.connect(source)) {
                 assertThat(router.send("INCR", "n").join()).hasToString("1");
                 for (String warning : List.of(
                         "3 Sentinels monitor shop, but its address lists 2",
-                        "a Sentinel of shop cannot be queried, so a failover can lose writes: 127.0.0.1:" + dead)) {
+                        "a Sentinel of shop cannot be queried, so a failover can lose writes: 127.0.0.1:" + deadPort)) {
                     ClusterNodes.until(warning, () -> {
                         logs.flush();
                         return out.toString(UTF_8).contains(warning);

@@ -23,44 +23,45 @@ class TlsFilesLogTest {
 
     @Test
     void reloadErrorIsLoggedOnce() throws IOException {
-        Path certificate = put("server.crt", "tls.crt");
-        Path key = put("server.key", "tls.key");
+        Path certificate = copyTlsFile("server.crt", "tls.crt");
+        Path key = copyTlsFile("server.key", "tls.key");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         TlsFiles tls = TlsFiles.open(certificate, key);
         try (Logs logs =
                 Logs.start(new PrintStream(out, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime)) {
             Files.delete(key);
             refreshThrice(tls);
-            assertThat(lines(logs, out))
+            assertThat(drainLogLines(logs, out))
                     .singleElement()
                     .asString()
                     .contains("tls.key cannot be read (NoSuchFileException)");
 
-            put("other.key", "tls.key");
+            copyTlsFile("other.key", "tls.key");
             refreshThrice(tls);
-            assertThat(lines(logs, out))
+            assertThat(drainLogLines(logs, out))
                     .singleElement()
                     .asString()
                     .contains("the private key does not match the certificate");
 
-            put("other.crt", "tls.crt");
+            copyTlsFile("other.crt", "tls.crt");
             refreshThrice(tls);
-            assertThat(lines(logs, out)).singleElement().asString().contains("reloaded the TLS certificate");
+            assertThat(drainLogLines(logs, out)).singleElement().asString().contains("reloaded the TLS certificate");
 
             Files.delete(key);
             refreshThrice(tls);
-            put("other.key", "tls.key");
+            copyTlsFile("other.key", "tls.key");
             refreshThrice(tls);
             Files.delete(key);
             refreshThrice(tls);
-            assertThat(lines(logs, out)).hasSize(2).allMatch(line -> line.contains("cannot be read"));
+            assertThat(drainLogLines(logs, out)).hasSize(2).allMatch(line -> line.contains("cannot be read"));
         }
     }
 
-    private Path put(String file, String as) throws IOException {
-        return Files.copy(FILES.resolve(file), folder.resolve(as), StandardCopyOption.REPLACE_EXISTING);
+    private Path copyTlsFile(String file, String targetName) throws IOException {
+        return Files.copy(FILES.resolve(file), folder.resolve(targetName), StandardCopyOption.REPLACE_EXISTING);
     }
 
+    /** A change takes two polls to apply. The third poll would reveal a repeated log line. */
     private static void refreshThrice(TlsFiles tls) {
         for (int i = 0; i < 3; i++) {
             tls.files().poll();
@@ -68,7 +69,7 @@ class TlsFilesLogTest {
         }
     }
 
-    private static String[] lines(Logs logs, ByteArrayOutputStream out) {
+    private static String[] drainLogLines(Logs logs, ByteArrayOutputStream out) {
         logs.flush();
         String text = out.toString(StandardCharsets.UTF_8);
         out.reset();

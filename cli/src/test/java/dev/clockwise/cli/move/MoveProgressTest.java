@@ -34,7 +34,8 @@ class MoveProgressTest {
                 80,
                 clock::get,
                 (nanos, task) -> () -> {});
-        try (MoveProgress progress = new MoveProgress(terminal, List.of(big("named")))) {
+        try (MoveProgress progress = new MoveProgress(terminal, List.of(bigKey("named")))) {
+            // Holding the stream's monitor blocks writes from other threads.
             synchronized (err) {
                 progress.onStep(Step.COPY);
                 List.of(bigKeysFound).forEach(progress::onBigKey);
@@ -58,13 +59,14 @@ class MoveProgressTest {
         return err.toString(StandardCharsets.UTF_8);
     }
 
-    private static BigKey big(String name) {
+    private static BigKey bigKey(String name) {
         return new BigKey(name.getBytes(StandardCharsets.UTF_8), "hash", 1_000_000, 0);
     }
 
     @Test
     void bigKeyMissedByPreflightIsReportedOnce() {
-        assertThat(progressOutput(false, big("named"), big("missed"), big("missed")))
+        // The estimate is 3 microseconds for each of the 1,000,000 elements.
+        assertThat(progressOutput(false, bigKey("named"), bigKey("missed"), bigKey("missed")))
                 .containsOnlyOnce("big key")
                 .contains("big key missed", "about 3.0 s");
     }

@@ -26,15 +26,15 @@ class ModuloBaselineTest {
         Topology after = before.plus(Node.of("d"));
         for (Space space : List.of(Space.bits(32), Space.modulus(100), Space.bits(128))) {
             ModuloRule rule = new ModuloRule(PositionHash.of(HashFunction.MD5, space));
-            KeyMovement counted = Movement.counting(rule.place(before), rule.place(after));
+            KeyMovement referenceCounter = Movement.counting(rule.place(before), rule.place(after));
             ModuloBaseline modulo = ModuloBaseline.of(rule.place(before), rule.place(after));
             assertThat(modulo).isNotNull();
             for (int i = 0; i < 2_000; i++) {
                 byte[] key = ("user:" + i).getBytes(StandardCharsets.UTF_8);
-                counted.add(key);
+                referenceCounter.add(key);
                 modulo.add(key, 0, key.length);
             }
-            assertThat(modulo.moved()).isEqualTo(counted.moved()).isPositive();
+            assertThat(modulo.moved()).isEqualTo(referenceCounter.moved()).isPositive();
         }
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class PanelTableTest {
 
-    private static String printed(int columns) {
+    private static String render(int columns) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
                 new StandardInput(InputStream.nullInputStream()),
@@ -38,7 +38,7 @@ class PanelTableTest {
 
     @Test
     void panelsStandSideBySideWhereTheyFit() {
-        assertThat(printed(26)).isEqualTo("""
+        assertThat(render(26)).isEqualTo("""
                 NAME  LENGTH  UPPER  TWICE
                 ab         2  AB         4
                 cde        3  CDE        6
@@ -47,7 +47,7 @@ class PanelTableTest {
 
     @Test
     void panelsAreStackedIfTooWide() {
-        String stacked = """
+        String stackedPanels = """
                 NAME  LENGTH  UPPER
                 ab         2  AB
                 cde        3  CDE
@@ -56,7 +56,7 @@ class PanelTableTest {
                 ab        4
                 cde       6
                 """;
-        assertThat(printed(25)).isEqualTo(stacked);
-        assertThat(printed(5)).isEqualTo(stacked);
+        assertThat(render(25)).isEqualTo(stackedPanels);
+        assertThat(render(5)).isEqualTo(stackedPanels);
     }
 }

@@ -164,9 +164,10 @@ class IntoClusterTrialTest {
     @Test
     @Tag("exhaustive")
     void oldReleaseIsRefusedAndCannotWriteAfterAForcedCutover() throws Exception {
-        List<String> baseline = BaselineRelease.commandOfFirstRelease();
+        List<String> firstReleaseCommand = BaselineRelease.commandOfFirstRelease();
         start(RedisServer.version(), 1, 60_000);
-        Deployment.Router oldRouter = deployment.startRouter(baseline, "old", FreePorts.take(), topologyUri, "");
+        Deployment.Router oldRouter =
+                deployment.startRouter(firstReleaseCommand, "old", FreePorts.take(), topologyUri, "");
         oldRouter.process().awaitLine("serving");
         TestClient client = deployment.register(new TestClient(oldRouter.port()));
         model.allowExtraKey("k");
@@ -206,6 +207,7 @@ class IntoClusterTrialTest {
                 "mover",
                 ChildProcess.withArguments(
                         ChildProcess.javaCommand(SteppedMover.class), "mover", topologyUri, cluster.name()));
+        // Start the move. SteppedMover reads a node count and a router timeout.
         mover.writeLine("5 PT1S");
         return mover;
     }

@@ -71,14 +71,16 @@ class SpringTrialTest {
     void plainSessionsSurviveMove() throws Throwable {
         try (FrameworkFixture fixture = new FrameworkFixture(directory)) {
             fixture.start("Spring Session", TAG_PREFIX_SETTING);
-            try (AnnotationConfigApplicationContext remote = newContext(fixture, PlainSessionConfig.class);
-                    AnnotationConfigApplicationContext embedded = new AnnotationConfigApplicationContext()) {
-                embedded.registerBean(Path.class, fixture::topologyFile);
-                embedded.register(EmbeddedRouterConfig.class, PlainSessionConfig.class);
-                embedded.refresh();
-                remote.refresh();
-                SessionRepository<? extends Session> remoteSessions = remote.getBean(RedisSessionRepository.class);
-                SessionRepository<? extends Session> embeddedSessions = embedded.getBean(RedisSessionRepository.class);
+            try (AnnotationConfigApplicationContext remoteContext = newContext(fixture, PlainSessionConfig.class);
+                    AnnotationConfigApplicationContext embeddedContext = new AnnotationConfigApplicationContext()) {
+                embeddedContext.registerBean(Path.class, fixture::topologyFile);
+                embeddedContext.register(EmbeddedRouterConfig.class, PlainSessionConfig.class);
+                embeddedContext.refresh();
+                remoteContext.refresh();
+                SessionRepository<? extends Session> remoteSessions =
+                        remoteContext.getBean(RedisSessionRepository.class);
+                SessionRepository<? extends Session> embeddedSessions =
+                        embeddedContext.getBean(RedisSessionRepository.class);
                 String idleId = logIn(remoteSessions, "idle");
 
                 fixture.addNodeWhileRunning(
@@ -98,13 +100,13 @@ class SpringTrialTest {
         try (FrameworkFixture fixture = new FrameworkFixture(directory)) {
             fixture.start("Spring Session, indexed", TAG_PREFIX_SETTING, "notify-keyspace-events Egx");
             try (AnnotationConfigApplicationContext application = newContext(fixture, IndexedSessionConfig.class)) {
-                Queue<String> destroyed = new ConcurrentLinkedQueue<>();
-                Queue<String> created = new ConcurrentLinkedQueue<>();
+                Queue<String> destroyedIds = new ConcurrentLinkedQueue<>();
+                Queue<String> createdIds = new ConcurrentLinkedQueue<>();
                 application.addApplicationListener((ApplicationListener<?>) event -> {
                     if (event instanceof SessionDestroyedEvent destroyedEvent) {
-                        destroyed.add(destroyedEvent.getSessionId());
+                        destroyedIds.add(destroyedEvent.getSessionId());
                     } else if (event instanceof SessionCreatedEvent createdEvent) {
-                        created.add(createdEvent.getSessionId());
+                        createdIds.add(createdEvent.getSessionId());
                     }
                 });
                 application.refresh();
@@ -126,8 +128,8 @@ class SpringTrialTest {
                         "KEYS spring:session:*");
 
                 await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-                    assertThat(destroyed).containsExactlyInAnyOrderElementsOf(loggedOutIds);
-                    assertThat(created).doesNotHaveDuplicates().hasSize(idleIds.size() + loggedOutIds.size());
+                    assertThat(destroyedIds).containsExactlyInAnyOrderElementsOf(loggedOutIds);
+                    assertThat(createdIds).doesNotHaveDuplicates().hasSize(idleIds.size() + loggedOutIds.size());
                 });
                 assertThat(sessions.findByPrincipalName("idle")).containsOnlyKeys(idleIds);
             }
@@ -177,12 +179,12 @@ class SpringTrialTest {
 
     /** Logs in as Spring Security does, by changing the id of an anonymous session (a RENAME). Returns the new id. */
     private static <S extends Session> String logIn(SessionRepository<S> sessions, String user) {
-        S anonymous = createAnonymousSession(sessions);
-        S session = Objects.requireNonNull(sessions.findById(anonymous.getId()));
+        S anonymousSession = createAnonymousSession(sessions);
+        S session = Objects.requireNonNull(sessions.findById(anonymousSession.getId()));
         String id = session.changeSessionId();
         session.setAttribute(PRINCIPAL_ATTRIBUTE, user);
         sessions.save(session);
-        assertThat(sessions.findById(anonymous.getId())).isNull();
+        assertThat(sessions.findById(anonymousSession.getId())).isNull();
         return id;
     }
 

@@ -45,7 +45,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     /** Writes a topology with the embedded nodes n1, n2 and so on. */
-    private Path write(int epoch, int nodes) throws IOException {
+    private Path writeTopology(int epoch, int nodes) throws IOException {
         return Files.writeString(
                 folder.resolve("t.yaml"),
                 IntStream.rangeClosed(1, nodes)
@@ -64,71 +64,72 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     /** A router that treated its file as a remote store would lower a fence that a mover has set. */
     @Test
     void sourceIsNotRemote() throws Exception {
-        try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
+        try (EmbeddingSource source = EmbeddingSource.open(writeTopology(1, 1))) {
             assertThat(source.isRemote()).isFalse();
         }
     }
 
     @Test
     void fileGetsAddressesWhileRunningAndCanBeServedAgain() throws Exception {
-        Path file = write(1, 2);
-        Topology written = TopologyDocument.read(file);
+        Path file = writeTopology(1, 2);
+        Topology originalTopology = TopologyDocument.read(file);
+        // Each run writes two versions: one with the addresses when it opens, and one without when it closes.
         for (int version : new int[] {3, 5}) {
-            Topology served;
+            Topology servedTopology;
             try (EmbeddingSource source = EmbeddingSource.open(file)) {
-                served = source.current().topology();
-                assertThat(TopologyDocument.read(file)).isEqualTo(served);
-                assertThat(ask(served, "n1", "INCR k")).isEqualTo(":1");
-                assertThat(ask(served, "n2", "INCR k")).isEqualTo(":1");
+                servedTopology = source.current().topology();
+                assertThat(TopologyDocument.read(file)).isEqualTo(servedTopology);
+                assertThat(ask(servedTopology, "n1", "INCR k")).isEqualTo(":1");
+                assertThat(ask(servedTopology, "n2", "INCR k")).isEqualTo(":1");
             }
-            assertThatThrownBy(() -> ask(served, "n1", "PING")).isInstanceOf(ConnectException.class);
-            assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(version, written));
+            assertThatThrownBy(() -> ask(servedTopology, "n1", "PING")).isInstanceOf(ConnectException.class);
+            assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(version, originalTopology));
         }
         assertThat(folder.resolve("t.yaml.version-1")).content().startsWith("# mine");
     }
 
     @Test
     void reservedServerStaysOnlyIfReferencedAndCloseCancelsTheMove() throws Exception {
-        Path file = write(1, 1);
-        Topology written = TopologyDocument.read(file);
-        TopologyLocation name = new TopologyLocation(file.toString());
+        Path file = writeTopology(1, 1);
+        Topology originalTopology = TopologyDocument.read(file);
+        TopologyLocation location = new TopologyLocation(file.toString());
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
             Revision before = source.current();
-            Topology wanted = before.topology().plus(Node.of("new").withAddress("embedded"));
-            ProcessHandle declined;
-            try (ProvisioningClient order = new ProvisioningClient()) {
-                String pid = ask(order.provision(name, wanted), "new", "INFO server")
+            Topology targetTopology = before.topology().plus(Node.of("new").withAddress("embedded"));
+            ProcessHandle unusedServer;
+            try (ProvisioningClient provisioningClient = new ProvisioningClient()) {
+                String pid = ask(provisioningClient.provision(location, targetTopology), "new", "INFO server")
                         .replaceFirst("(?s).*process_id:(\\d+).*", "$1");
-                declined = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+                unusedServer = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
             }
-            declined.onExit().get();
+            unusedServer.onExit().get();
             assertThat(TopologyDocument.readRevision(file)).isEqualTo(before);
 
             String address = source.reserve();
-            Revision copying = before.thenCopying(wanted.with(Node.of("new").withAddress(address)));
-            source.propose(before.version(), copying, "test")
+            Revision copyingRevision = before.thenCopying(targetTopology.with(Node.of("new").withAddress(address)));
+            source.propose(before.version(), copyingRevision, "test")
                     .toCompletableFuture()
                     .get();
             source.release(address);
-            assertThat(ask(copying.next().orElseThrow(), "new", "PING")).isEqualTo("+PONG");
+            assertThat(ask(copyingRevision.next().orElseThrow(), "new", "PING")).isEqualTo("+PONG");
         }
-        assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(4, written));
-        assertThat(ProvisioningClient.isAvailableFor(name)).isFalse();
+        assertThat(TopologyDocument.readRevision(file)).isEqualTo(Revision.of(4, originalTopology));
+        assertThat(ProvisioningClient.isAvailableFor(location)).isFalse();
     }
 
     @Test
     void replicationIsResetAtEachStartEvenAfterAnEdit() throws Exception {
-        Path file = write(1, 2);
+        Path file = writeTopology(1, 2);
         EmbeddingSource.open(file, new ReplicasOption(2)).close();
         assertThat(file).content().contains("replication:", "embedded").doesNotContain("127.0.0.1");
         Files.writeString(file, "  - { id: n3, address: embedded }\n", StandardOpenOption.APPEND);
 
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
-            Revision served = source.current();
-            assertThat(served.storedReplicas()).isEqualTo(2);
-            assertThat(served.replication().orElseThrow().members()).hasSize(3).allSatisfy(member -> {
+            Revision servedRevision = source.current();
+            assertThat(servedRevision.storedReplicas()).isEqualTo(2);
+            assertThat(servedRevision.replication().orElseThrow().members()).hasSize(3).allSatisfy(member -> {
                 assertThat(member.isInSync()).isTrue();
-                assertThat(ask(served.topology(), member.id(), "HGET clockwise:replication incarnation"))
+                assertThat(ask(servedRevision.topology(), member.id(), "HGET clockwise:replication incarnation"))
                         .endsWith(member.incarnation());
             });
         }
@@ -137,7 +138,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     /** The external server may have keys that the newly started embedded servers lack. */
     @Test
     void externalNodePreventsReplicationReset() throws Exception {
-        Path file = write(1, 2);
+        Path file = writeTopology(1, 2);
         EmbeddingSource.open(file, new ReplicasOption(2)).close();
         Files.writeString(file, Files.readString(file).replaceFirst("embedded", "127.0.0.1:1"));
         Revision before = TopologyDocument.readRevision(file);
@@ -151,8 +152,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     @Test
-    void aChangeJustBeforeTheEndIsNotLost() throws Exception {
-        Path file = write(1, 1);
+    void changeJustBeforeCloseIsKept() throws Exception {
+        Path file = writeTopology(1, 1);
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
             Files.writeString(
                     file,
@@ -167,28 +168,28 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
     @Test
     void aNodeKeepsItsServerUntilItLeavesOrTheServerDies() throws Exception {
-        try (EmbeddingSource source = EmbeddingSource.open(write(1, 3))) {
+        try (EmbeddingSource source = EmbeddingSource.open(writeTopology(1, 3))) {
             var unused = source.watch(this);
-            Topology first = receivedTopologies.take();
-            assertThat(ask(first, "n1", "INCR k")).isEqualTo(":1");
-            assertThat(ask(first, "n2", "INCR k")).isEqualTo(":1");
-            source.propose(source.current().version(), source.current().then(first.minus("n2")), "test")
+            Topology initialTopology = receivedTopologies.take();
+            assertThat(ask(initialTopology, "n1", "INCR k")).isEqualTo(":1");
+            assertThat(ask(initialTopology, "n2", "INCR k")).isEqualTo(":1");
+            source.propose(source.current().version(), source.current().then(initialTopology.minus("n2")), "test")
                     .toCompletableFuture()
                     .get();
             assertThat(receivedTopologies.take().nodes()).hasSize(2);
-            String pid = ask(first, "n3", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
-            ProcessHandle third = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
-            third.destroyForcibly();
-            third.onExit().get();
+            String pid = ask(initialTopology, "n3", "INFO server").replaceFirst("(?s).*process_id:(\\d+).*", "$1");
+            ProcessHandle serverOfN3 = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+            serverOfN3.destroyForcibly();
+            serverOfN3.onExit().get();
 
-            write(10, 3);
-            Topology next = receivedTopologies.take();
-            assertThat(next.epoch()).isEqualTo(10);
+            writeTopology(10, 3);
+            Topology nextTopology = receivedTopologies.take();
+            assertThat(nextTopology.epoch()).isEqualTo(10);
             assertThat(source.current().version()).isEqualTo(11);
-            assertThat(ask(next, "n1", "INCR k")).isEqualTo(":2");
-            assertThat(ask(next, "n2", "INCR k")).isEqualTo(":1");
-            assertThat(ask(next, "n3", "INCR k")).isEqualTo(":1");
-            assertThat(ask(first, "n2", "INCR k"))
+            assertThat(ask(nextTopology, "n1", "INCR k")).isEqualTo(":2");
+            assertThat(ask(nextTopology, "n2", "INCR k")).isEqualTo(":1");
+            assertThat(ask(nextTopology, "n3", "INCR k")).isEqualTo(":1");
+            assertThat(ask(initialTopology, "n2", "INCR k"))
                     .as("the server of a node that left")
                     .isEqualTo(":2");
         }
@@ -196,16 +197,16 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
     @Test
     void errorsAreReportedAndTopologyIsKept() throws Exception {
-        assertThatThrownBy(() -> EmbeddingSource.open(write(1, 65))).hasMessageContaining("at most 64");
-        try (EmbeddingSource source = EmbeddingSource.open(write(1, 1))) {
+        assertThatThrownBy(() -> EmbeddingSource.open(writeTopology(1, 65))).hasMessageContaining("at most 64");
+        try (EmbeddingSource source = EmbeddingSource.open(writeTopology(1, 1))) {
             var unused = source.watch(this);
-            write(5, 65);
+            writeTopology(5, 65);
             assertThat(problems.take())
                     .hasMessageContaining("at most 64 embedded nodes are supported, but the topology has 65");
-            write(1, 1);
+            writeTopology(1, 1);
             assertThat(problems.take()).hasMessageContaining("epoch must not decrease");
             assertThat(source.current().topology()).isEqualTo(receivedTopologies.take());
-            write(6, 2);
+            writeTopology(6, 2);
             assertThat(ask(receivedTopologies.take(), "n2", "PING")).isEqualTo("+PONG");
         }
     }
@@ -213,16 +214,17 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     @Test
     @Tag("long")
     void serversOfRemovedNodesAreStoppedAtTheLimit() throws Exception {
-        long before = ProcessHandle.current().children().count();
+        long initialChildCount = ProcessHandle.current().children().count();
         try (EmbeddedServers servers = new EmbeddedServers(address -> {})) {
-            Topology wanted = TopologyDocument.read(write(1, 64));
-            Topology served =
-                    Topology.of(servers.withAddresses(wanted, wanted).nodes().get(0));
-            Topology next = servers.withAddresses(served.plus(Node.of("new").withAddress("embedded")), served);
-            assertThat(ask(next, "n1", "PING")).isEqualTo("+PONG");
+            Topology targetTopology = TopologyDocument.read(writeTopology(1, 64));
+            Topology servedTopology =
+                    Topology.of(servers.withAddresses(targetTopology, targetTopology).nodes().get(0));
+            Topology nextTopology =
+                    servers.withAddresses(servedTopology.plus(Node.of("new").withAddress("embedded")), servedTopology);
+            assertThat(ask(nextTopology, "n1", "PING")).isEqualTo("+PONG");
             assertThat(ProcessHandle.current().children().count())
                     .as("two servers, and perhaps the guard of the binary")
-                    .isLessThanOrEqualTo(before + 3);
+                    .isLessThanOrEqualTo(initialChildCount + 3);
         }
     }
 }

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests stray key detection and removal. Server a starts with one key that it owns and one that b owns. */
 class AuditTest {
-    private final RedisServer first = RedisServer.start();
-    private final RedisServer second = RedisServer.start("--requirepass", "s3cret");
-    private final TestClient client = first.connect();
-    private final Node a = Node.of("a").withAddress("127.0.0.1:" + first.port());
-    private final Node b = Node.of("b").withAddress("redis://:s3cret@127.0.0.1:" + second.port());
+    private final RedisServer serverA = RedisServer.start();
+    private final RedisServer serverB = RedisServer.start("--requirepass", "s3cret");
+    private final TestClient client = serverA.connect();
+    private final Node a = Node.of("a").withAddress("127.0.0.1:" + serverA.port());
+    private final Node b = Node.of("b").withAddress("redis://:s3cret@127.0.0.1:" + serverB.port());
     private final Topology topology = Topology.of(a, b);
     private final String ownedKey = keysOf(a, 1).get(0);
     private final String strayKey = keysOf(b, 1).get(0);
@@ -41,8 +41,8 @@ class AuditTest {
     @AfterEach
     void stop() throws IOException {
         client.close();
-        first.close();
-        second.close();
+        serverA.close();
+        serverB.close();
     }
 
     @Test
@@ -51,14 +51,16 @@ class AuditTest {
         byte[] set = {'S', 'E', 'T'};
         client.call(set, new byte[] {-1, 0, '\r', '\n'}, set);
         client.call(set, new byte[0], set);
-        assertThat(remove(topology.with(a.withWeight(0)))).isEqualTo(new StrayKeyRemoval.Outcome(4, 4, null));
+        // The two initial keys, the binary key and the empty key are removed.
+        assertThat(removeStrayKeys(topology.with(a.withWeight(0)))).isEqualTo(new StrayKeyRemoval.Outcome(4, 4, null));
         assertThat(call("KEYS *")).isEqualTo("*1\r\n$15\r\nclockwise:fence\r\n");
     }
 
     @Test
     void twoNodesAtDifferentAddressesCanBeOneServer() throws IOException {
-        try (FaultProxy alias = FaultProxy.start(first.port());
+        try (FaultProxy alias = FaultProxy.start(serverA.port());
                 Audit audit = runAudit(topology.with(b.withAddress("127.0.0.1:" + alias.port())))) {
+            // Both nodes share one result, with 2 keys seen and none of them stray.
             assertThat(audit.serverResults())
                     .containsExactly(new Audit.ServerResult(List.of("a", "b"), 2, 0, 0, List.of(), true, null));
         }
@@ -66,12 +68,12 @@ class AuditTest {
 
     @Test
     void removalIsRefusedWithReplicationOrAnUnreadableNode() {
-        assertThat(remove(topology.withReplicas(2)).stopReason()).contains("may be copies");
-        assertThat(remove(topology.with(b.withAddress("127.0.0.1:" + second.port())))
+        assertThat(removeStrayKeys(topology.withReplicas(2)).stopReason()).contains("may be copies");
+        assertThat(removeStrayKeys(topology.with(b.withAddress("127.0.0.1:" + serverB.port())))
                         .stopReason())
                 .contains("\"b\" could not be read");
-        call("REPLICAOF 127.0.0.1 " + second.port());
-        assertThat(remove(topology).stopReason()).contains("is a replica");
+        call("REPLICAOF 127.0.0.1 " + serverB.port());
+        assertThat(removeStrayKeys(topology).stopReason()).contains("is a replica");
         assertThat(call("DBSIZE")).isEqualTo(":2\r\n");
     }
 
@@ -89,8 +91,8 @@ class AuditTest {
     @Test
     void auditPassesTheFenceButKeepsTheCopiesOfAMove() {
         setFence(20);
-        Revision plain = Revision.of(20, topology);
-        for (Revision revision : List.of(plain.thenCopying(topology), plain)) {
+        Revision revisionWithoutMove = Revision.of(20, topology);
+        for (Revision revision : List.of(revisionWithoutMove.thenCopying(topology), revisionWithoutMove)) {
             try (Audit audit = Audit.run(
                     revision,
                     List::of,
@@ -100,7 +102,7 @@ class AuditTest {
                 assertThat(audit.prepareRemoval(() -> true, true)
                                 .run(() -> true)
                                 .removed())
-                        .isEqualTo(revision.equals(plain) ? 1 : 0);
+                        .isEqualTo(revision.equals(revisionWithoutMove) ? 1 : 0);
             }
         }
     }
@@ -120,6 +122,7 @@ class AuditTest {
     void removalStopsIfTheTopologyChangesBetweenBatches() {
         call("MSET " + String.join(" old ", keysOf(b, 600)) + " old");
         try (Audit audit = runAudit(topology)) {
+            // The topology counts as unchanged only while all 601 keys exist, that is, until the first batch.
             StrayKeyRemoval.Outcome outcome = audit.prepareRemoval(
                             () -> call("DBSIZE").equals(":601\r\n"), true)
                     .run(() -> true);
@@ -131,44 +134,44 @@ class AuditTest {
     @Test
     void removalStopsWhileARouterIsChangingTopology() {
         announceRouter(Presence.CHANGING, 0);
-        assertThat(remove(topology).stopReason()).contains("is changing");
+        assertThat(removeStrayKeys(topology).stopReason()).contains("is changing");
     }
 
     @Test
     void keysThatAFallbackMayServeAreKept() {
-        String rerouted = keysOf(b, 2).get(1);
-        call("SET " + rerouted + " new PX 600000");
+        String reroutedKey = keysOf(b, 2).get(1);
+        call("SET " + reroutedKey + " new PX 600000");
         announceRouter(Presence.roleOf(topology, a), 600_000);
-        assertThat(remove(topology).removed()).isOne();
-        assertThat(call("GET " + rerouted)).contains("new");
+        assertThat(removeStrayKeys(topology).removed()).isOne();
+        assertThat(call("GET " + reroutedKey)).contains("new");
     }
 
     @Test
     void servedValuesAreNotReportedAsStale() {
         Placement before = Placement.of(topology);
         Placement after = before.minus("b");
-        List<Node> gaining = List.of(a);
+        List<Node> gainingNodes = List.of(a);
         Duration timeout = Duration.ofMinutes(1);
-        try (NodeClientFactory nodes = NodeClientFactory.open(gaining, 1, options -> options)) {
-            StaleValues.Search plain = new StaleValues.Search(nodes, before, after, Set.of(), () -> true);
-            assertThat(plain.run(gaining, timeout).found())
+        try (NodeClientFactory nodes = NodeClientFactory.open(gainingNodes, 1, options -> options)) {
+            StaleValues.Search search = new StaleValues.Search(nodes, before, after, Set.of(), () -> true);
+            assertThat(search.run(gainingNodes, timeout).found())
                     .containsExactly(new StaleValues.AffectedNode(a, 1, 2, true));
-            assertThat(new StaleValues.Search(nodes, before, after, Set.of("b"), () -> true).run(gaining, timeout))
+            assertThat(new StaleValues.Search(nodes, before, after, Set.of("b"), () -> true).run(gainingNodes, timeout))
                     .as("a stands in for b")
                     .isEqualTo(StaleValues.NONE);
             assertThat(new StaleValues.Search(
                                     nodes, before.with(b.withAddress(a.address())), after, Set.of(), () -> true)
-                            .run(gaining, timeout))
+                            .run(gainingNodes, timeout))
                     .as("one server")
                     .isEqualTo(StaleValues.NONE);
-            StaleValues unchecked = new StaleValues(List.of(), List.of("a"));
-            assertThat(new StaleValues.Search(nodes, before, after, Set.of(), () -> false).run(gaining, timeout))
+            StaleValues uncheckedResult = new StaleValues(List.of(), List.of("a"));
+            assertThat(new StaleValues.Search(nodes, before, after, Set.of(), () -> false).run(gainingNodes, timeout))
                     .as("seen after the change")
-                    .isEqualTo(unchecked);
+                    .isEqualTo(uncheckedResult);
             announceRouter(Presence.roleOf(after.topology(), a), 0);
-            assertThat(plain.run(gaining, timeout))
+            assertThat(search.run(gainingNodes, timeout))
                     .as("another router was first")
-                    .isEqualTo(unchecked);
+                    .isEqualTo(uncheckedResult);
         }
     }
 
@@ -195,7 +198,7 @@ class AuditTest {
                 options -> options.withConnectTimeout(Duration.ofSeconds(30)));
     }
 
-    private static StrayKeyRemoval.Outcome remove(Topology topology) {
+    private static StrayKeyRemoval.Outcome removeStrayKeys(Topology topology) {
         try (Audit audit = runAudit(topology)) {
             return audit.prepareRemoval(() -> true, true).run(() -> true);
         }

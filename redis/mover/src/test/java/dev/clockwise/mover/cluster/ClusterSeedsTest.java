@@ -17,21 +17,21 @@ class ClusterSeedsTest {
     @Test
     void moverReadsTheClusterOfMostSeedsAtItsPreferredEndpoints() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
-        try (LocalCluster other = LocalCluster.start(1, 0);
-                LocalCluster own = LocalCluster.start(
+        try (LocalCluster minorityCluster = LocalCluster.start(1, 0);
+                LocalCluster majorityCluster = LocalCluster.start(
                         2,
                         0,
                         "--cluster-announce-hostname",
                         "localhost",
                         "--cluster-preferred-endpoint-type",
                         "hostname")) {
-            String name = own.name().replace("cluster://", other.name() + ",");
+            String mixedSeedsUri = majorityCluster.name().replace("cluster://", minorityCluster.name() + ",");
             List<String> owners = ClusterClient.withCluster(
-                    name,
+                    mixedSeedsUri,
                     UnaryOperator.identity(),
                     cluster -> cluster.settledSnapshot(List.of()).owners());
             assertThat(owners)
-                    .containsExactlyInAnyOrderElementsOf(own.primaries().stream()
+                    .containsExactlyInAnyOrderElementsOf(majorityCluster.primaries().stream()
                             .map(primary -> "localhost:" + primary.port())
                             .toList());
         }

@@ -21,6 +21,7 @@ class MigrateLoginTest {
             NodeOptions options = NodeOptions.of("test").withPasswordFile(null, file);
             List<String> login = ClusterClient.withCluster("cluster://" + server, defaults -> options, cluster -> {
                 assertThatCode(() -> Files.writeString(file, "new")).doesNotThrowAnyException();
+                // A change is applied once two consecutive polls have read the same content.
                 options.credentials().files().forEach(Reloadable::poll);
                 options.credentials().files().forEach(Reloadable::poll);
                 assertThat(cluster.migrateLogin(server)).containsExactly("AUTH2", "default", "old");

@@ -32,8 +32,8 @@ class OpenSlotRecoveryTest {
     private static final int SLOT = 3300;
 
     private LocalCluster cluster;
-    private LocalRedis first;
-    private LocalRedis second;
+    private LocalRedis firstPrimary;
+    private LocalRedis secondPrimary;
     private ClusterOperator operator;
     private List<List<ClusterMember.Range>> initialSlots;
 
@@ -41,8 +41,8 @@ class OpenSlotRecoveryTest {
     void start() throws Exception {
         cluster = LocalCluster.start(
                 2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "15000");
-        first = cluster.primaries().get(0);
-        second = cluster.primaries().get(1);
+        firstPrimary = cluster.primaries().get(0);
+        secondPrimary = cluster.primaries().get(1);
         operator = new ClusterOperator(cluster.name().replace("//", "//:" + PASSWORD + "@"));
         initialSlots = slotsByPrimary();
     }
@@ -77,19 +77,20 @@ class OpenSlotRecoveryTest {
                 "import migrate one two own"
             })
     void openSlotIsReportedAndClosed(String steps) {
-        askAll(first, List.of("SET {b}one 1", "SET {b}two 2"));
-        String slot = "CLUSTER SETSLOT " + SLOT;
+        askAll(firstPrimary, List.of("SET {b}one 1", "SET {b}two 2"));
+        String setSlotCommand = "CLUSTER SETSLOT " + SLOT;
         for (String step : steps.split(" ", -1)) {
             assertThat(
                             switch (step) {
-                                case "import" -> ask(second, slot + " IMPORTING " + id(first));
-                                case "migrate" -> ask(first, slot + " MIGRATING " + id(second));
-                                case "forget" -> ask(second, slot + " STABLE");
-                                case "own" -> ask(second, slot + " NODE " + id(second));
+                                case "import" -> ask(secondPrimary, setSlotCommand + " IMPORTING " + id(firstPrimary));
+                                case "migrate" -> ask(firstPrimary, setSlotCommand + " MIGRATING " + id(secondPrimary));
+                                case "forget" -> ask(secondPrimary, setSlotCommand + " STABLE");
+                                case "own" -> ask(secondPrimary, setSlotCommand + " NODE " + id(secondPrimary));
                                 default ->
                                     ask(
-                                            first,
-                                            "MIGRATE 127.0.0.1 " + second.port() + " {b}" + step + " 0 60000 AUTH "
+                                            firstPrimary,
+                                            "MIGRATE 127.0.0.1 " + secondPrimary.port() + " {b}" + step
+                                                    + " 0 60000 AUTH "
                                                     + PASSWORD);
                             })
                     .isEqualTo("+OK");
@@ -97,9 +98,9 @@ class OpenSlotRecoveryTest {
         if (!steps.endsWith("own")) {
             assertThat(operator.snapshot().openSlots()).containsExactly(SLOT);
         }
-        operator.move(operator.planWeight(first, "1"), Throttle.DEFAULT);
+        operator.move(operator.planWeight(firstPrimary, "1"), Throttle.DEFAULT);
         assertAgree(cluster.primaries());
-        LocalRedis owner = ask(first, "EXISTS {b}one").equals("1") ? first : second;
+        LocalRedis owner = ask(firstPrimary, "EXISTS {b}one").equals("1") ? firstPrimary : secondPrimary;
         assertThat(ask(owner, "MGET {b}one {b}two")).isEqualTo("1\n2");
         if (!slotsByPrimary().equals(initialSlots)) {
             restoreInitialSlots();
@@ -111,16 +112,17 @@ class OpenSlotRecoveryTest {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
         for (int i = 0; i < 2; i++) {
             LocalRedis owner = cluster.primaries().get(i);
-            LocalRedis other = cluster.primaries().get(1 - i);
-            ClusterMember.Range own = initialSlots.get(i).get(0);
-            for (ClusterMember.Range range : view(other).self().slots()) {
-                if (range.first() >= own.first() && range.first() <= own.last()) {
-                    String slot = "CLUSTER SETSLOT " + range.first();
+            LocalRedis otherPrimary = cluster.primaries().get(1 - i);
+            ClusterMember.Range initialRange = initialSlots.get(i).get(0);
+            for (ClusterMember.Range range : view(otherPrimary).self().slots()) {
+                if (range.first() >= initialRange.first() && range.first() <= initialRange.last()) {
+                    String setSlotCommand = "CLUSTER SETSLOT " + range.first();
                     until(
                             "the epoch is known",
-                            () -> view(owner).epoch() >= view(other).self().epoch());
-                    askAll(owner, List.of(slot + " IMPORTING " + id(other), slot + " NODE " + id(owner)));
-                    ask(other, slot + " NODE " + id(owner));
+                            () -> view(owner).epoch() >= view(otherPrimary).self().epoch());
+                    askAll(owner, List.of(setSlotCommand + " IMPORTING " + id(otherPrimary), setSlotCommand + " NODE "
+                            + id(owner)));
+                    ask(otherPrimary, setSlotCommand + " NODE " + id(owner));
                 }
             }
         }
@@ -128,13 +130,14 @@ class OpenSlotRecoveryTest {
 
     @Test
     void cancelFailsWhileTheTargetHasStaleKeysInTheSlot() {
-        ask(first, "SET {b}one new");
-        askAll(second, List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(first), "ASKING", "SET {b}old old"));
-        ClusterMover.Result refused = operator.cancel();
-        assertThat(refused.status()).isEqualTo(ClusterMover.Status.FAILED);
-        assertThat(refused.problem()).contains("such as \"{b}old\"");
-        askAll(second, List.of("ASKING", "DEL {b}old"));
+        ask(firstPrimary, "SET {b}one new");
+        askAll(secondPrimary,
+                List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(firstPrimary), "ASKING", "SET {b}old old"));
+        ClusterMover.Result failedCancel = operator.cancel();
+        assertThat(failedCancel.status()).isEqualTo(ClusterMover.Status.FAILED);
+        assertThat(failedCancel.problem()).contains("such as \"{b}old\"");
+        askAll(secondPrimary, List.of("ASKING", "DEL {b}old"));
         assertThat(operator.cancel().status()).isEqualTo(ClusterMover.Status.CANCELLED);
-        assertThat(ask(first, "GET {b}one")).isEqualTo("new");
+        assertThat(ask(firstPrimary, "GET {b}one")).isEqualTo("new");
     }
 }

@@ -47,6 +47,7 @@ class SlotMoveFailoverTest {
             assertThat(transfer.source()).isEqualTo(server(cluster.primaries().get(0)));
             int slot = transfer.slots().get(0);
             List<LocalRedis> primaries = new ArrayList<>(cluster.primaries());
+            // Find a number that hashes to the first slot that moves, and use it as the hash tag of all keys.
             int tag = askAll(
                             primaries.get(0),
                             IntStream.range(0, 200_000)
@@ -93,13 +94,14 @@ class SlotMoveFailoverTest {
                             keys.stream().map(key -> "GET " + key).toList()))
                     .isEqualTo(keys);
             assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("0");
+            // 16,384 slots * 1.002 / 3.002 = 5,468.6.
             assertThat(view(primaries.get(1)).self().slotCount()).isBetween(5468, 5469);
-            ClusterSnapshot after = operator.snapshot();
-            assertThat(after.openSlots()).isEmpty();
-            assertThat(after.disagreeingServers()).isEmpty();
-            assertThat(after.uncoveredSlots()).isEmpty();
-            assertThat(goal.matches(after)).isTrue();
-            operator.move(goal.reversed(after), Throttle.DEFAULT);
+            ClusterSnapshot finalSnapshot = operator.snapshot();
+            assertThat(finalSnapshot.openSlots()).isEmpty();
+            assertThat(finalSnapshot.disagreeingServers()).isEmpty();
+            assertThat(finalSnapshot.uncoveredSlots()).isEmpty();
+            assertThat(goal.matches(finalSnapshot)).isTrue();
+            operator.move(goal.reversed(finalSnapshot), Throttle.DEFAULT);
             assertThat(ask(primaries.get(0), "DBSIZE")).isEqualTo("" + KEYS);
         }
     }

@@ -24,18 +24,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests slot moves on real servers whose configuration or data can make a migration fail. */
+/**
+ * Tests slot moves on real servers whose configuration or data can make a migration fail. The arguments of {@code fill}
+ * are the database, the number of keys and the bytes per key.
+ */
 @Tag("long")
 class SlotMoveFaultsTest {
     private static final Path CERTIFICATES =
             Path.of("../server/src/test/resources/tls").toAbsolutePath();
     private static final String FAILED_MIGRATES = "cmdstat_migrate:.*failed_calls=";
 
-    private final List<AutoCloseable> started = new ArrayList<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
 
     @AfterEach
     void stopServers() throws Exception {
-        for (AutoCloseable server : started) {
+        for (AutoCloseable server : resources) {
             server.close();
         }
     }
@@ -57,7 +60,7 @@ class SlotMoveFaultsTest {
 
     private SlotMoveFixture cluster(RedisBinary binary, String... options) throws Exception {
         LocalCluster cluster = LocalCluster.start(binary, 2, 0, options);
-        started.add(cluster);
+        resources.add(cluster);
         return new SlotMoveFixture(cluster.primaries());
     }
 
@@ -69,12 +72,12 @@ class SlotMoveFaultsTest {
     private SlotMoveFixture withNewTarget(RedisBinary binary, List<String> source, List<String> target)
             throws Exception {
         List<LocalRedis> servers = new ArrayList<>();
-        for (List<String> own : List.of(source, target)) {
-            List<String> options = new ArrayList<>(own);
+        for (List<String> serverOptions : List.of(source, target)) {
+            List<String> options = new ArrayList<>(serverOptions);
             options.addAll(List.of("--cluster-enabled", "yes", "--cluster-node-timeout", "2000"));
             options.addAll(List.of("--cluster-port", "" + FreePorts.take()));
             LocalRedis server = LocalRedis.start(binary, options.toArray(String[]::new));
-            started.add(server);
+            resources.add(server);
             servers.add(server);
         }
         run(servers.get(0), "CLUSTER ADDSLOTSRANGE 0 16383");
@@ -108,8 +111,8 @@ class SlotMoveFaultsTest {
         assertThat(move.preflight().keys()).isEqualTo(710);
         assertThat(move.findings())
                 .satisfiesExactly(
-                        first -> assertThat(first).startsWith("RISK memory"),
-                        second -> assertThat(second).startsWith("WARNING eviction"));
+                        firstFinding -> assertThat(firstFinding).startsWith("RISK memory"),
+                        secondFinding -> assertThat(secondFinding).startsWith("WARNING eviction"));
 
         run(move.target, "CONFIG SET maxmemory 0");
         assertThat(move.move().keys()).isEqualTo(710);
@@ -190,15 +193,15 @@ class SlotMoveFaultsTest {
             run(move.target, "CONFIG SET " + limit + " 1mb");
             assertThat(move.findings())
                     .satisfiesExactly(
-                            first -> assertThat(first).contains("RISK key-size", "{b}list", limit),
-                            second -> assertThat(second).contains("WARNING settings", limit));
+                            firstFinding -> assertThat(firstFinding).contains("RISK key-size", "{b}list", limit),
+                            secondFinding -> assertThat(secondFinding).contains("WARNING settings", limit));
             assertThat(move.move().problem()).contains("{b}list", limit);
 
             run(move.target, "ACL SETUSER default -config");
             assertThat(move.findings())
                     .satisfiesExactly(
-                            first -> assertThat(first).startsWith("WARNING key-size"),
-                            second -> assertThat(second).startsWith("WARNING unchecked"));
+                            firstFinding -> assertThat(firstFinding).startsWith("WARNING key-size"),
+                            secondFinding -> assertThat(secondFinding).startsWith("WARNING unchecked"));
             assertThat(move.move().problem()).contains("{b}list", limit);
             run(move.target, "ACL SETUSER default +config", "CONFIG SET " + limit + " 512mb");
         }
@@ -250,6 +253,7 @@ class SlotMoveFaultsTest {
 
         assertThat(move.cancel().problem()).contains("{b}list", "proto-max-bulk-len");
         assertThat(statistic(move.source, FAILED_MIGRATES)).isEqualTo(1);
+        // The 25 keys from fill, plus the list, x and y.
         assertThat(statistic(move.source, "db0:keys=") + statistic(move.target, "db0:keys="))
                 .isEqualTo(28);
 

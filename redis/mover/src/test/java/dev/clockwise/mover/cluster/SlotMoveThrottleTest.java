@@ -33,6 +33,7 @@ class SlotMoveThrottleTest {
         slotThrottle.await();
         slotThrottle.recordProgress(1, 100);
         slotThrottle.await();
+        // 100 keys take 1 s at this rate, and the idle hour may shorten that by only 100 ms.
         assertThat(clock.elapsed()).isEqualTo(Duration.ofHours(1).plusMillis(900));
     }
 
@@ -42,6 +43,7 @@ class SlotMoveThrottleTest {
         slotThrottle.recordProgress(1, 3600);
         slotThrottle.await();
         assertThat(slotThrottle.wasStopped()).isTrue();
+        // The throttle checks for cancellation once per second, and polls every 50 ms.
         assertThat(clock.elapsed()).isBetween(Duration.ofSeconds(5), Duration.ofMillis(6050));
     }
 

@@ -11,6 +11,7 @@ class StallDetectorTest {
 
     private final StallDetector detector = new StallDetector(0);
 
+    /** The timeout is 90 s, or 15 s once the move has been stopped. */
     @ParameterizedTest
     @CsvSource({"false, 91", "true, 16"})
     void timesOutAfterRoundsWithoutProgress(boolean stopped, int seconds) {

@@ -55,12 +55,12 @@ class BigKeyCopierTest extends TwoServers {
     @ValueSource(strings = {"LSET l 0 new", "SET l small", "PEXPIREAT l 1", "LTRIM l 0 5"})
     void keyModifiedBetweenChunksIsCopiedCorrectly(String change) throws IOException {
         repeatOnSource(20_000, "RPUSH l #");
-        CompletableFuture<Void> copying = copier.copy();
+        CompletableFuture<Void> copyTask = copier.copy();
         await().pollInterval(Duration.ofMillis(1))
                 .forever()
-                .until(() -> number(atTarget, "LLEN l") > 0 || copying.isDone());
+                .until(() -> number(atTarget, "LLEN l") > 0 || copyTask.isDone());
         run(atSource, change);
-        copying.join();
+        copyTask.join();
         copier.catchUp().join();
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();

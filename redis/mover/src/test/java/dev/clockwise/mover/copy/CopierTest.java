@@ -32,6 +32,7 @@ class CopierTest extends TwoServers {
         run(atSource, "EXPIRE string 9000; EXPIRE hash 9000");
         copier.copy().join();
         VerificationResult comparison = copier.compare().join();
+        // Two keys of each of the six types, 1,000 strings, the binary key and the empty key.
         assertThat(List.of(
                         comparison.atSource(),
                         comparison.atTarget(),
@@ -56,6 +57,7 @@ class CopierTest extends TwoServers {
         run(atSource, "APPEND string x; DEL set; RENAME hash list; PERSIST zset; SET new 1; EXPIRE stream 9000");
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
+        // Of the six keys, DEL and RENAME each removed one, and SET added one.
         assertThat(KeyDeleter.remove(
                                 nodes,
                                 nodes.newClient(from),
@@ -93,23 +95,24 @@ class CopierTest extends TwoServers {
 
     @Test
     void twoServersExchangeKeysAndLeaveStraysAndFencesAlone() throws IOException {
-        MovingKeys moving = MovingKeys.of(
+        MovingKeys movingKeys = MovingKeys.of(
                 Topology.of(from, to), Topology.of(from.withAddress(to.address()), to.withAddress(from.address())));
-        Copier both = new Copier(nodes, moving, List.of(from, to), List.of(from, to), Throttle.DEFAULT);
+        Copier twoWayCopier = new Copier(nodes, movingKeys, List.of(from, to), List.of(from, to), Throttle.DEFAULT);
         run(atSource, "SET clockwise:fence 0");
         run(atTarget, "SET clockwise:fence 1");
         for (int i = 0; i < 50; i++) {
             run(atSource, "SET k" + i + " s");
             run(atTarget, "SET k" + i + " t");
         }
-        both.copy().join();
-        assertThat(both.compare().join().atTarget()).isEqualTo(50);
-        assertThat(both.finish().join()).isTrue();
+        twoWayCopier.copy().join();
+        assertThat(twoWayCopier.compare().join().atTarget()).isEqualTo(50);
+        assertThat(twoWayCopier.finish().join()).isTrue();
         for (int i = 0; i < 50; i++) {
             assertThat(atTarget.call("GET k" + i))
                     .isEqualTo(atSource.call("GET k" + i))
-                    .contains(moving.from(toArgument("k" + i)).id());
+                    .contains(movingKeys.from(toArgument("k" + i)).id());
         }
+        // The filter selects k10 to k49.
         assertThat(KeyDeleter.remove(nodes, nodes.newClient(from), key -> key.length > 2, Throttle.DEFAULT, count -> {})
                         .join())
                 .isEqualTo(40);
@@ -166,24 +169,24 @@ class CopierTest extends TwoServers {
     @Test
     void memoryForTrackedKeyNamesIsBounded() throws IOException {
         repeatOnSource(5_000, "SET k# #");
-        Copier small = copier(Throttle.DEFAULT, 200_000);
-        small.copy().join();
-        assertThat(small.compare().join().atSource()).isBetween(4_000L, 6_000L);
+        Copier lowMemoryCopier = copier(Throttle.DEFAULT, 200_000);
+        lowMemoryCopier.copy().join();
+        assertThat(lowMemoryCopier.compare().join().atSource()).isBetween(4_000L, 6_000L);
         assertEqualServers();
-        assertThat(small.keysAt(from)).isEmpty();
+        assertThat(lowMemoryCopier.keysAt(from)).isEmpty();
         repeatOnSource(5_000, "INCR k#");
-        assertThat(failure(small.finish())).hasMessageContaining("more memory");
+        assertThat(failure(lowMemoryCopier.finish())).hasMessageContaining("more memory");
     }
 
     @Test
     void throttledCopyEstimatesItsTimeAndStopsWritingAfterClose() throws IOException {
         repeatOnSource(10_000, "SET k# #");
-        Copier slow = copier(new Throttle(Duration.ofMillis(1), 20, 0), Long.MAX_VALUE);
-        CompletableFuture<Void> copying = slow.copy();
-        await().forever().until(() -> slow.progress().keys() > 0 || copying.isDone());
-        CopyProgress progress = slow.progress();
-        slow.close();
-        assertThat(failure(copying)).hasMessageContaining("stopped");
+        Copier throttledCopier = copier(new Throttle(Duration.ofMillis(1), 20, 0), Long.MAX_VALUE);
+        CompletableFuture<Void> copyTask = throttledCopier.copy();
+        await().forever().until(() -> throttledCopier.progress().keys() > 0 || copyTask.isDone());
+        CopyProgress progress = throttledCopier.progress();
+        throttledCopier.close();
+        assertThat(failure(copyTask)).hasMessageContaining("stopped");
         assertThat(progress.expectedKeys()).isEqualTo(10_000);
         assertThat(progress.minRemaining()).isBetween(Duration.ofMinutes(1), progress.maxRemaining());
         assertThat(number(atTarget, "DBSIZE")).isLessThan(10_000);
@@ -194,6 +197,7 @@ class CopierTest extends TwoServers {
         BatchSizer sizer = new BatchSizer(
                 new CopyConnection(nodes.newClient(from), new AbortSignal()),
                 new Throttle(Duration.ofNanos(300_000), 0, 0));
+        // The batch size stays between half and three times the initial 300 microseconds.
         IntStream.range(0, 50).forEach(turn -> sizer.recordServerTime(400));
         assertThat(sizer.sizeMicros()).isEqualTo(150);
         IntStream.range(0, 50).forEach(turn -> sizer.recordServerTime(200));
@@ -212,18 +216,20 @@ class CopierTest extends TwoServers {
 
     @Test
     void errorsIncludeTheServerAddress() throws IOException {
-        Node next = from.withAddress(to.address());
-        MovingKeys moving = MovingKeys.of(Topology.of(from), Topology.of(next));
-        Copier replacing = new Copier(nodes, moving, List.of(from), List.of(next), Throttle.DEFAULT);
+        Node replacementNode = from.withAddress(to.address());
+        MovingKeys movingKeys = MovingKeys.of(Topology.of(from), Topology.of(replacementNode));
+        Copier replacementCopier =
+                new Copier(nodes, movingKeys, List.of(from), List.of(replacementNode), Throttle.DEFAULT);
         String oldServer = "node \"s\" (127.0.0.1:" + source.port() + ")";
         String newServer = "node \"s\" (127.0.0.1:" + target.port() + ")";
         run(atSource, "SADD k 1");
-        replacing.copy().join();
+        replacementCopier.copy().join();
         run(atTarget, "DEL k");
-        assertThat(failure(replacing.compare())).hasMessageContainingAll("from " + oldServer, "at " + newServer);
-        assertThat(failure(new CopyConnection(nodes.newClient(next), new AbortSignal()).execute("RESTORE")))
+        assertThat(failure(replacementCopier.compare()))
+                .hasMessageContainingAll("from " + oldServer, "at " + newServer);
+        assertThat(failure(new CopyConnection(nodes.newClient(replacementNode), new AbortSignal()).execute("RESTORE")))
                 .hasMessageContaining("RESTORE failed on " + newServer);
-        assertThat(failure(nodes.newClient(next).execute("RESTORE")))
+        assertThat(failure(nodes.newClient(replacementNode).execute("RESTORE")))
                 .hasMessageContaining("RESTORE failed on " + newServer);
     }
 

@@ -24,6 +24,7 @@ class CopyVerifierTest extends TwoServers {
         copier.copy().join();
         run(atTarget, "SETRANGE string 5 !; HSET hash f3 4; SREM set m3; SADD set other; ZINCRBY zset 0.001 m3");
         run(atTarget, "LMOVE list list LEFT RIGHT; XACK stream g 2-1; DEL k1234; SET extra 1");
+        // One key of each of the six types differs, one key is missing and one is extra.
         assertThat(failure(copier.compare()))
                 .hasMessageContaining("(differences: 8)")
                 .matches(error -> !error.isRetryable());
@@ -32,9 +33,9 @@ class CopyVerifierTest extends TwoServers {
     @Test
     void smallBatchesDoNotShrinkTheSample() throws IOException {
         repeatOnSource(1_000, "SET k# #");
-        Copier throttled = copier(new Throttle(Duration.ofNanos(1_000), 0, 0), Long.MAX_VALUE);
-        throttled.copy().join();
-        assertThat(throttled.compare().join().sampled()).isGreaterThanOrEqualTo(125);
+        Copier throttledCopier = copier(new Throttle(Duration.ofNanos(1_000), 0, 0), Long.MAX_VALUE);
+        throttledCopier.copy().join();
+        assertThat(throttledCopier.compare().join().sampled()).isGreaterThanOrEqualTo(125);
     }
 
     @Test
@@ -52,6 +53,7 @@ class CopyVerifierTest extends TwoServers {
                 atTarget,
                 "CONFIG SET hash-max-ziplist-entries 0; CONFIG SET zset-max-ziplist-entries 0; CONFIG SET rdbcompression no");
         copier.copy().join();
+        // Six keys at the source, six at the target and six sampled.
         assertThat(copier.compare().join()).isEqualTo(new VerificationResult(6, 6, 6));
     }
 

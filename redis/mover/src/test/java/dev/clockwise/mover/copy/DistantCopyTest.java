@@ -32,7 +32,7 @@ class DistantCopyTest extends TwoServers {
     private final FaultProxy toTarget = FaultProxy.start(target.port());
     private final Node distantSource = from.withAddress("127.0.0.1:" + toSource.port());
     private final Node distantTarget = to.withAddress("127.0.0.1:" + toTarget.port());
-    private final Copier distant = new Copier(
+    private final Copier distantCopier = new Copier(
             nodes,
             MovingKeys.of(Topology.of(distantSource), Topology.of(distantTarget)),
             List.of(distantSource),
@@ -55,9 +55,9 @@ class DistantCopyTest extends TwoServers {
     @ValueSource(strings = {"SET k# #", "SET k# # EX 100000", "HSET k# a # b #"})
     void eachPhaseSendsSeveralBatchesPerDelivery(String write) throws IOException {
         repeatOnSource(KEYS, write);
-        assertBatchesOverlap("copy", toSource, atSource, distant::copy);
+        assertBatchesOverlap("copy", toSource, atSource, distantCopier::copy);
         assertEqualServers();
-        assertBatchesOverlap("compare", toTarget, atTarget, distant::compare);
+        assertBatchesOverlap("compare", toTarget, atTarget, distantCopier::compare);
         assertBatchesOverlap(
                 "delete by name",
                 toSource,
@@ -65,7 +65,7 @@ class DistantCopyTest extends TwoServers {
                 () -> KeyDeleter.remove(
                         nodes,
                         nodes.newClient(distantSource),
-                        distant.keysAt(distantSource).orElseThrow(),
+                        distantCopier.keysAt(distantSource).orElseThrow(),
                         key -> true,
                         SMALL_BATCHES,
                         count -> {}));
@@ -81,7 +81,7 @@ class DistantCopyTest extends TwoServers {
     private static void assertBatchesOverlap(
             String phase, FaultProxy proxy, TestClient server, Supplier<CompletableFuture<?>> work) throws IOException {
         run(server, "CONFIG RESETSTAT");
-        long before = proxy.requestChunks();
+        long initialChunks = proxy.requestChunks();
         work.get().join();
         InfoReply stats = InfoReply.parse(server.call("INFO commandstats"));
         // A batch of strings starts with INFO. The script may also call INFO.
@@ -90,7 +90,7 @@ class DistantCopyTest extends TwoServers {
                 + Stream.of("cmdstat_scan", "cmdstat_unlink")
                         .mapToLong(stats::number)
                         .sum();
-        assertThat(batches).as(phase).isGreaterThan(proxy.requestChunks() - before);
+        assertThat(batches).as(phase).isGreaterThan(proxy.requestChunks() - initialChunks);
     }
 
     /** Without backpressure, writes queued for the target would exceed the reply timeout. */
@@ -99,14 +99,14 @@ class DistantCopyTest extends TwoServers {
         repeatOnSource(KEYS, "SETRANGE k# 999 x");
         toSource.setFault(NetworkFault.NONE);
         toTarget.setFault(NetworkFault.slow(Duration.ZERO, 500_000));
-        CompletableFuture<?> copying = distant.copy();
+        CompletableFuture<?> copyTask = distantCopier.copy();
         await().until(() -> {
-            long read = distant.progress().keys();
-            long written = number(atTarget, "DBSIZE");
-            assertThat(read - written).isLessThan(1_000);
-            return written > 1_500 || copying.isDone();
+            long keysRead = distantCopier.progress().keys();
+            long keysWritten = number(atTarget, "DBSIZE");
+            assertThat(keysRead - keysWritten).isLessThan(1_000);
+            return keysWritten > 1_500 || copyTask.isDone();
         });
-        assertThat(copying).isNotDone();
+        assertThat(copyTask).isNotDone();
     }
 
     @Test
@@ -115,12 +115,12 @@ class DistantCopyTest extends TwoServers {
         List<String> writes =
                 List.of("APPEND # x", "DEL #", "HINCRBY # f 1", "SET # v EX 100000", "PERSIST #", "SET # w");
         SplittableRandom random = new SplittableRandom(1);
-        CompletableFuture<?> copied = distant.copy().thenCompose(ignored -> distant.compare());
-        while (!copied.isDone()) {
+        CompletableFuture<?> copyAndCompare = distantCopier.copy().thenCompose(ignored -> distantCopier.compare());
+        while (!copyAndCompare.isDone()) {
             atSource.call(writes.get(random.nextInt(writes.size())).replace("#", "k" + random.nextInt(KEYS / 4)));
         }
-        copied.join();
-        assertThat(distant.finish().join()).isTrue();
+        copyAndCompare.join();
+        assertThat(distantCopier.finish().join()).isTrue();
         assertEqualServers();
     }
 }

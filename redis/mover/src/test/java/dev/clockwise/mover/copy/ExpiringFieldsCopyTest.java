@@ -73,6 +73,7 @@ class ExpiringFieldsCopyTest extends TwoServers {
         assertThat(copier.compare().join().sampled()).isOne();
     }
 
+    /** Copies a big hash and then changes it, which makes the copier start MONITOR. */
     private void startMonitoring() throws IOException {
         repeatOnSource(FIELDS, "HSETEX h EX 9000 FIELDS 1 f# #");
         copier.copy().join();

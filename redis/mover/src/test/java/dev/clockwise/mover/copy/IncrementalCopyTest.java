@@ -61,7 +61,7 @@ class IncrementalCopyTest extends TwoServers {
         assertThat(BigKey.findAmong(nodes.newClient(from), List.of(command("h", "s", "z")))
                         .join())
                 .hasSize(3)
-                .allSatisfy(big -> assertThat(copier.fullCopyReason(big)).isEmpty());
+                .allSatisfy(bigKey -> assertThat(copier.fullCopyReason(bigKey)).isEmpty());
         copier.compare().join();
     }
 
@@ -103,12 +103,12 @@ class IncrementalCopyTest extends TwoServers {
     /** A server may count this pop although MONITOR never shows it. */
     @Test
     void popThatBlockedBeforeMonitoringNeedsNoFullCopy() throws IOException {
-        try (TestClient blocked = source.connect()) {
-            blocked.send("BZPOPMIN", "queue", "0");
+        try (TestClient blockedClient = source.connect()) {
+            blockedClient.send("BZPOPMIN", "queue", "0");
             await().until(() -> atSource.call("INFO clients").contains("blocked_clients:1"));
             startMonitoring(copier);
             run(atSource, "ZADD queue 1 a 2 b; ZADD z 7 m1");
-            blocked.read();
+            blockedClient.read();
         }
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
@@ -195,10 +195,10 @@ class IncrementalCopyTest extends TwoServers {
 
     @Test
     void tooManyChangedMembersNeedAFullCopy() throws IOException {
-        Copier small = copier(Throttle.DEFAULT, 1 << 20);
-        startMonitoring(small);
+        Copier lowMemoryCopier = copier(Throttle.DEFAULT, 1 << 20);
+        startMonitoring(lowMemoryCopier);
         repeatOnSource(MEMBERS, "HSET h m# new");
-        assertFullCopy(small, "memory");
+        assertFullCopy(lowMemoryCopier, "memory");
     }
 
     @Test
@@ -233,20 +233,21 @@ class IncrementalCopyTest extends TwoServers {
         run(atSource, "ZADD z inf top -inf bottom 1e-300 tiny");
     }
 
-    private void startMonitoring(Copier copying) throws IOException {
+    /** Copies the big keys h, s and z and then changes them, which makes the copier start MONITOR. */
+    private void startMonitoring(Copier activeCopier) throws IOException {
         fill();
-        copying.copy().join();
+        activeCopier.copy().join();
         run(atSource, "HSET h first 1; SADD s first; ZADD z 1 first");
-        copying.catchUp().join();
+        activeCopier.catchUp().join();
     }
 
-    private void assertFullCopy(Copier copying, String reason) throws IOException {
-        assertThat(copying.finish().join()).isFalse();
-        assertThat(copying.dirtyBigKeys()).hasSize(1);
-        assertThat(copying.fullCopyReason(copying.dirtyBigKeys().get(0)).orElseThrow())
+    private void assertFullCopy(Copier activeCopier, String reason) throws IOException {
+        assertThat(activeCopier.finish().join()).isFalse();
+        assertThat(activeCopier.dirtyBigKeys()).hasSize(1);
+        assertThat(activeCopier.fullCopyReason(activeCopier.dirtyBigKeys().get(0)).orElseThrow())
                 .contains(reason);
-        copying.copyBig(copying.dirtyBigKeys()).join();
-        assertThat(copying.finish().join()).isTrue();
+        activeCopier.copyBig(activeCopier.dirtyBigKeys()).join();
+        assertThat(activeCopier.finish().join()).isTrue();
         assertEqualServers();
     }
 
@@ -294,9 +295,9 @@ class IncrementalCopyTest extends TwoServers {
 
     @Test
     void unknownModuleRulesOutMonitor() {
-        String bundled = "# Modules\r\nmodule:name=vectorset,ver=1,api=1\r\n";
-        WriteMonitor.requireKnownModules(bundled);
-        assertThatThrownBy(() -> WriteMonitor.requireKnownModules(bundled + "module:name=searchlight,ver=1\r\n"))
+        String bundledModules = "# Modules\r\nmodule:name=vectorset,ver=1,api=1\r\n";
+        WriteMonitor.requireKnownModules(bundledModules);
+        assertThatThrownBy(() -> WriteMonitor.requireKnownModules(bundledModules + "module:name=searchlight,ver=1\r\n"))
                 .hasMessageEndingWith("the module searchlight");
     }
 }

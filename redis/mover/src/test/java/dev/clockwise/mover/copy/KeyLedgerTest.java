@@ -10,6 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeyLedgerTest {
+    /** An expiry of -2 means that the key does not exist, as in the reply to PTTL. */
     private static KeySnapshot snapshot(String name, long expiry) {
         return new KeySnapshot(
                 new Key(name.getBytes(UTF_8)), expiry == -2 ? "none" : "string", expiry, new byte[0], null, null);
@@ -18,23 +19,23 @@ class KeyLedgerTest {
     @Test
     void deletedKeysAreDroppedWithoutSampling() {
         KeyLedger ledger = new KeyLedger(200_000);
-        Map<String, Long> expected = new HashMap<>();
+        Map<String, Long> expectedExpiries = new HashMap<>();
         Random random = new Random(1);
         for (long i = 1000; i < 100_000; i++) {
-            String written = "k" + (i - random.nextInt(1000));
-            ledger.record(snapshot(written, i));
-            expected.put(written, i);
-            for (String deleted : List.of("k" + (i - 1000), "k" + (i - random.nextInt(1000)))) {
-                ledger.record(snapshot(deleted, -2));
-                expected.remove(deleted);
+            String writtenKey = "k" + (i - random.nextInt(1000));
+            ledger.record(snapshot(writtenKey, i));
+            expectedExpiries.put(writtenKey, i);
+            for (String deletedKey : List.of("k" + (i - 1000), "k" + (i - random.nextInt(1000)))) {
+                ledger.record(snapshot(deletedKey, -2));
+                expectedExpiries.remove(deletedKey);
             }
         }
-        Map<String, Long> found = new HashMap<>();
-        ledger.expiringBefore(Long.MAX_VALUE, (key, expiry) -> found.put(key.toString(), expiry));
-        assertThat(found).isNotEmpty().isEqualTo(expected);
-        assertThat(ledger.count()).isEqualTo(expected.size());
+        Map<String, Long> recordedExpiries = new HashMap<>();
+        ledger.expiringBefore(Long.MAX_VALUE, (key, expiry) -> recordedExpiries.put(key.toString(), expiry));
+        assertThat(recordedExpiries).isNotEmpty().isEqualTo(expectedExpiries);
+        assertThat(ledger.count()).isEqualTo(expectedExpiries.size());
         assertThat(ledger.all().orElseThrow())
                 .map(name -> new String(name, UTF_8))
-                .containsExactlyInAnyOrderElementsOf(expected.keySet());
+                .containsExactlyInAnyOrderElementsOf(expectedExpiries.keySet());
     }
 }

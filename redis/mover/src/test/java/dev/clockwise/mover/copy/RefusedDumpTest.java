@@ -73,11 +73,11 @@ class RefusedDumpTest extends TwoServers {
         "XADD k IDMP p i * f v, stream",
         "ARSET k 0 v, array"
     })
-    void unsupportedKeyFailsTheCopyWithItsName(String commands, String what) throws IOException {
+    void unsupportedKeyFailsTheCopyWithItsName(String commands, String unsupportedFeature) throws IOException {
         for (String command : commands.split("; ", -1)) {
             atSource.send(TestClient.request(TestClient.splitArguments(command)));
             assumeTrue(atSource.read()[0] != '-', "the source is too old for " + command);
         }
-        assertThat(failure(copier.copy())).hasMessageContainingAll("the key \"k\"", what, "node \"t\"");
+        assertThat(failure(copier.copy())).hasMessageContainingAll("the key \"k\"", unsupportedFeature, "node \"t\"");
     }
 }

@@ -33,8 +33,8 @@ class DocumentedAclTest extends OnTwoServers {
         Node a = Node.of("a").withAddress("redis://clockwise:PASSWORD@127.0.0.1:" + firstPort);
         Topology after = Topology.of(a.withAddress("redis://clockwise:PASSWORD@127.0.0.1:" + secondPort));
         fleet = closedLater(TestFleet.ofNodes(folder, List.of(a)));
-        TestClient blocked = client();
-        send(blocked, "XREAD BLOCK 0 STREAMS s $");
+        TestClient blockedClient = client();
+        send(blockedClient, "XREAD BLOCK 0 STREAMS s $");
         client().call("PSUBSCRIBE *");
         client().call("SCRIPT LOAD return(1)");
         client().call("HSET h f v");
@@ -48,7 +48,7 @@ class DocumentedAclTest extends OnTwoServers {
             assertThat(mover.move(fleet.topology(), after).problem()).isNull();
         }
         client().call("XADD s 1-1 f v");
-        assertThat(reply(blocked)).contains("1-1");
+        assertThat(reply(blockedClient)).contains("1-1");
         assertThat(first.call("ACL LOG") + second.call("ACL LOG")).isEqualTo("*0\r\n*0\r\n");
     }
 }

@@ -37,12 +37,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Moves hashes whose fields keep expiring, and compares every field and expiry with what the client wrote. */
 @Tag("long")
 class ExpiringFieldsMoveTest {
-    private static final String FILL = """
+    private static final String FILL_SCRIPT = """
             for i = 0, ARGV[1] - 1 do
               redis.call('HSET', KEYS[1], i, 0)
               redis.call('HPEXPIREAT', KEYS[1], string.format('%d', ARGV[2] + i * ARGV[3]), 'FIELDS', 1, i)
             end""";
-    private static final String READ = """
+    private static final String READ_SCRIPT = """
             local all, out = redis.call('HGETALL', KEYS[1]), {}
             for i = 1, #all, 2 do
               local expiry = redis.call('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, all[i])[1]
@@ -52,7 +52,7 @@ class ExpiringFieldsMoveTest {
 
     private record Field(String value, long expiry) {}
 
-    private final Map<String, Field> expected = new HashMap<>();
+    private final Map<String, Field> expectedFields = new HashMap<>();
     private final Random random = new Random(1);
 
     @ParameterizedTest
@@ -67,24 +67,25 @@ class ExpiringFieldsMoveTest {
             @TempDir Path folder)
             throws IOException, InterruptedException {
         RedisBinary binary = product.equals("redis") ? OtherServers.redis8() : OtherServers.valkey();
-        try (RedisServer from = RedisServer.start(binary);
-                RedisServer to = RedisServer.start(binary);
-                TestClient atSource = from.connect();
-                TopologySource store = createStore(folder, topologyOf(from));
+        try (RedisServer sourceServer = RedisServer.start(binary);
+                RedisServer targetServer = RedisServer.start(binary);
+                TestClient atSource = sourceServer.connect();
+                TopologySource store = createStore(folder, topologyOf(sourceServer));
                 Router router = Router.connect(
                         store, FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofMinutes(1))));
                 Mover mover = Mover.open(store, MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(5)))) {
             atSource.call("ACL SETUSER default " + acl);
             for (int hash = 0; hash < hashes; hash++) {
-                long first = System.currentTimeMillis() + (hashes == 1 ? 0 : random.nextInt(5_000));
-                call(router, "EVAL", FILL, 1, "h" + hash, fields, first, intervalMillis);
+                long firstExpiry = System.currentTimeMillis() + (hashes == 1 ? 0 : random.nextInt(5_000));
+                call(router, "EVAL", FILL_SCRIPT, 1, "h" + hash, fields, firstExpiry, intervalMillis);
                 for (long i = 0; i < fields; i++) {
-                    expected.put(hash + "/" + i, new Field("0", first + i * intervalMillis));
+                    expectedFields.put(hash + "/" + i, new Field("0", firstExpiry + i * intervalMillis));
                 }
             }
 
             CompletableFuture<MoveOutcome> move = CompletableFuture.supplyAsync(
-                    () -> mover.move(store.current().topology(), topologyOf(to)), task -> new Thread(task).start());
+                    () -> mover.move(store.current().topology(), topologyOf(targetServer)), task -> new Thread(task)
+                            .start());
             while (writes && !move.isDone()) {
                 write(router, random.nextInt(hashes), random.nextInt(fields));
             }
@@ -131,32 +132,32 @@ class ExpiringFieldsMoveTest {
         switch (random.nextInt(3)) {
             case 0 -> {
                 call(router, "HDEL", "h" + hash, field);
-                expected.remove(name);
+                expectedFields.remove(name);
             }
             case 1 -> {
                 call(router, "HSET", "h" + hash, field, value);
-                expected.put(name, new Field(value, -1));
+                expectedFields.put(name, new Field(value, -1));
             }
             default -> {
                 call(router, "HSETEX", "h" + hash, "PXAT", expiry, "FIELDS", 1, field, value);
-                expected.put(name, new Field(value, expiry));
+                expectedFields.put(name, new Field(value, expiry));
             }
         }
     }
 
     private void assertFieldsAsWritten(Router router, int hashes) {
         for (int hash = 0; hash < hashes; hash++) {
-            for (Value item : listOf(call(router, "EVAL", READ, 1, "h" + hash))) {
+            for (Value item : listOf(call(router, "EVAL", READ_SCRIPT, 1, "h" + hash))) {
                 List<Value> parts = listOf(item);
                 String name = hash + "/" + parts.get(0);
                 assertThat(new Field(parts.get(1).toString(), numberOf(parts.get(2))))
                         .as(name)
-                        .isEqualTo(expected.remove(name));
+                        .isEqualTo(expectedFields.remove(name));
             }
         }
         long now = System.currentTimeMillis();
-        expected.values().removeIf(field -> field.expiry() >= 0 && field.expiry() <= now);
-        assertThat(expected).as("lost fields").isEmpty();
+        expectedFields.values().removeIf(field -> field.expiry() >= 0 && field.expiry() <= now);
+        assertThat(expectedFields).as("lost fields").isEmpty();
     }
 
     private static Value call(Router router, Object... parts) {

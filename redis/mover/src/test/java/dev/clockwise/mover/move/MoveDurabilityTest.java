@@ -39,11 +39,11 @@ class MoveDurabilityTest extends MoveFixture {
     }
 
     @Test
-    void aBigKeyThatWasCopiedInTheHoldIsSavedBeforeItsOriginalGoes() throws IOException {
+    void bigKeyCopiedInTheHoldIsSavedBeforeItsOriginalIsDeleted() throws IOException {
         useSnapshots();
-        String big = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        faults.put(Step.SEAL, mover -> call(a, "HSET " + big + " late 1"));
+        String bigKey = unusedMovingKey(a, c);
+        call(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        faults.put(Step.SEAL, mover -> call(a, "HSET " + bigKey + " late 1"));
         faults.put(Step.REMOVE, mover -> assertSaved(c));
         assertOutcome(Status.MOVED, move(threeNodes));
     }

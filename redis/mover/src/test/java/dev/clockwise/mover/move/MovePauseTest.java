@@ -29,31 +29,32 @@ class MovePauseTest extends MoveFixture {
 
     @Test
     void aBigKeyThatChangesAtTheLastMomentIsPausedAndTheCopyIsKept() {
+        // Without MONITOR, the mover must copy a changed big key in full.
         call(a, "ACL SETUSER default -monitor");
         call(c, "ACL SETUSER default -monitor");
-        String big = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
+        String bigKey = unusedMovingKey(a, c);
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + bigKey + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
-        faults.put(Step.PAUSE, mover -> assertThat(bigKeys).containsExactly(big));
+        faults.put(Step.PAUSE, mover -> assertThat(bigKeys).containsExactly(bigKey));
         MoveOutcome outcome = assertOutcome(Status.MOVED, move(threeNodes));
         assertThat(outcome.notes()).anyMatch(note -> note.contains("a hold was released"));
-        assertThat(outcome.notes()).anyMatch(note -> note.contains(big) && note.contains("will wait"));
-        assertThat(outcome.notes()).anyMatch(note -> note.contains(big + " must be copied in full: MONITOR failed"));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains(bigKey) && note.contains("will wait"));
+        assertThat(outcome.notes()).anyMatch(note -> note.contains(bigKey + " must be copied in full: MONITOR failed"));
         assertThat(outcome.attempts()).isOne();
-        assertThat(call(c, "HLEN " + big)).isEqualTo(":50001\r\n");
+        assertThat(call(c, "HLEN " + bigKey)).isEqualTo(":50001\r\n");
 
-        underWrites(List.of("HINCRBY " + big + " count 1"), () -> assertOutcome(Status.MOVED, move(twoNodes)));
+        underWrites(List.of("HINCRBY " + bigKey + " count 1"), () -> assertOutcome(Status.MOVED, move(twoNodes)));
     }
 
     /** The target stalls until the mover releases the pause. A null limit selects the default. */
     @ParameterizedTest
     @CsvSource({"PAUSE,1000", "LAST_COPY,1000", "PAUSE,"})
-    void stalledPauseIsReleasedAtTheLimit(Step stalled, @Nullable Long limitMillis) {
+    void stalledPauseIsReleasedAtTheLimit(Step stalledStep, @Nullable Long limitMillis) {
         maxPause = Optional.ofNullable(limitMillis).map(Duration::ofMillis);
         routerTimeout = limitMillis == null ? Duration.ofSeconds(1) : LONG_TIMEOUT;
-        String big = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + big);
+        String bigKey = unusedMovingKey(a, c);
+        call(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + bigKey);
         Consumer<Mover> stall = mover -> {
             call(
                     a,
@@ -65,9 +66,9 @@ class MovePauseTest extends MoveFixture {
                             + " new");
             call(c, "CLIENT PAUSE 30000 WRITE");
         };
-        Consumer<Mover> change = mover -> call(a, "RPUSH " + big + " late");
+        Consumer<Mover> change = mover -> call(a, "RPUSH " + bigKey + " late");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
-        faults.put(Step.PAUSE, stalled == Step.PAUSE ? stall : mover -> faults.put(stalled, stall));
+        faults.put(Step.PAUSE, stalledStep == Step.PAUSE ? stall : mover -> faults.put(stalledStep, stall));
         faults.put(Step.CANCEL, mover -> {
             call(c, "CLIENT UNPAUSE");
             assertThat(source.current().deadline()).isEmpty();
@@ -75,9 +76,9 @@ class MovePauseTest extends MoveFixture {
 
         MoveOutcome outcome = move(threeNodes);
 
-        assertThat(outcome.problem()).contains("the big key " + big, "released at the limit", "raise --max-pause");
+        assertThat(outcome.problem()).contains("the big key " + bigKey, "released at the limit", "raise --max-pause");
         assertThat(outcome.attempts()).isOne();
-        assertThat(call(a, "DEL " + big)).isEqualTo(":1\r\n");
+        assertThat(call(a, "DEL " + bigKey)).isEqualTo(":1\r\n");
         assertServes(twoNodes);
     }
 
@@ -85,10 +86,10 @@ class MovePauseTest extends MoveFixture {
     @Test
     void defaultPauseLimitGrowsWhileASlowCopyProgresses() throws IOException {
         routerTimeout = Duration.ofSeconds(1);
-        String big = unusedMovingKey(a, c);
-        call(a, "SETRANGE " + big + " 6000000 x");
+        String bigKey = unusedMovingKey(a, c);
+        call(a, "SETRANGE " + bigKey + " 6000000 x");
         try (FaultProxy link = FaultProxy.start(servers.get(2).port())) {
-            Consumer<Mover> change = mover -> call(a, "APPEND " + big + " x");
+            Consumer<Mover> change = mover -> call(a, "APPEND " + bigKey + " x");
             faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
             faults.put(
                     Step.PAUSE,
@@ -125,15 +126,15 @@ class MovePauseTest extends MoveFixture {
     /** MONITOR starts only after the first hold has raised the fence. */
     @Test
     void aBigHashThatKeepsChangingIsNotPaused() {
-        String big = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
+        String bigKey = unusedMovingKey(a, c);
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + bigKey + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes()).noneMatch(note -> note.contains("will wait"));
-        assertThat(call(c, "HGET " + big + " late")).isEqualTo("$1\r\n2\r\n");
+        assertThat(call(c, "HGET " + bigKey + " late")).isEqualTo("$1\r\n2\r\n");
 
         underWrites(
-                List.of("HINCRBY " + big + " count 1"),
+                List.of("HINCRBY " + bigKey + " count 1"),
                 () -> assertThat(assertOutcome(Status.MOVED, move(twoNodes)).notes())
                         .noneMatch(note -> note.contains("will wait")));
     }
@@ -142,23 +143,23 @@ class MovePauseTest extends MoveFixture {
     @Test
     void aBigKeyIsNotPausedForTheCatchUpOfOtherKeys() {
         call(a, "ACL SETUSER default -monitor");
-        String big = unusedMovingKey(a, c);
-        String small = unusedMovingKey(b, c);
-        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
-        Consumer<Mover> change = mover -> call(a, "HINCRBY " + big + " late 1");
+        String bigKey = unusedMovingKey(a, c);
+        String smallKey = unusedMovingKey(b, c);
+        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        Consumer<Mover> change = mover -> call(a, "HINCRBY " + bigKey + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         AtomicReference<Revision> afterPause = new AtomicReference<>();
         faults.put(Step.PAUSE, mover -> {
-            call(b, "RPUSH " + small + " changed"); // a list is read by the script, which the pause stalls
+            call(b, "RPUSH " + smallKey + " changed"); // a list is read by the script, which the pause stalls
             call(b, "CLIENT PAUSE 20000 WRITE");
-            long pause = source.current().version() + 1;
-            TopologySource watched = source;
+            long pauseVersion = source.current().version() + 1;
+            TopologySource watchedSource = source;
             new Thread(() -> {
                         try {
                             await().atMost(Duration.ofSeconds(15))
-                                    .until(() -> watched.current().version() > pause
-                                            && watched.current().held().isEmpty());
-                            afterPause.set(watched.current());
+                                    .until(() -> watchedSource.current().version() > pauseVersion
+                                            && watchedSource.current().held().isEmpty());
+                            afterPause.set(watchedSource.current());
                         } finally {
                             call(b, "CLIENT UNPAUSE");
                         }
@@ -167,6 +168,6 @@ class MovePauseTest extends MoveFixture {
         });
         assertOutcome(Status.MOVED, move(threeNodes));
         assertThat(afterPause.get()).extracting(Revision::state).isEqualTo(Revision.State.COPYING);
-        assertThat(call(c, "LINDEX " + small + " 0")).contains("changed");
+        assertThat(call(c, "LINDEX " + smallKey + " 0")).contains("changed");
     }
 }

@@ -27,17 +27,17 @@ class MoveRouterChecksTest extends MoveFixture {
     void forcedMoveClosesOnlyOutdatedRouterAndMoverConnections() throws IOException {
         forced = true;
         routerTimeout = Duration.ofMillis(10);
-        try (TestClient stopped = connectWithName(0, "stopped/0123abcd,version:0");
-                TestClient slow = connectWithName(
+        try (TestClient stoppedRouter = connectWithName(0, "stopped/0123abcd,version:0");
+                TestClient slowRouter = connectWithName(
                         2, "slow/0123abcd,version:" + (source.current().version() + 1));
-                TestClient earlier = connectWithName(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
+                TestClient earlierMover = connectWithName(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
                 TestClient presence = connectWithName(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
                 TestClient subscriber = connectWithName(0, "stopped/0123abcd")) {
             assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes())
                     .anyMatch(note -> note.contains("stopped/0123abcd has not reached"));
-            assertThat(stopped.isClosed()).isTrue();
-            assertThat(slow.isClosed()).isTrue();
-            assertThat(earlier.isClosed()).isTrue();
+            assertThat(stoppedRouter.isClosed()).isTrue();
+            assertThat(slowRouter.isClosed()).isTrue();
+            assertThat(earlierMover.isClosed()).isTrue();
             assertThat(presence.call("PING") + subscriber.call("PING")).isEqualTo("+PONG\r\n+PONG\r\n");
         }
     }
@@ -48,10 +48,10 @@ class MoveRouterChecksTest extends MoveFixture {
     void routerCutOffFromTheStoreFailsTheMoveAndStaysConnected(Step step) throws IOException {
         routerTimeout = Duration.ofMillis(300);
         long lastSeenVersion = source.current().version() + (step == Step.BEGIN ? 0 : 1);
-        try (Router healthy = Router.connect(source, FleetOptions.of(withLongTimeouts(NodeOptions.of("test"))));
+        try (Router healthyRouter = Router.connect(source, FleetOptions.of(withLongTimeouts(NodeOptions.of("test"))));
                 TestClient atSource = connectWithName(0, "cut/0123abcd,version:" + lastSeenVersion);
                 TestClient atTarget = connectWithName(2, "cut/0123abcd,version:" + lastSeenVersion)) {
-            healthy.send(TestClient.splitArguments("GET k1")).join();
+            healthyRouter.send(TestClient.splitArguments("GET k1")).join();
             MoveOutcome outcome = move(threeNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.problem()).contains("cut/0123abcd", "--force");
@@ -124,9 +124,9 @@ class MoveRouterChecksTest extends MoveFixture {
     @ParameterizedTest
     @ValueSource(longs = {99, Long.MAX_VALUE})
     void routerWithANewerVersionFailsTheMove(long version) throws IOException {
-        try (TestClient foreign = connectWithName(0, "foreign/0123abcd,version:" + version)) {
+        try (TestClient foreignRouter = connectWithName(0, "foreign/0123abcd,version:" + version)) {
             assertThat(move(threeNodes).problem()).contains("follows another document");
-            foreign.call("CLIENT SETNAME gone");
+            foreignRouter.call("CLIENT SETNAME gone");
         }
         assertServes(twoNodes);
     }

@@ -37,9 +37,9 @@ class MoverTest extends MoveFixture {
     void aNodeJoinsAndLeavesUnderWrites() {
         List<String> counters = KEYS.stream().limit(40).map(key -> "n" + key).toList();
         underWrites(counters.stream().map(key -> "INCR " + key).toList(), () -> {
-            MoveOutcome joined = assertOutcome(Status.MOVED, move(threeNodes));
-            assertThat(joined.removed()).isEqualTo(joined.keys()).isPositive();
-            assertThat(joined.hold()).isPositive();
+            MoveOutcome joinOutcome = assertOutcome(Status.MOVED, move(threeNodes));
+            assertThat(joinOutcome.removed()).isEqualTo(joinOutcome.keys()).isPositive();
+            assertThat(joinOutcome.hold()).isPositive();
             assertOutcome(Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
         });
         twoNodes.nodes().forEach(node -> call(node, "DEL " + String.join(" ", counters)));
@@ -49,14 +49,14 @@ class MoverTest extends MoveFixture {
     /** With this many servers, the mover polls only one of them before it raises the fences. */
     @Test
     void tenNodesJoinAndLeaveUnderWrites() throws Exception {
-        List<Node> all = new ArrayList<>(twoNodes.nodes());
-        while (all.size() < 12) {
+        List<Node> allNodes = new ArrayList<>(twoNodes.nodes());
+        while (allNodes.size() < 12) {
             RedisServer server = RedisServer.start();
             servers.add(server);
-            all.add(Node.of("n" + all.size()).withAddress("127.0.0.1:" + server.port()));
+            allNodes.add(Node.of("n" + allNodes.size()).withAddress("127.0.0.1:" + server.port()));
         }
         underWrites(KEYS.stream().limit(40).map(key -> "INCR n" + key).toList(), () -> {
-            assertThat(assertOutcome(Status.MOVED, move(Topology.of(twoNodes.rule(), all)))
+            assertThat(assertOutcome(Status.MOVED, move(Topology.of(twoNodes.rule(), allNodes)))
                             .attempts())
                     .isOne();
             assertThat(assertOutcome(Status.MOVED, move(twoNodes)).attempts()).isOne();
@@ -77,12 +77,12 @@ class MoverTest extends MoveFixture {
     @Test
     void changingThePlacementOrAnAddressMovesKeys() {
         Topology slots = twoNodes.withRule(SlotsRule.NATIVE);
-        Topology swapped = slots.with(a.withAddress(b.address())).with(b.withAddress(a.address()));
+        Topology swappedAddresses = slots.with(a.withAddress(b.address())).with(b.withAddress(a.address()));
         for (Topology next : List.of(
                 twoNodes.withRule(ModuloRule.NATIVE),
                 slots,
-                swapped,
-                swapped.with(b.withAddress(c.address())),
+                swappedAddresses,
+                swappedAddresses.with(b.withAddress(c.address())),
                 threeNodes.withRule(RendezvousRule.NATIVE))) {
             assertOutcome(Status.MOVED, move(next));
             assertServes(next);
@@ -91,11 +91,11 @@ class MoverTest extends MoveFixture {
 
     @Test
     void strayKeysAreNeitherCopiedNorServed() {
-        String stray = unusedMovingKey(a, c);
-        call(b, "SET " + stray + " old");
-        call(c, "SET " + stray + " old");
+        String strayKey = unusedMovingKey(a, c);
+        call(b, "SET " + strayKey + " old");
+        call(c, "SET " + strayKey + " old");
         assertOutcome(Status.MOVED, move(threeNodes));
-        assertThat(call(b, "DEL " + stray)).as("it may be an only copy").isEqualTo(":1\r\n");
+        assertThat(call(b, "DEL " + strayKey)).as("it may be an only copy").isEqualTo(":1\r\n");
         assertServes(threeNodes);
     }
 
@@ -121,10 +121,10 @@ class MoverTest extends MoveFixture {
     @ParameterizedTest
     @EnumSource(names = {"COMPARE", "SWITCH", "REMOVE"})
     void nextMoverCompletesACrashedMove(Step step) {
-        Topology replaced = twoNodes.with(b.withAddress(c.address()));
-        crashMoveAt(step, replaced);
-        assertOutcome(Status.MOVED, run(source, mover -> mover.move(twoNodes, replaced)));
-        assertServes(replaced);
+        Topology targetTopology = twoNodes.with(b.withAddress(c.address()));
+        crashMoveAt(step, targetTopology);
+        assertOutcome(Status.MOVED, run(source, mover -> mover.move(twoNodes, targetTopology)));
+        assertServes(targetTopology);
 
         call(b, "SET " + keysOf(twoNodes, b).get(0) + " other");
         assertThat(run(source, Mover::cancel).removed())
@@ -134,11 +134,11 @@ class MoverTest extends MoveFixture {
 
     @Test
     void cancelAfterTheCutoverReportsThatItIsTooLate() {
-        List<Mover> cancelling = new ArrayList<>();
-        faults.put(Step.SWITCH, mover -> cancelling.add(Mover.open(source, MoveOptions.of("cancel"))));
+        List<Mover> cancellingMovers = new ArrayList<>();
+        faults.put(Step.SWITCH, mover -> cancellingMovers.add(Mover.open(source, MoveOptions.of("cancel"))));
         assertOutcome(Status.MOVED, move(threeNodes));
-        try (Mover late = cancelling.get(0)) {
-            MoveOutcome outcome = late.cancel();
+        try (Mover lateMover = cancellingMovers.get(0)) {
+            MoveOutcome outcome = lateMover.cancel();
             assertThat(outcome.status()).isEqualTo(Status.OVERTAKEN);
             assertThat(outcome.problem()).contains("nothing was cancelled", "--reverse");
         }
@@ -147,16 +147,16 @@ class MoverTest extends MoveFixture {
 
     @Test
     void foreignServerThatTakesATargetsAddressKeepsItsKeys() throws Exception {
-        try (RedisServer foreign = RedisServer.start();
-                TestClient direct = foreign.connect();
-                FaultProxy address = FaultProxy.start(servers.get(2).port())) {
-            direct.call("MSET " + String.join(" foreign ", KEYS) + " foreign");
-            faults.put(Step.COPY, mover -> address.setTarget(foreign.port()));
+        try (RedisServer foreignServer = RedisServer.start();
+                TestClient foreignClient = foreignServer.connect();
+                FaultProxy proxy = FaultProxy.start(servers.get(2).port())) {
+            foreignClient.call("MSET " + String.join(" foreign ", KEYS) + " foreign");
+            faults.put(Step.COPY, mover -> proxy.setTarget(foreignServer.port()));
 
-            MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + address.port())));
+            MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + proxy.port())));
 
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
-            assertThat(direct.call("MGET " + String.join(" ", KEYS)).lines().filter("foreign"::equals))
+            assertThat(foreignClient.call("MGET " + String.join(" ", KEYS)).lines().filter("foreign"::equals))
                     .hasSameSizeAs(KEYS);
         }
     }
@@ -164,7 +164,7 @@ class MoverTest extends MoveFixture {
     @Test
     void moveFencesAnAuditThatIsAboutToDelete() {
         call(a, "SET " + keysOf(twoNodes, b).get(0) + " stray");
-        Revision plain = source.current();
+        Revision initialRevision = source.current();
         AtomicLong checks = new AtomicLong();
         BooleanSupplier lateCheck = () -> {
             if (checks.incrementAndGet() == 3) { // the last check before the first batch
@@ -172,13 +172,15 @@ class MoverTest extends MoveFixture {
             }
             return true;
         };
-        try (Audit audit = Audit.run(plain, List::of, Placement.of(twoNodes), 1000, MoveFixture::withLongTimeouts)) {
+        try (Audit audit =
+                Audit.run(initialRevision, List::of, Placement.of(twoNodes), 1000, MoveFixture::withLongTimeouts)) {
             assertThat(audit.prepareRemoval(lateCheck, true).run(() -> true).stopReason())
                     .contains("MULTI failed");
         }
-        try (Audit late = Audit.run(plain, List::of, Placement.of(twoNodes), 1000, MoveFixture::withLongTimeouts)) {
-            assertThat(late.serverResults().get(0).problem()).contains("fenced");
-            assertThat(late.prepareRemoval(() -> true, true).run(() -> true).removed())
+        try (Audit lateAudit =
+                Audit.run(initialRevision, List::of, Placement.of(twoNodes), 1000, MoveFixture::withLongTimeouts)) {
+            assertThat(lateAudit.serverResults().get(0).problem()).contains("fenced");
+            assertThat(lateAudit.prepareRemoval(() -> true, true).run(() -> true).removed())
                     .isZero();
         }
         assertServes(twoNodes.minus("b"));
@@ -241,8 +243,8 @@ class MoverTest extends MoveFixture {
     @Test
     void supersededMoverReportsItsLeftoverCopies() {
         faults.put(Step.HOLD, mover -> {
-            Revision now = source.current();
-            source.propose(now.version(), now.thenCopying(twoNodes.minus("b")), "another mover")
+            Revision currentRevision = source.current();
+            source.propose(currentRevision.version(), currentRevision.thenCopying(twoNodes.minus("b")), "another mover")
                     .toCompletableFuture()
                     .join();
         });

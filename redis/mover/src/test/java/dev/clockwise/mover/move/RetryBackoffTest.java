@@ -24,16 +24,16 @@ class RetryBackoffTest {
         Topology before = Topology.of(Node.of("a").withAddress("127.0.0.1:" + FreePorts.take()));
         Topology after = before.plus(Node.of("b").withAddress("127.0.0.1:" + FreePorts.take()));
         List<String> events = new ArrayList<>();
-        TopologySource fixed = new FixedTopologySource(before);
-        TopologySource failing = (TopologySource) Proxy.newProxyInstance(
+        TopologySource fixedSource = new FixedTopologySource(before);
+        TopologySource failingSource = (TopologySource) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {TopologySource.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("propose")) {
-                        return method.invoke(fixed, arguments);
+                        return method.invoke(fixedSource, arguments);
                     }
                     events.add("publish");
                     return CompletableFuture.failedFuture(new StoreException("store", "gave no answer"));
                 });
-        ThreadBlocker recording = done -> {
+        ThreadBlocker recordingBlocker = done -> {
             if (!done.isDone()) {
                 events.add("wait");
             }
@@ -41,7 +41,7 @@ class RetryBackoffTest {
         };
 
         try (EventLoops loops = EventLoops.start("test", 1);
-                Mover mover = new Mover(failing, MoveOptions.of("move"), loops, recording)) {
+                Mover mover = new Mover(failingSource, MoveOptions.of("move"), loops, recordingBlocker)) {
             assertThat(mover.move(before, after).status()).isEqualTo(MoveOutcome.Status.FAILED);
         }
 

@@ -54,18 +54,20 @@ class SlowRouterTest {
 
     private MoveOutcome move(boolean replicated, boolean sameTopology, Duration routerTimeout, Duration lag)
             throws Exception {
-        try (RedisServer first = RedisServer.start();
-                RedisServer second = RedisServer.start();
-                TestClient data = first.connect();
-                TestClient presence = first.connect()) {
-            Node a = Node.of("a").withAddress("127.0.0.1:" + first.port());
-            Topology before = Topology.of(a, Node.of("b").withAddress("127.0.0.1:" + second.port()));
+        try (RedisServer serverA = RedisServer.start();
+                RedisServer serverB = RedisServer.start();
+                TestClient dataConnection = serverA.connect();
+                TestClient presenceConnection = serverA.connect()) {
+            Node a = Node.of("a").withAddress("127.0.0.1:" + serverA.port());
+            Topology before = Topology.of(a, Node.of("b").withAddress("127.0.0.1:" + serverB.port()));
             Path file = Files.writeString(
                     folder.resolve("topology.yaml"), TopologyDocument.write(before, DocumentFormat.YAML));
             String role = Presence.roleOf(sameTopology ? before : Topology.of(a), a);
-            presence.call("CLIENT SETNAME " + new Presence(ROUTER, role, 1, 0, "", true, true).toClientName());
-            data.call("CLIENT SETNAME " + ROUTER + ",version:1");
-            FutureTask<String> endLag = new FutureTask<>(() -> data.call("CLIENT SETNAME " + ROUTER));
+            presenceConnection.call("CLIENT SETNAME " + new Presence(ROUTER, role, 1, 0, "", true, true)
+                    .toClientName());
+            dataConnection.call("CLIENT SETNAME " + ROUTER + ",version:1");
+            // The lag ends when the connection stops reporting version 1.
+            FutureTask<String> endLag = new FutureTask<>(() -> dataConnection.call("CLIENT SETNAME " + ROUTER));
             CompletableFuture.delayedExecutor(lag.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(endLag);
             try (TopologySource source = TopologySource.open(file);

@@ -36,7 +36,7 @@ class SuspendedMoverTest extends OnTwoServers {
         TestClient client = client();
         try (TopologySource source = TopologySource.open(fleet.file());
                 EventLoops loops = EventLoops.start("suspended-mover", 1)) {
-            MoveListener suspending = new MoveListener() {
+            MoveListener suspendingListener = new MoveListener() {
                 private boolean suspended;
 
                 @Override
@@ -51,13 +51,14 @@ class SuspendedMoverTest extends OnTwoServers {
                 }
             };
             MoveOptions options =
-                    MoveOptions.of("move").withListener(suspending).withRouterTimeout(Duration.ofSeconds(10));
+                    MoveOptions.of("move").withListener(suspendingListener).withRouterTimeout(Duration.ofSeconds(10));
             MoveOutcome outcome = new Mover(source, options, loops, CompletableFuture::join)
                     .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
 
             assertThat(outcome.problem()).isNull();
             assertThat(count(first, "evicted_keys")).isZero();
             assertThat(outcome.attempts()).isEqualTo(2);
+            // The 20,000 initial keys, plus LONG_NAME.
             assertThat(outcome.keys()).isEqualTo(20_001);
         }
     }
@@ -70,7 +71,7 @@ class SuspendedMoverTest extends OnTwoServers {
         TestClient client = client();
         try (TopologySource source = TopologySource.open(fleet.file());
                 EventLoops loops = EventLoops.start("suspended-mover", 1)) {
-            MoveListener suspending = new MoveListener() {
+            MoveListener suspendingListener = new MoveListener() {
                 private int writes;
 
                 @Override
@@ -84,7 +85,7 @@ class SuspendedMoverTest extends OnTwoServers {
                 }
             };
             MoveOptions options =
-                    MoveOptions.of("move").withListener(suspending).withRouterTimeout(Duration.ofSeconds(10));
+                    MoveOptions.of("move").withListener(suspendingListener).withRouterTimeout(Duration.ofSeconds(10));
             MoveOutcome outcome = new Mover(source, options, loops, CompletableFuture::join)
                     .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
 

@@ -36,22 +36,22 @@ class TargetFailoverTest {
 
     @Test
     void aFailoverOfTheTargetRestartsTheCopy() throws Exception {
-        try (RedisServer plain = RedisServer.start();
+        try (RedisServer sourceServer = RedisServer.start();
                 WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS);
-                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', plain.port())));
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', sourceServer.port())));
                 TestClient client = fleet.openClient();
                 TopologySource source = TopologySource.open(fleet.file())) {
             for (int i = 0; i < 200; i++) {
                 client.call("SET k" + i + " " + i);
             }
-            RedisServer old = group.primary();
+            RedisServer oldPrimary = group.primary();
             AtomicBoolean failed = new AtomicBoolean();
             MoveListener faults = new MoveListener() {
                 @Override
                 public void onStep(Step step) {
                     if (step == Step.COMPARE && !failed.getAndSet(true)) {
                         group.failOver();
-                        until(() -> !group.primary().equals(old));
+                        until(() -> !group.primary().equals(oldPrimary));
                     }
                 }
             };
@@ -69,24 +69,24 @@ class TargetFailoverTest {
 
     @Test
     void originalsStayUntilTheTargetsReplicaHasTheLastChange() throws Exception {
-        try (RedisServer first = RedisServer.start();
+        try (RedisServer sourceServer = RedisServer.start();
                 RedisServer target = RedisServer.start("--repl-diskless-sync-delay", "0");
                 FaultProxy link = FaultProxy.start(target.port());
                 RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + link.port());
-                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', first.port())));
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', sourceServer.port())));
                 TopologySource source = TopologySource.open(fleet.file())) {
             WatchedPrimary.awaitStream(target, replica);
-            ask(first, "SET key early");
-            List<String> atRemoval = new CopyOnWriteArrayList<>();
+            ask(sourceServer, "SET key early");
+            List<String> replicaValuesAtRemoval = new CopyOnWriteArrayList<>();
             MoveListener faults = new MoveListener() {
                 @Override
                 public void onStep(Step step) {
                     try {
                         if (step == Step.HOLD) {
                             link.setFault(NetworkFault.slow(Duration.ofMillis(400), 1 << 20));
-                            ask(first, "SET key late");
+                            ask(sourceServer, "SET key late");
                         } else if (step == Step.REMOVE) {
-                            atRemoval.add(ask(replica, "GET key"));
+                            replicaValuesAtRemoval.add(ask(replica, "GET key"));
                         }
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
@@ -97,20 +97,20 @@ class TargetFailoverTest {
             MoveOutcome outcome = move(source, fleet.topology().with(TestFleet.node('a', target.port())), faults);
 
             assertThat(outcome.problem()).isNull();
-            assertThat(atRemoval).containsExactly("$4\r\nlate\r\n");
+            assertThat(replicaValuesAtRemoval).containsExactly("$4\r\nlate\r\n");
         }
     }
 
     @Test
     void aReplicaThatTheCopyHasDisconnectedIsWaitedFor() throws Exception {
-        try (RedisServer first = RedisServer.start();
+        try (RedisServer sourceServer = RedisServer.start();
                 RedisServer target = RedisServer.start("--repl-diskless-sync-delay", "0");
                 FaultProxy link = FaultProxy.start(target.port());
                 RedisServer replica = RedisServer.start("--replicaof", "127.0.0.1", "" + link.port());
-                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', first.port())));
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', sourceServer.port())));
                 TopologySource source = TopologySource.open(fleet.file())) {
             WatchedPrimary.awaitStream(target, replica);
-            ask(first, "SET key value");
+            ask(sourceServer, "SET key value");
             MoveListener faults = new MoveListener() {
                 @Override
                 public void onStep(Step step) {
@@ -132,26 +132,26 @@ class TargetFailoverTest {
 
     @Test
     void aTargetThatIsDemotedBehindItsAddressRestartsTheCopy() throws Exception {
-        try (RedisServer first = RedisServer.start();
-                RedisServer old = RedisServer.start();
+        try (RedisServer sourceServer = RedisServer.start();
+                RedisServer oldPrimary = RedisServer.start();
                 RedisServer successor = RedisServer.start();
-                FaultProxy address = FaultProxy.start(old.port());
-                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', first.port())));
+                FaultProxy proxy = FaultProxy.start(oldPrimary.port());
+                TestFleet fleet = TestFleet.ofNodes(folder, List.of(TestFleet.node('a', sourceServer.port())));
                 TopologySource source = TopologySource.open(fleet.file())) {
-            ask(first, "SET key value");
+            ask(sourceServer, "SET key value");
             AtomicBoolean demoted = new AtomicBoolean();
             MoveListener faults = new MoveListener() {
                 @Override
                 public void onStep(Step step) {
                     if (step == Step.COPY && !demoted.getAndSet(true)) {
-                        until(() -> ask(old, "REPLICAOF 127.0.0.1 " + successor.port())
+                        until(() -> ask(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port())
                                 .startsWith("+OK"));
-                        address.setTarget(successor.port());
+                        proxy.setTarget(successor.port());
                     }
                 }
             };
 
-            MoveOutcome outcome = move(source, fleet.topology().with(TestFleet.node('a', address.port())), faults);
+            MoveOutcome outcome = move(source, fleet.topology().with(TestFleet.node('a', proxy.port())), faults);
 
             assertThat(outcome.problem()).isNull();
             assertThat(ask(successor, "GET key")).isEqualTo("$5\r\nvalue\r\n");

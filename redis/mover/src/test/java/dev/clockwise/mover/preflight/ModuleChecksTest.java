@@ -33,6 +33,7 @@ class ModuleChecksTest {
     @ParameterizedTest
     @CsvSource({"*2 +rules *1 *3 +hourly :3600000 +AVG, true", "*2 +rules *0, false", "-ERR, false"})
     void compactionRuleOnALaterPageIsARisk(String info, boolean risky) {
+        // The scan returns an empty page for cursor 0, and the key "series" for cursor 7.
         Map<String, String> repliesByArgument = Map.of("0", "*2 +7 *0", "7", "*2 +0 *1 +series", "series", info);
         Optional<PreflightFinding> finding = TimeSeriesCheck.check(
                 server("timeseries"),

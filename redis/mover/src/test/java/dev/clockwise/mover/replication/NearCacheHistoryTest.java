@@ -85,20 +85,20 @@ class NearCacheHistoryTest {
             clients.forEach(Thread::start);
             for (int round = 0; round < 4; round++) {
                 awaitHits(routers);
-                FaultProxy primary = proxies.get(primary(routers.get(0)));
+                FaultProxy primary = proxies.get(primaryIndex(routers.get(0)));
                 long resets = cache(routers.get(1)).meter().resets();
                 primary.isolateClient("HELLO");
                 await(() -> cache(routers.get(1)).meter().resets() > resets);
                 primary.setFault(NetworkFault.NONE);
                 awaitHits(routers);
-                killTracking(servers.get(primary(routers.get(0))));
+                killTracking(servers.get(primaryIndex(routers.get(0))));
             }
-            String first = routers.get(0).owner("hot");
-            move(routers.get(0), topology -> topology.minus(first));
+            String initialOwner = routers.get(0).owner("hot");
+            move(routers.get(0), topology -> topology.minus(initialOwner));
             awaitHits(routers);
             killLock.writeLock().lock();
             try {
-                servers.get(primary(routers.get(0))).close();
+                servers.get(primaryIndex(routers.get(0))).close();
                 await(() -> routers.stream()
                         .allMatch(router -> !router.revision()
                                 .replication()
@@ -126,17 +126,17 @@ class NearCacheHistoryTest {
         return requireNonNull(router.router().nearCache());
     }
 
-    private static int primary(TestFleet router) {
+    private static int primaryIndex(TestFleet router) {
         return router.owner("hot").charAt(0) - 'a';
     }
 
     /** Waits until both caches have served more hits while the key is being written. */
     private void awaitHits(List<TestFleet> routers) {
-        long written = writes.get();
+        long initialWrites = writes.get();
         for (TestFleet router : routers) {
             long hits = cache(router).meter().hits();
             await(() -> !violations.isEmpty()
-                    || (cache(router).meter().hits() > hits + 2000 && writes.get() > written + 10));
+                    || (cache(router).meter().hits() > hits + 2000 && writes.get() > initialWrites + 10));
         }
     }
 

@@ -58,6 +58,7 @@ class RecoveryTest {
             assertThat(client.call("GET " + lostKey)).startsWith("-NODEDOWN").contains("clockwise recover");
 
             RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
+            // Keys stored on both a and b are lost. That is one of six node pairs, or about 1/6 of the keys.
             assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
             assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
             fleet.awaitAllInSync();
@@ -166,10 +167,10 @@ class RecoveryTest {
             fleet.start("a");
             fleet.start("b");
             await(() -> fleet.member("a").missing() == Member.Missing.ALL);
-            String empty = fleet.member("a").incarnation();
+            String emptyIncarnation = fleet.member("a").incarnation();
             fleet.kill("a");
             fleet.start("a", "--dir", disk.toString());
-            await(() -> !fleet.member("a").incarnation().equals(empty));
+            await(() -> !fleet.member("a").incarnation().equals(emptyIncarnation));
 
             RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
             assertThat(loss.gone()).isZero();
@@ -182,17 +183,17 @@ class RecoveryTest {
     void lossIsAssessedAgainIfANodeIsFencedRightAfterTheTopologyWasRead() throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
                 TopologySource source = TopologySource.open(fleet.router.file())) {
-            Revision outdated = source.current();
-            Revision latest = outdated.thenMembers(outdated.replication().orElseThrow());
-            source.propose(outdated.version(), latest, "test")
+            Revision outdatedRevision = source.current();
+            Revision latestRevision = outdatedRevision.thenMembers(outdatedRevision.replication().orElseThrow());
+            source.propose(outdatedRevision.version(), latestRevision, "test")
                     .toCompletableFuture()
                     .join();
             try (TestClient node = new TestClient(fleet.server("a").port())) {
                 String runId = InfoReply.parse(node.call("INFO server")).runId().orElseThrow();
-                ReplicatedFleet.ask(node, "SET", Fence.KEY, Fence.encode(latest.version(), runId));
+                ReplicatedFleet.ask(node, "SET", Fence.KEY, Fence.encode(latestRevision.version(), runId));
             }
 
-            try (Mover mover = Mover.open(withFirstRead(source, outdated), MoveOptions.of("test"))) {
+            try (Mover mover = Mover.open(withFirstRead(source, outdatedRevision), MoveOptions.of("test"))) {
                 assertThat(mover.assessLoss().isFullyInSync()).isTrue();
             }
         }
@@ -200,11 +201,11 @@ class RecoveryTest {
 
     /** Returns a source whose first {@code read} returns the given revision. */
     private static TopologySource withFirstRead(TopologySource source, Revision revision) {
-        AtomicBoolean first = new AtomicBoolean(true);
+        AtomicBoolean isFirstRead = new AtomicBoolean(true);
         return (TopologySource) Proxy.newProxyInstance(
                 TopologySource.class.getClassLoader(),
                 new Class<?>[] {TopologySource.class},
-                (proxy, method, arguments) -> method.getName().equals("read") && first.getAndSet(false)
+                (proxy, method, arguments) -> method.getName().equals("read") && isFirstRead.getAndSet(false)
                         ? CompletableFuture.completedFuture(revision)
                         : method.invoke(source, arguments));
     }

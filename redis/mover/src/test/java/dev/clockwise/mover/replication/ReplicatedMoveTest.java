@@ -113,8 +113,8 @@ class ReplicatedMoveTest {
             fleet.fill(KEYS, "v");
             assertThat(fleet.router.revision().storedReplicas()).isEqualTo(1);
             fleet.assertPlaced(KEYS, "v");
-            Topology same = fleet.router.revision().topology();
-            assertThat(withMover(fleet, mover -> mover.move(same, same)).problem())
+            Topology unchangedTopology = fleet.router.revision().topology();
+            assertThat(withMover(fleet, mover -> mover.move(unchangedTopology, unchangedTopology)).problem())
                     .contains("replicas: 2");
 
             move(fleet, UnaryOperator.identity());
@@ -131,8 +131,8 @@ class ReplicatedMoveTest {
             fleet.awaitState("b", Member.State.OUT_OF_SYNC);
             assertThat(tryMove(fleet, topology -> topology.withReplicas(1)).problem())
                     .contains("is not in sync");
-            Node other = fleet.startElsewhere("b");
-            move(fleet, topology -> topology.with(other));
+            Node replacementNode = fleet.startElsewhere("b");
+            move(fleet, topology -> topology.with(replacementNode));
             assertThat(fleet.member("b").isInSync()).isTrue();
             fleet.assertPlaced(KEYS, "v");
 
@@ -149,12 +149,13 @@ class ReplicatedMoveTest {
                 TopologySource source = TopologySource.open(fleet.router.file())) {
             fleet.fill(KEYS, "v");
             AtomicInteger removals = new AtomicInteger();
-            MoveListener publishing = new MoveListener() {
+            MoveListener publishingListener = new MoveListener() {
                 @Override
                 public void onStep(Step step) {
-                    Revision now = source.current();
+                    Revision latestRevision = source.current();
                     if (step == Step.REMOVE && removals.incrementAndGet() <= 4) {
-                        source.propose(now.version(), now.then(now.topology()), "router")
+                        source.propose(latestRevision.version(), latestRevision.then(latestRevision.topology()),
+                                "router")
                                 .toCompletableFuture()
                                 .join();
                     }
@@ -162,7 +163,7 @@ class ReplicatedMoveTest {
             };
             Topology before = source.current().topology();
 
-            try (Mover mover = Mover.open(source, MoveOptions.of("test").withListener(publishing))) {
+            try (Mover mover = Mover.open(source, MoveOptions.of("test").withListener(publishingListener))) {
                 assertThat(mover.replicate(before, before.plus(fleet.start("d")))
                                 .problem())
                         .isNull();
@@ -175,10 +176,10 @@ class ReplicatedMoveTest {
     void aChangeOfHoldersWithoutAMoveIsRefused() throws Exception {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2)) {
             Revision current = fleet.router.revision();
-            Revision smaller = current.then(current.topology().minus("c"));
+            Revision revisionWithoutC = current.then(current.topology().minus("c"));
             Revision withoutReplication = Revision.of(current.version() + 1, current.topology());
             try (TopologySource source = TopologySource.open(fleet.router.file())) {
-                assertThatThrownBy(() -> source.propose(current.version(), smaller, "test")
+                assertThatThrownBy(() -> source.propose(current.version(), revisionWithoutC, "test")
                                 .toCompletableFuture()
                                 .join())
                         .hasMessageContaining("use clockwise move");
@@ -191,7 +192,7 @@ class ReplicatedMoveTest {
             await(() ->
                     String.valueOf(fleet.router.router().fleet().refusal()).contains("lacks its replication section"));
             fleet.router.replace(
-                    TopologyDocument.write(smaller.withVersion(current.version() + 2), DocumentFormat.YAML));
+                    TopologyDocument.write(revisionWithoutC.withVersion(current.version() + 2), DocumentFormat.YAML));
             await(() -> String.valueOf(fleet.router.router().fleet().refusal()).contains("use clockwise move"));
             assertThat(fleet.router.revision()).isEqualTo(current);
         }

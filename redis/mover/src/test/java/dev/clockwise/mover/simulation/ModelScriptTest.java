@@ -48,6 +48,7 @@ class ModelScriptTest {
             keyspace.set("x", "y");
             model.evict("x");
             String sha = read(client).lines().toList().get(1);
+            // Discard the replies to the five commands above.
             for (int i = 0; i < 5; i++) {
                 read(client);
             }

@@ -26,17 +26,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the single-pass computation of each node's removal against a placement that is rebuilt without the node. */
-class HeirsTest {
+class SuccessorAnalysisTest {
 
-    private static final Space HUNDRED = Space.modulus(100);
+    private static final Space SPACE_OF_100 = Space.modulus(100);
 
     static List<PlacementRule> rules() {
-        RingRule strictly = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
+        RingRule strictlyAfterRing = RingRule.of(PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32)))
                 .withLabel("{id}#{i}")
                 .withPoints(7)
                 .withBoundary(Boundary.STRICTLY_AFTER);
-        RingRule given = RingRule.of(PositionHash.of(HashFunction.MD5, HUNDRED)).withGivenPoints();
-        return List.of(RingRule.ofPoints(12), strictly, given, SlotsRule.ofBits(9), SlotsRule.ofBits(3));
+        RingRule explicitPointsRing = RingRule.of(PositionHash.of(HashFunction.MD5, SPACE_OF_100)).withGivenPoints();
+        return List.of(RingRule.ofPoints(12), strictlyAfterRing, explicitPointsRing, SlotsRule.ofBits(9),
+                SlotsRule.ofBits(3));
     }
 
     @ParameterizedTest
@@ -44,18 +45,18 @@ class HeirsTest {
     void singlePassMatchesRebuiltPlacement(PlacementRule rule) {
         Property.check("losses of " + rule, 30, random -> {
             Placement placement = Placement.of(topology(rule, random));
-            List<Removal> leaves = SuccessorAnalysis.removals(placement);
-            assertThat(leaves)
+            List<Removal> removals = SuccessorAnalysis.removals(placement);
+            assertThat(removals)
                     .extracting(Removal::node)
                     .isEqualTo(placement.topology().nodes().stream()
                             .filter(Node::isActive)
                             .toList());
-            for (Removal leave : leaves) {
-                String id = leave.node().id();
+            for (Removal removal : removals) {
+                String id = removal.node().id();
                 Placement after = placement.minus(id);
-                NodeMovement rebuilt = NodeMovement.ofLeave(Movement.between(placement, after), id);
-                assertThat(leave.movement()).as(id).isEqualTo(rebuilt);
-                assertThat(leave.maxOverMean())
+                NodeMovement referenceMovement = NodeMovement.ofLeave(Movement.between(placement, after), id);
+                assertThat(removal.movement()).as(id).isEqualTo(referenceMovement);
+                assertThat(removal.maxOverMean())
                         .as(id)
                         .isEqualTo(Balance.of(after).maxOverMean());
             }

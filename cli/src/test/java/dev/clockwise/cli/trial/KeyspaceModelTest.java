@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that {@link KeyspaceModel} agrees with a real Redis server, and that it detects each kind of corruption. */
-class ModelTest {
+class KeyspaceModelTest {
 
     private final KeyspaceModel model = new KeyspaceModel(200);
     private RedisServer server;
