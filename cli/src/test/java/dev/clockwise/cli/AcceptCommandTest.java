@@ -116,7 +116,8 @@ class AcceptCommandTest {
     @Test
     void serverThatAMoveHasRetiredCanBeReusedForAnotherNode() throws Exception {
         RoutedFile runningRouter = startRouterAndAwaitMarks();
-        String retiredAddress = site.revision().topology().node("a").orElseThrow().address();
+        String retiredAddress =
+                site.revision().topology().node("a").orElseThrow().address();
         site.run(0, "move --yes --replace a=" + site.start("new"));
         site.run(0, "move --yes --replace b=" + retiredAddress);
 

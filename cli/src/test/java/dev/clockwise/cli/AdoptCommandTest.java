@@ -61,7 +61,8 @@ class AdoptCommandTest {
     @Test
     void writeErrorDoesNotClaimAMissingFileIsUnchanged() throws IOException {
         Path fileInMissingDirectory = folder.resolve("nowhere/x.yaml");
-        assertThat(CommandRun.of("adopt", SESSIONS, "--out", fileInMissingDirectory.toString()).err())
+        assertThat(CommandRun.of("adopt", SESSIONS, "--out", fileInMissingDirectory.toString())
+                        .err())
                 .isEqualTo("clockwise adopt: could not write " + fileInMissingDirectory
                         + " (its directory does not exist): no file was written\n");
         assertThat(CommandRun.of("adopt", SESSIONS, "--out", folder.toString()).err())

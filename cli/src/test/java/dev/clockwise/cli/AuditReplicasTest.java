@@ -96,9 +96,8 @@ class AuditReplicasTest {
         site.kill("a");
         Revision currentRevision = site.revision();
         Replication replication = currentRevision.replication().orElseThrow();
-        Revision revisionAfterFailover =
-                currentRevision.thenMembers(
-                        replication.withFailed(replication.member("a").orElseThrow(), currentRevision.version() + 1));
+        Revision revisionAfterFailover = currentRevision.thenMembers(
+                replication.withFailed(replication.member("a").orElseThrow(), currentRevision.version() + 1));
         Files.writeString(site.file, TopologyDocument.write(revisionAfterFailover, DocumentFormat.YAML));
         site.callNode(
                 "b",
@@ -123,9 +122,8 @@ class AuditReplicasTest {
     void keysThatAreBeingWrittenDoNotDifferAndADraftRepairsNothing() throws Exception {
         int port = site.startRouter();
         AtomicBoolean stopped = new AtomicBoolean();
-        CompletableFuture<Void> writes =
-                CompletableFuture.runAsync(() -> incrementCounters(port, stopped), task -> new Thread(task, "writes")
-                        .start());
+        CompletableFuture<Void> writes = CompletableFuture.runAsync(
+                () -> incrementCounters(port, stopped), task -> new Thread(task, "writes").start());
         try {
             IntStream.range(0, 5).forEach(round -> site.run(0, "audit"));
         } finally {

@@ -207,9 +207,16 @@ class BadInputTest {
         for (String[] optionAndFile : new String[][] {
             {"--cold", keys}, {"--html", topology.toString()}, {"--html", folder + "/./keys.txt"},
         }) {
-            CommandRun run =
-                    CommandRun.of("plan", "-t", topology.toString(), "--add", "b", "--keys", keys, optionAndFile[0],
-                            optionAndFile[1]);
+            CommandRun run = CommandRun.of(
+                    "plan",
+                    "-t",
+                    topology.toString(),
+                    "--add",
+                    "b",
+                    "--keys",
+                    keys,
+                    optionAndFile[0],
+                    optionAndFile[1]);
             assertThat(run.err())
                     .isEqualTo(
                             "clockwise plan: " + optionAndFile[0] + " file " + Path.of(optionAndFile[1])
@@ -230,9 +237,16 @@ class BadInputTest {
         Path page = folder.resolve("page.html");
         String[][] invalidOptions = {{"--save", folder.resolve("no/x.yaml").toString()}, {"-n", "0"}};
         for (String[] invalidOption : invalidOptions) {
-            CommandRun run =
-                    CommandRun.of("plan", "--nodes", "a", "--add", "b", "--html", page.toString(), invalidOption[0],
-                            invalidOption[1]);
+            CommandRun run = CommandRun.of(
+                    "plan",
+                    "--nodes",
+                    "a",
+                    "--add",
+                    "b",
+                    "--html",
+                    page.toString(),
+                    invalidOption[0],
+                    invalidOption[1]);
             assertThat(run.code()).isEqualTo(2);
             try (Stream<Path> files = Files.list(folder)) {
                 assertThat(files).isEmpty();

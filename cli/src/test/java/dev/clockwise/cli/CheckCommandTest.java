@@ -101,7 +101,12 @@ class CheckCommandTest {
         CommandRun partlyAcceptedRun = CommandRun.of("check", "--nodes", "a,b,c", "--accept", "one-copy", "--json");
         assertThat(partlyAcceptedRun.code()).isEqualTo(1);
         assertThat(partlyAcceptedRun.json().get("count").asInt()).isEqualTo(3);
-        assertThat(partlyAcceptedRun.json().get("findings").get(0).get("accepted").asBoolean())
+        assertThat(partlyAcceptedRun
+                        .json()
+                        .get("findings")
+                        .get(0)
+                        .get("accepted")
+                        .asBoolean())
                 .isTrue();
     }
 
@@ -303,7 +308,7 @@ class CheckCommandTest {
     void nodesBehindSentinelHaveCopies(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("t.yaml"),
-                        "clockwise: 1\nnodes: [{ id: q, address: 'redis-sentinel://127.0.0.1:1/q' }]");
+                "clockwise: 1\nnodes: [{ id: q, address: 'redis-sentinel://127.0.0.1:1/q' }]");
         assertThat(CommandRun.of("check", "-t", file.toString()).text())
                 .contains("no-load-check")
                 .doesNotContain("one-copy");

@@ -30,7 +30,9 @@ class ChoosingTest {
         Map<String, JsonNode> placementsOf10Nodes = placements(text, 10);
         Map<String, JsonNode> placementsOf100Nodes = placements(text, 100);
         List<List<String>> rows = rows(text, "figures");
-        assertThat(rows).extracting(row -> row.get(0)).containsAll(placementsOf10Nodes.keySet())
+        assertThat(rows)
+                .extracting(row -> row.get(0))
+                .containsAll(placementsOf10Nodes.keySet())
                 .containsAll(placementsOf100Nodes.keySet());
         for (List<String> row : rows) {
             List<String> figures = new ArrayList<>(List.of(row.get(0)));

@@ -59,8 +59,8 @@ class ClientCertificateTest {
     }
 
     private static RedisServer startClusterMember(int tlsPort, int busPort) throws Exception {
-        return startTlsServer(tlsPort, "--cluster-enabled", "yes", "--tls-cluster", "yes", "--cluster-port", ""
-                + busPort);
+        return startTlsServer(
+                tlsPort, "--cluster-enabled", "yes", "--tls-cluster", "yes", "--cluster-port", "" + busPort);
     }
 
     @Test
@@ -75,7 +75,7 @@ class ClientCertificateTest {
             directClient.call("CLUSTER ADDSLOTSRANGE 0 16383");
             await().until(() -> directClient.call("CLUSTER INFO").contains("cluster_state:ok"));
             try (RouterServer router =
-                    startRouter(folder, clusterUri, ", certificate: " + CERTIFICATE + ", key: " + KEY);
+                            startRouter(folder, clusterUri, ", certificate: " + CERTIFICATE + ", key: " + KEY);
                     TestClient client = connectToRouter(router)) {
                 // The first key is in slot 0, and the second in slot 16383.
                 assertThat(client.call("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
@@ -84,8 +84,9 @@ class ClientCertificateTest {
                                 + CERTIFICATE + " --nodes-certificate " + CERTIFICATE + " --nodes-key " + KEY);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
                 assertThat(move.text())
-                        .contains("To undo: clockwise move -t '" + clusterUri + "'", " --nodes-key " + KEY
-                                + " --reverse\n");
+                        .contains(
+                                "To undo: clockwise move -t '" + clusterUri + "'",
+                                " --nodes-key " + KEY + " --reverse\n");
                 assertThat(joiner.call("DBSIZE")).isEqualTo(":1\r\n");
                 assertThat(client.call("EXISTS {06S} {6ZJ}")).isEqualTo(":2\r\n");
             }
@@ -112,7 +113,8 @@ class ClientCertificateTest {
                             .err())
                     .contains("the private key does not match the certificate");
             tlsOptions += " --nodes-key " + KEY;
-            try (RouterServer router = startRouter(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
+            try (RouterServer router =
+                            startRouter(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
                     TestClient client = connectToRouter(router)) {
                 assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
                 CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + tlsOptions);

@@ -112,8 +112,9 @@ class ClusterAddressChangeTest {
         CommandRun.expecting(0, "move --yes --force -t " + file + " --remove " + seed);
 
         assertThat(file).content().contains("cluster://" + remainingMember + "?wait=5s");
-        await().untilAsserted(() ->
-                assertThat(hasStaleSeeds(routerFromUri)).as("%s", routerFromUri.health()).isTrue());
+        await().untilAsserted(() -> assertThat(hasStaleSeeds(routerFromUri))
+                .as("%s", routerFromUri.health())
+                .isTrue());
         await().until(() -> !hasStaleSeeds(routerFromFile));
         Router restartedRouter = resources.add(Router.connect(resources.add(TopologySource.open(file))));
         assertThat(restartedRouter.get("b").join()).asString().contains("kept");

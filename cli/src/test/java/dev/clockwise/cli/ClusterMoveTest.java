@@ -103,10 +103,14 @@ class ClusterMoveTest {
         assertThat(run(0, "plan", change + " --json").json().get("slots"))
                 .hasSize(2)
                 .allSatisfy(transfer -> assertThat(transfer.get("ranges")).hasSize(1));
-        assertThat(CommandRun.expecting(0, "plan " + clusterUri + " " + savedFile).lines())
+        assertThat(CommandRun.expecting(0, "plan " + clusterUri + " " + savedFile)
+                        .lines())
                 .startsWith("8,192 slots move:");
-        assertThat(CommandRun.expecting(1, "diff " + clusterUri + " " + savedFile).text()).doesNotContain(PASSWORD);
-        assertThat(CommandRun.expecting(2, "move " + clusterUri + " " + savedFile).err())
+        assertThat(CommandRun.expecting(1, "diff " + clusterUri + " " + savedFile)
+                        .text())
+                .doesNotContain(PASSWORD);
+        assertThat(CommandRun.expecting(2, "move " + clusterUri + " " + savedFile)
+                        .err())
                 .contains("BEFORE and AFTER are not supported with cluster://");
     }
 
@@ -172,8 +176,10 @@ class ClusterMoveTest {
             assertThat(run(2, "move", "--yes --add " + server(foreignMember)).text())
                     .contains("belongs to another cluster");
         }
-        assertThat(
-                run(2, "move", "--yes --remove " + server(firstPrimary) + " --weight " + server(secondPrimary) + "=0")
+        assertThat(run(
+                                2,
+                                "move",
+                                "--yes --remove " + server(firstPrimary) + " --weight " + server(secondPrimary) + "=0")
                         .err())
                 .contains("keep one");
     }
@@ -230,7 +236,8 @@ class ClusterMoveTest {
                 () -> run(1, "move", "--yes --throttle 2keys/s --weight " + server(secondPrimary) + "=2"),
                 task -> new Thread(task).start());
         until("a slot has moved", () -> throttledMove.isDone() || !slotRanges().equals(initialSlotRanges));
-        assertThat(run(2, "move", "--yes --weight " + server(firstPrimary) + "=2").err())
+        assertThat(run(2, "move", "--yes --weight " + server(firstPrimary) + "=2")
+                        .err())
                 .contains("another move of this cluster is running");
         run(0, "move", "--cancel");
         assertThat(throttledMove.join().text()).contains("no slot is migrating", "The move is unfinished");
@@ -240,7 +247,8 @@ class ClusterMoveTest {
 
     @Test
     void anOpenSlotIsNamedByCheckAndAFailedCancelReportsItsCause() {
-        askAll(secondPrimary,
+        askAll(
+                secondPrimary,
                 List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(firstPrimary), "ASKING", "SET {b}old old"));
         assertThat(run(1, "check", "").text()).contains("open-slots", "slots are being migrated: " + SLOT);
         assertThat(run(2, "move", "--cancel").err()).contains("such as \"{b}old\"");

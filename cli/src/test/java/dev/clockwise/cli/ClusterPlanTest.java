@@ -67,18 +67,24 @@ class ClusterPlanTest {
                     redisCliCommand.add(id(node) + "=" + weight);
                     planArguments.addAll(List.of("--weight", server(node) + "=" + weight));
                 }
-                Process peer =
-                        new ProcessBuilder(redisCliCommand).redirectErrorStream(true).start();
+                Process peer = new ProcessBuilder(redisCliCommand)
+                        .redirectErrorStream(true)
+                        .start();
                 String redisCliOutput = new String(peer.getInputStream().readAllBytes(), UTF_8);
                 assertThat(peer.waitFor()).as(redisCliOutput).isZero();
-                int movedSlots = CommandRun.of(planArguments.toArray(String[]::new)).json().get("slots")
-                        .findValues("count").stream()
-                        .mapToInt(JsonNode::asInt)
-                        .sum();
+                int movedSlots =
+                        CommandRun.of(planArguments.toArray(String[]::new))
+                                .json()
+                                .get("slots")
+                                .findValues("count")
+                                .stream()
+                                .mapToInt(JsonNode::asInt)
+                                .sum();
                 assertThat(movedSlots)
                         .as("seed %d", seed)
                         .isPositive()
-                        .isLessThanOrEqualTo(MOVING_SLOTS_LINE.matcher(redisCliOutput)
+                        .isLessThanOrEqualTo(MOVING_SLOTS_LINE
+                                .matcher(redisCliOutput)
                                 .results()
                                 .mapToInt(line -> Integer.parseInt(line.group(1)))
                                 .sum());

@@ -108,7 +108,8 @@ class CompareCommandTest {
             assertThat(reportedFigures.get("leave").get("largest").get("heirs").asInt())
                     .isEqualTo(leave.heirs(leaver).size());
             assertShare(reportedFigures.get("leave").get("mean"), leave.moved());
-            assertThat(reportedFigures.get("loss").get("maxOverMean").asDouble()).isEqualTo(worstLoss(placement));
+            assertThat(reportedFigures.get("loss").get("maxOverMean").asDouble())
+                    .isEqualTo(worstLoss(placement));
         }
     }
 
@@ -121,7 +122,8 @@ class CompareCommandTest {
         Planner planner = Planner.of(RingRule.TOKENS).orElseThrow();
         Topology emptyTopology = Topology.of(RingRule.TOKENS, List.of());
         Topology before = planner.plan(emptyTopology, topology.withRule(RingRule.TOKENS));
-        Topology topologyAfterJoin = planner.plan(before, before.plus(Node.of("new").withWeight(2)));
+        Topology topologyAfterJoin =
+                planner.plan(before, before.plus(Node.of("new").withWeight(2)));
         assertMoves(reportedFigures.get("join"), movement(Placement.of(before), Placement.of(topologyAfterJoin)));
         assertThat(reportedFigures.get("loss").get("maxOverMean").asDouble())
                 .isEqualTo(worstLoss(Placement.of(before)));
@@ -171,8 +173,8 @@ class CompareCommandTest {
 
     @Test
     void jumpAppendsTheAddedNode() {
-        JsonNode join =
-                placement(compareAsJson("--nodes", "b,c,d", "--add", "a"), "jump").get("join");
+        JsonNode join = placement(compareAsJson("--nodes", "b,c,d", "--add", "a"), "jump")
+                .get("join");
         assertThat(join.get("share").asDouble()).isEqualTo(0.25);
         assertThat(join.get("needless").get("share").asDouble()).isZero();
     }
@@ -195,7 +197,8 @@ class CompareCommandTest {
                 .isEqualTo(movement.ideal().toDouble());
         assertThat(reportedFigures.get("needless").get("share").asDouble())
                 .isEqualTo(movement.needless().toDouble());
-        assertThat(reportedFigures.get("method").asString()).isEqualTo(movement.method().toString());
+        assertThat(reportedFigures.get("method").asString())
+                .isEqualTo(movement.method().toString());
         long movedArcs = movement.arcs().stream().filter(Arc::isMoved).count();
         if (movement.arcs().isEmpty()) {
             assertThat(reportedFigures.get("arcs").isNull()).isTrue();
@@ -273,7 +276,8 @@ class CompareCommandTest {
         assertThat(json.get("keys").asInt()).isEqualTo(100_000);
         JsonNode currentPlacement = placement(json, "custom-ring of 100 points");
         assertThat(currentPlacement.get("own").asBoolean()).isTrue();
-        assertThat(currentPlacement.get("counted").get("maxOverMean").asDouble()).isCloseTo(1.0238, within(1e-9));
+        assertThat(currentPlacement.get("counted").get("maxOverMean").asDouble())
+                .isCloseTo(1.0238, within(1e-9));
         assertThat(currentPlacement.get("counted").get("joined").asInt()).isEqualTo(21_486);
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path("home-grown-ring.yaml")));
         Placement rendezvous = Placement.of(topology.withRule(RendezvousRule.NATIVE));
@@ -330,7 +334,9 @@ class CompareCommandTest {
     void manualPointsCannotAddANode() {
         JsonNode currentPlacement = placement(compareAsJson("-t", ExampleFiles.path("clock-face.yaml")), "custom-ring");
         assertThat(currentPlacement.get("join").isNull()).isTrue();
-        assertThat(currentPlacement.get("missing").get(0).asString()).startsWith("join: ").contains("new-node");
+        assertThat(currentPlacement.get("missing").get(0).asString())
+                .startsWith("join: ")
+                .contains("new-node");
         assertThat(currentPlacement.get("leave").get("tried").asInt()).isEqualTo(3);
         CommandRun run = CommandRun.of("compare", "-t", ExampleFiles.path("clock-face.yaml"));
         assertThat(run.text()).contains("\n                      join: node \"new-node\" has no points");
@@ -381,10 +387,12 @@ class CompareCommandTest {
     @Tag("long")
     void adviceRespectsWithinOption() {
         String nodes = "a,b,c,d,e,f,g,h,i,j";
-        JsonNode looseAdvice = compareAsJson("--nodes", nodes, "--within", "1.5").get("advice");
+        JsonNode looseAdvice =
+                compareAsJson("--nodes", nodes, "--within", "1.5").get("advice");
         assertThat(looseAdvice.get("keep").asBoolean()).isTrue();
         assertThat(looseAdvice.get("moves").isNull()).isTrue();
-        JsonNode strictAdvice = compareAsJson("--nodes", nodes, "--within", "1.02").get("advice");
+        JsonNode strictAdvice =
+                compareAsJson("--nodes", nodes, "--within", "1.02").get("advice");
         assertThat(strictAdvice.get("placement").asString()).isEqualTo("rendezvous");
         assertThat(strictAdvice.get("within").asDouble()).isEqualTo(1.02);
         // Under an unrelated placement of ten nodes, one key in ten keeps its node.

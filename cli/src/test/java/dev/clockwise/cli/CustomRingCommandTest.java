@@ -75,8 +75,13 @@ class CustomRingCommandTest {
     void addedNodeIsListedLast() throws IOException {
         Path savedFile = folder.resolve("saved.yaml");
         CommandRun run = CommandRun.of(
-                "plan", "-t", writeTopology("ring.yaml", RING), "--add", "10.0.0.4:11211", "--save",
-                        savedFile.toString());
+                "plan",
+                "-t",
+                writeTopology("ring.yaml", RING),
+                "--add",
+                "10.0.0.4:11211",
+                "--save",
+                savedFile.toString());
         assertThat(run.code()).as(run.err()).isLessThan(2);
         assertThat(savedFile).content().contains("{ id: \"10.0.0.4:11211\", order: 3 }");
     }

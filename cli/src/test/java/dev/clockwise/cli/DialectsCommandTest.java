@@ -78,10 +78,14 @@ class DialectsCommandTest {
         assertThat(dialectDetails.get("name").asString()).isEqualTo("xmemcached-libmemcached");
         assertThat(dialectDetails.get("proof").asString()).isEqualTo("run");
         assertThat(dialectDetails.get("points").isNull()).isTrue();
-        assertThat(dialectDetails.get("parameters").get(1).get("standard").asString()).isEqualTo("100");
-        assertThat(dialectDetails.get("parameters").get(1).get("type").asString()).isEqualTo("integer");
-        assertThat(dialectDetails.get("attributes").get(0).get("name").asString()).isEqualTo("server");
-        assertThat(dialectDetails.get("attributes").get(0).get("required").asBoolean()).isFalse();
+        assertThat(dialectDetails.get("parameters").get(1).get("standard").asString())
+                .isEqualTo("100");
+        assertThat(dialectDetails.get("parameters").get(1).get("type").asString())
+                .isEqualTo("integer");
+        assertThat(dialectDetails.get("attributes").get(0).get("name").asString())
+                .isEqualTo("server");
+        assertThat(dialectDetails.get("attributes").get(0).get("required").asBoolean())
+                .isFalse();
         assertThat(CommandRun.of("dialects", "redis-cluster", "--json")
                         .json()
                         .get("points")

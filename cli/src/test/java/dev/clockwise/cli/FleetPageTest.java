@@ -224,7 +224,9 @@ class FleetPageTest extends InBrowser {
 
         int ownerIndex = ServedPage.NODES.indexOf(owner);
         page.server(ownerIndex).close();
-        await(".state h1", owner + " is down. " + percent(balance.get(ownerIndex).get("share")) + " of keys fail.");
+        await(
+                ".state h1",
+                owner + " is down. " + percent(balance.get(ownerIndex).get("share")) + " of keys fail.");
         await(".lookup", "Nobody serves it now.");
         await(".why", "Connection refused");
         assertThat(text(".state.failing"))

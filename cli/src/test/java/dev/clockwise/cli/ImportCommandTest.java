@@ -63,9 +63,8 @@ class ImportCommandTest {
     @ParameterizedTest
     @CsvSource({"'192.0.2.1:0@16379,,tls-port=6380', 192.0.2.1, true", "2001:db8::9:6380@16380, 2001:db8::9, false"})
     void aRouterReadsAnImportedAddressAsTheSameServer(String printedAddress, String host, boolean tls) {
-        String nodes =
-                "$ redis-cli cluster nodes\n" + "5".repeat(40) + " " + printedAddress
-                        + " master - 0 0 1 connected 0-16383\n";
+        String nodes = "$ redis-cli cluster nodes\n" + "5".repeat(40) + " " + printedAddress
+                + " master - 0 0 1 connected 0-16383\n";
         CommandRun run = CommandRun.withInput(SavedForm.GZIP_OF_POWERSHELL.encode(nodes), "import", "-");
         assertThat(run.code()).isZero();
         Node master = TopologyDocument.parse(run.text(), "imported").nodes().get(0);
@@ -308,8 +307,8 @@ class ImportCommandTest {
         for (String[] invalidArguments : new String[][] {
             {garbage}, {EXAMPLE}, {garbage, "--format", "nginx"}, {folder.toString()},
         }) {
-            String[] arguments =
-                    Stream.concat(Stream.of("import", "--out", out.toString()), Stream.of(invalidArguments))
+            String[] arguments = Stream.concat(
+                            Stream.of("import", "--out", out.toString()), Stream.of(invalidArguments))
                     .toArray(String[]::new);
             CommandRun run = CommandRun.of(arguments);
             assertThat(run.code()).isEqualTo(2);
@@ -329,8 +328,8 @@ class ImportCommandTest {
     @Test
     void warnsAboutPasswordWithoutPrintingIt() throws IOException {
         CommandRun run = CommandRun.of(
-                "import", writeFile("t.yml", "a:", "  redis: true", "  redis_auth: s3cret", "  servers:",
-                        "    - a:6379:1"));
+                "import",
+                writeFile("t.yml", "a:", "  redis: true", "  redis_auth: s3cret", "  servers:", "    - a:6379:1"));
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err()).contains(":3: warning: redis_auth", "redis://:PASSWORD@HOST:PORT", "users");
         assertThat(run.err() + run.text()).doesNotContain("s3cret");

@@ -180,7 +180,8 @@ class IntoClusterTest {
         LocalRedis firstPrimary = cluster.primaries().get(0);
         String forcedMove = "move --yes --force " + file + " ";
         assertThat(run(2, forcedMove + "cluster://127.0.0.1:" + source.port())).contains("is a standalone server");
-        assertThat(run(2, forcedMove + "cluster://127.0.0.1:" + FreePorts.take())).contains("cannot be read");
+        assertThat(run(2, forcedMove + "cluster://127.0.0.1:" + FreePorts.take()))
+                .contains("cannot be read");
         assertThat(run(2, forcedMove + cluster.name())).contains("requires a password");
         assertThat(run(2, forcedMove + uri + " --replicas 2")).contains("--replicas 1 first");
         ask(

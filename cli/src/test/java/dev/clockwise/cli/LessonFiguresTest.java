@@ -224,7 +224,8 @@ class LessonFiguresTest extends InBrowser {
         awaitSceneEnd("-n 5");
         JsonNode explanation = runDisplayedCommands().get(0);
         assertThat(texts(".steps li"))
-                .isEqualTo(explanation.get("walk")
+                .isEqualTo(explanation
+                        .get("walk")
                         .valueStream()
                         .map(step -> step.get("node").asString() + " "
                                 + step.get("verdict").asString().replace("same-node", "met before"))
@@ -247,8 +248,10 @@ class LessonFiguresTest extends InBrowser {
         List<String> expected = new ArrayList<>();
         keys.get(0).forEach((id, oldValue) -> {
             Long newValue = keys.get(1).get(id);
-            expected.add(oldValue.equals(newValue) ? oldValue.toString() : oldValue + " → "
-                    + (newValue == null ? "crashed" : newValue));
+            expected.add(
+                    oldValue.equals(newValue)
+                            ? oldValue.toString()
+                            : oldValue + " → " + (newValue == null ? "crashed" : newValue));
         });
         assertThat(texts(".figure")).isEqualTo(expected);
         assertThat(text(".core")).isEqualTo("replicas answer " + keys.get(0).get("B") + " keys of B, 0 are lost");
@@ -295,7 +298,9 @@ class LessonFiguresTest extends InBrowser {
         List<String> expected = new ArrayList<>();
         shares.get(0).forEach((id, oldValue) -> {
             Share newValue = shares.get(shares.size() - 1).get(id);
-            String from = newValue != null && oldValue.equals(newValue) ? "" : oldValue.toPercent(1).replace("%", "→ ");
+            String from = newValue != null && oldValue.equals(newValue)
+                    ? ""
+                    : oldValue.toPercent(1).replace("%", "→ ");
             expected.add(from + (newValue == null ? "stopped" : newValue.toPercent(1)));
         });
         assertThat(texts(".figure")).hasSize(5).isEqualTo(expected);

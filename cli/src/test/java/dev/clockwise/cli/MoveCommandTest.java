@@ -44,8 +44,9 @@ class MoveCommandTest {
 
     MoveCommandTest(@TempDir Path folder) throws Exception {
         file = Files.writeString(folder.resolve("t.yaml"), document(1, firstServer));
-        ask(firstServer, IntStream.range(0, 100).mapToObj(i -> " k" + i + " v")
-                .collect(Collectors.joining("", "MSET", "")));
+        ask(
+                firstServer,
+                IntStream.range(0, 100).mapToObj(i -> " k" + i + " v").collect(Collectors.joining("", "MSET", "")));
     }
 
     private static String document(int version, RedisServer server) {
@@ -91,7 +92,7 @@ class MoveCommandTest {
     private CommandRun moveWithAnswer(String answer) {
         return CommandRun.typing(
                 new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)),
-                        argumentsOf("move " + replaceOption));
+                argumentsOf("move " + replaceOption));
     }
 
     @Test
@@ -210,9 +211,8 @@ class MoveCommandTest {
     @Test
     void originalsAreKeptIfTargetIsDead() throws Exception {
         try (TopologySource source = TopologySource.open(file)) {
-            Topology after =
-                    TopologyDocument.read(
-                            Files.writeString(file.resolveSibling("next.yaml"), document(2, secondServer)));
+            Topology after = TopologyDocument.read(
+                    Files.writeString(file.resolveSibling("next.yaml"), document(2, secondServer)));
             Revision copyingRevision = source.current().thenCopying(after);
             Revision holdingRevision = copyingRevision.thenHolding(Instant.EPOCH);
             for (Revision next : List.of(copyingRevision, holdingRevision, holdingRevision.then(after))) {

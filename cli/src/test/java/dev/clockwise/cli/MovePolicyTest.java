@@ -25,9 +25,8 @@ class MovePolicyTest {
             { dialect: twemproxy-ketama, hashTag: "$$" } | { type: slots, tag: "$$" } |
             { dialect: redis-cluster } | { type: slots, tag: "{}" } |
             """)
-    void droppingOrChangingTheHashTagIsARisk(String oldPlacement, String newPlacement, String affectedKey,
-            @TempDir Path folder)
-            throws Exception {
+    void droppingOrChangingTheHashTagIsARisk(
+            String oldPlacement, String newPlacement, String affectedKey, @TempDir Path folder) throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 0, 1)) {
             Files.writeString(
                     site.file,
@@ -66,9 +65,8 @@ class MovePolicyTest {
 
     @ParameterizedTest
     @CsvSource({"--reverse, 2", "--reverse=true, 2", "--remove c, 3", "--remove c -t 'x --reverse y', 3"})
-    void reverseUndoesAKilledMoveUnlessThatWasAReversal(String killedMoveOptions, int expectedNodes,
-            @TempDir Path folder)
-            throws Exception {
+    void reverseUndoesAKilledMoveUnlessThatWasAReversal(
+            String killedMoveOptions, int expectedNodes, @TempDir Path folder) throws Exception {
         try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1)) {
             site.run(0, "move --yes --force --add c --address c=" + site.start("c"));
             site.killMove(killedMoveOptions, Step.REMOVE, topology -> topology.minus("c"));

@@ -119,8 +119,8 @@ class NodeSecretRotationTest {
                 .listener();
         HealthMonitor monitor = HealthMonitor.startFor(listener.router(), listener.source());
         resources.push(monitor::stop);
-        RunningRouter router =
-                new RunningRouter(monitor, closeLater(new TestClient(listener.address().getPort())));
+        RunningRouter router = new RunningRouter(
+                monitor, closeLater(new TestClient(listener.address().getPort())));
         await().untilAsserted(() -> assertThat(router.client.call("SET k v")).isEqualTo(OK));
         return router;
     }
@@ -143,8 +143,9 @@ class NodeSecretRotationTest {
     @Test
     void clusterPasswordFileMayChangeBeforeTheServers() throws Exception {
         List<LocalRedis> primaries = closeLater(LocalCluster.start(2, 0)).primaries();
-        List<TestClient> admins =
-                List.of(requirePassword(primaries.get(0).port()), requirePassword(primaries.get(1).port()));
+        List<TestClient> admins = List.of(
+                requirePassword(primaries.get(0).port()),
+                requirePassword(primaries.get(1).port()));
         String uri = "cluster://127.0.0.1:" + primaries.get(0).port();
         Path file = write("password", "s3cret-1\n");
         RunningRouter router = serve(uri + "?password-file=" + file, "");

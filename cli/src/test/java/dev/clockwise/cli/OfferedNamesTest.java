@@ -81,7 +81,8 @@ class OfferedNamesTest {
                 "balance -t weighted.yaml --keys " + keys,
                 "plan -t four-caches.yaml --add x --ask none --keys " + keys,
                 "check -t weighted.yaml --keys " + keys)) {
-            collectJsonNames(command.replaceAll("[a-z-]+\\.yaml", ExampleFiles.root().resolve("examples") + "/$0"));
+            collectJsonNames(
+                    command.replaceAll("[a-z-]+\\.yaml", ExampleFiles.root().resolve("examples") + "/$0"));
         }
         try (RedisServer sourceServer = RedisServer.start();
                 RedisServer targetServer = RedisServer.start()) {
@@ -105,7 +106,9 @@ class OfferedNamesTest {
         Path currentNamesFile = Files.write(Path.of("target", "offered-names.txt"), names);
         List<String> recordedNames = Files.readAllLines(SNAPSHOT);
         assertThat(names).as("an offered name must stay").containsAll(recordedNames);
-        assertThat(recordedNames).as("new names: copy %s to %s", currentNamesFile, SNAPSHOT).containsAll(names);
+        assertThat(recordedNames)
+                .as("new names: copy %s to %s", currentNamesFile, SNAPSHOT)
+                .containsAll(names);
     }
 
     private void collectReplicatedCommandNames(Path folder) throws Exception {

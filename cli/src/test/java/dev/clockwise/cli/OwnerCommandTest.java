@@ -179,7 +179,8 @@ class OwnerCommandTest {
         assertThat(CommandRun.of("owner", "-t", clockFaceFile, "--at", "7", "30", "50", "83", "99")
                         .lines())
                 .containsExactly("7\tA", "30\tB", "50\tC", "83\tA", "99\tA");
-        assertThat(CommandRun.of("owner", "-t", clockFaceFile, "--at", "0x2d").lines()).containsExactly("0x2d\tB");
+        assertThat(CommandRun.of("owner", "-t", clockFaceFile, "--at", "0x2d").lines())
+                .containsExactly("0x2d\tB");
     }
 
     @Test

@@ -167,13 +167,13 @@ class PlanApplyTest {
     @Test
     void brokenOutputDoesNotHideWhatHappened() throws IOException {
         for (String reason : List.of("Broken pipe", "No space left on device")) {
-            assertThat(
-                    CommandRun.withBrokenOutput(reason, applyArguments("-t " + writeTopology(TWO_NODES) + " --add c"))
+            assertThat(CommandRun.withBrokenOutput(
+                                    reason, applyArguments("-t " + writeTopology(TWO_NODES) + " --add c"))
                             .err())
                     .startsWith("applied: ");
         }
-        assertThat(
-                CommandRun.withBrokenOutput("Broken pipe", applyArguments("-t " + writeTopology(MODULO) + " --add c"))
+        assertThat(CommandRun.withBrokenOutput(
+                                "Broken pipe", applyArguments("-t " + writeTopology(MODULO) + " --add c"))
                         .code())
                 .isEqualTo(ExitCodes.PROBLEM_FOUND);
     }

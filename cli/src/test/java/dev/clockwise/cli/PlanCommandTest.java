@@ -429,9 +429,8 @@ class PlanCommandTest {
         assertThat(TopologyDocument.read(firstFile).epoch()).isEqualTo(2);
 
         Path secondFile = folder.resolve("second.json");
-        CommandRun removeRun =
-                CommandRun.of("plan", "-t", firstFile.toString(), "--remove", "a", "--save", secondFile.toString(),
-                        "--json");
+        CommandRun removeRun = CommandRun.of(
+                "plan", "-t", firstFile.toString(), "--remove", "a", "--save", secondFile.toString(), "--json");
         assertThat(removeRun.code()).isZero();
         JsonNode plan = removeRun.json();
         Topology savedTopology = TopologyDocument.read(secondFile);
@@ -441,7 +440,8 @@ class PlanCommandTest {
         assertThat(plan.get("moved").get("share").asDouble())
                 .isEqualTo(movement.moved().toDouble());
         assertThat(movement.needless()).isEqualTo(Share.ZERO);
-        assertThat(Balance.of(Placement.of(savedTopology)).maxOverMean().toDouble()).isLessThan(1.03);
+        assertThat(Balance.of(Placement.of(savedTopology)).maxOverMean().toDouble())
+                .isLessThan(1.03);
     }
 
     @Test
@@ -508,7 +508,8 @@ class PlanCommandTest {
         JsonNode planFromFlag = CommandRun.of(
                         "plan", "-t", sessions, "--placement", "rendezvous", "--save", savedFile.toString(), "--json")
                 .json();
-        JsonNode planFromDocuments = CommandRun.of("plan", sessions, rendezvousFile, "--json").json();
+        JsonNode planFromDocuments =
+                CommandRun.of("plan", sessions, rendezvousFile, "--json").json();
         assertThat(planFromFlag.get("flows")).isEqualTo(planFromDocuments.get("flows"));
         assertThat(planFromFlag.get("changes")).isEqualTo(planFromDocuments.get("changes"));
         assertThat(planFromFlag.get("changes").get(0).get("from").asString())
@@ -568,7 +569,8 @@ class PlanCommandTest {
                 .isEqualTo("clockwise plan: --placement redis-cluster requires each node to list its slots,"
                         + " and they cannot be generated: use a file that lists them, or a placement that"
                         + " assigns them automatically, such as slot-table\n");
-        assertThat(CommandRun.of("plan", fourCachesFile, fourCachesFile, "--placement", "ring").err())
+        assertThat(CommandRun.of("plan", fourCachesFile, fourCachesFile, "--placement", "ring")
+                        .err())
                 .startsWith("clockwise plan: specify either two documents");
     }
 
@@ -592,9 +594,11 @@ class PlanCommandTest {
                 "twice.yaml",
                 "clockwise: 1",
                 "nodes: [{ id: a, address: \"h:1\" }, { id: b, address: \"h:1\" }, { id: c, address: \"redis://h:2\" }]");
-        assertThat(CommandRun.of("plan", "-t", duplicateAddressFile, "--remove", "h:1").err())
+        assertThat(CommandRun.of("plan", "-t", duplicateAddressFile, "--remove", "h:1")
+                        .err())
                 .isEqualTo("clockwise plan: --remove: node \"h:1\" is not in the topology\n");
-        assertThat(CommandRun.of("plan", "-t", duplicateAddressFile, "--remove", "h:2").lines())
+        assertThat(CommandRun.of("plan", "-t", duplicateAddressFile, "--remove", "h:2")
+                        .lines())
                 .contains("  c left");
     }
 

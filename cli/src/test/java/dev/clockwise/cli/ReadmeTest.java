@@ -209,7 +209,8 @@ class ReadmeTest {
     void migrationTableMatchesPlans() throws IOException {
         String adoptedFile = folder.resolve("adopted.yaml").toString();
         String sessions = ExampleFiles.path("sessions.yaml");
-        assertThat(CommandRun.of("adopt", sessions, "--out", adoptedFile).code()).isZero();
+        assertThat(CommandRun.of("adopt", sessions, "--out", adoptedFile).code())
+                .isZero();
         Matcher row = Pattern.compile("\\| `(--\\w+) (\\S+)` \\| (\\S+) % \\| (\\S+) % \\| (\\S+) % \\| (\\S+) % \\|")
                 .matcher(text(TWEMPROXY_GUIDE));
         int rows = 0;

@@ -79,7 +79,9 @@ class ReplicatedDocumentTest {
         run(
                 0,
                 "topology apply "
-                        + write("old.yaml", allInSync.withTopology(readdressedTopology).withVersion(9)));
+                        + write(
+                                "old.yaml",
+                                allInSync.withTopology(readdressedTopology).withVersion(9)));
         assertSectionKept(9);
         run(0, "topology apply --over 9 " + write("bare.yaml", Revision.of(20, TOPOLOGY)));
         assertSectionKept(20);
@@ -134,7 +136,8 @@ class ReplicatedDocumentTest {
     void thePlanNamesTheStoredCopiesThatMove() throws IOException {
         assertThat(run(0, "plan --remove b").text()).contains("With 2 copies of each key", "use clockwise move");
         Path threeReplicaFile = write("three.yaml", Revision.of(7, TOPOLOGY.withReplicas(3)));
-        assertThat(CommandRun.expecting(0, "plan " + file + " " + threeReplicaFile).text())
+        assertThat(CommandRun.expecting(0, "plan " + file + " " + threeReplicaFile)
+                        .text())
                 .contains(
                         "No key changes owner.",
                         "From 2 to 3 copies of each key: 100.0 % created, 200.0 % kept, 0.0 % dropped (exact");

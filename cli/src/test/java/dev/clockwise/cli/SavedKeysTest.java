@@ -86,8 +86,8 @@ class SavedKeysTest {
         assertThat(owner.err()).isEmpty();
         for (String verb : COUNTING_VERBS) {
             String referenceOutput = runOnFile(verb, KEYS.getBytes(UTF_8)).text();
-            for (CommandRun encodedRun : List.of(runOnFile(verb, form.encode(KEYS)),
-                    run(verb + " -", form.encode(KEYS)))) {
+            for (CommandRun encodedRun :
+                    List.of(runOnFile(verb, form.encode(KEYS)), run(verb + " -", form.encode(KEYS)))) {
                 assertThat(encodedRun.text()).as(verb).isNotEmpty().isEqualTo(referenceOutput);
                 assertThat(encodedRun.err()).as(verb).isEmpty();
             }
@@ -120,13 +120,14 @@ class SavedKeysTest {
         String verb = COUNTING_VERBS.get(0);
         CommandRun encodedRun = runOnFile(verb, form.encode(manyKeys));
         assertThat(encodedRun.err()).isEmpty();
-        assertThat(encodedRun.text()).isEqualTo(runOnFile(verb, manyKeys.getBytes(UTF_8)).text());
+        assertThat(encodedRun.text())
+                .isEqualTo(runOnFile(verb, manyKeys.getBytes(UTF_8)).text());
     }
 
     @Test
     void concatenatedFilesAndBlankLinesAreRead() {
-        String concatenatedKeys = "\ufeff" + KEYS.replace("café:20", "\ufeffcafé:20")
-                .replace("café:30", " \t\u00a0\ncafé:30");
+        String concatenatedKeys =
+                "\ufeff" + KEYS.replace("café:20", "\ufeffcafé:20").replace("café:30", " \t\u00a0\ncafé:30");
         CommandRun owner = run("owner -t RING", concatenatedKeys.replace("\n", "\r\r\n"));
         assertThat(owner.text()).isEqualTo(OWNERS);
         assertThat(owner.err()).isEmpty();
@@ -220,7 +221,8 @@ class SavedKeysTest {
     void aHeaderRowThatArrivesAloneGetsAWarning() {
         InputStream splitInput = new SequenceInputStream(
                 new ByteArrayInputStream("key\n".getBytes(UTF_8)), new ByteArrayInputStream(KEYS.getBytes(UTF_8)));
-        assertThat(CommandRun.onScreen(splitInput, "owner", "--nodes", "n").err()).contains("header row");
+        assertThat(CommandRun.onScreen(splitInput, "owner", "--nodes", "n").err())
+                .contains("header row");
     }
 
     @Test

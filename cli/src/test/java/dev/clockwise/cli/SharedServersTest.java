@@ -102,7 +102,10 @@ class SharedServersTest {
         for (int round = 0; round < 20; round++) {
             String flush = round % 2 == 0 ? "FLUSHALL" : "FLUSHDB";
             aliasClient.send((flush + "\r\n" + WRITE_ALL + "\r\n").getBytes(UTF_8));
-            assertThat(aliasClient.read()).isEqualTo(aliasClient.read()).asString(UTF_8).isEqualTo("+OK\r\n");
+            assertThat(aliasClient.read())
+                    .isEqualTo(aliasClient.read())
+                    .asString(UTF_8)
+                    .isEqualTo("+OK\r\n");
             assertThat(aliasClient.call("EXISTS " + String.join(" ", KEYS))).isEqualTo(":1000\r\n");
         }
     }
@@ -123,8 +126,8 @@ class SharedServersTest {
     @Test
     void functionsAreLoadedOnceWhileANodeJoinsOnAServerInUse() throws IOException {
         Revision currentRevision = TopologyDocument.readRevision(fleet.file());
-        Revision copyingRevision =
-                currentRevision.thenCopying(currentRevision.topology().plus(Node.of("new").withAddress(address(0))));
+        Revision copyingRevision = currentRevision.thenCopying(
+                currentRevision.topology().plus(Node.of("new").withAddress(address(0))));
         Files.writeString(fleet.file(), TopologyDocument.write(copyingRevision, DocumentFormat.YAML));
         await().until(() -> fleet.json("/page/fleet").get("version").asLong() == copyingRevision.version());
         assertThat(loadLibrary("")).isEqualTo("$3\r\nlib\r\n");
@@ -179,7 +182,8 @@ class SharedServersTest {
         Path otherTopologyFile = Files.writeString(
                 fleet.file().resolveSibling("other.yaml"),
                 Files.readString(fleet.file()).replace("d3", "d4"));
-        assertThat(CommandRun.expecting(1, "move --remove a0 -t " + otherTopologyFile).text())
+        assertThat(CommandRun.expecting(1, "move --remove a0 -t " + otherTopologyFile)
+                        .text())
                 .contains("another topology is served");
     }
 

@@ -34,7 +34,8 @@ class StatusAdviceTest {
 
     @Test
     void failedOverNodeThatNoRouterReachesIsReplacedOnce() throws IOException {
-        String admins = serve(failoverResponse(REFUSED), failoverResponse(REFUSED).with("cluster", "alias"));
+        String admins =
+                serve(failoverResponse(REFUSED), failoverResponse(REFUSED).with("cluster", "alias"));
 
         assertThat(commands(admins)).containsExactly(REPLACE_COMMAND);
         assertThat(status(admins)).containsOnlyOnce("next: ").contains("Start the server if it has stopped");
@@ -71,8 +72,8 @@ class StatusAdviceTest {
 
     @Test
     void routerThatServesReadsUnderAnOutdatedVersionIsReported() throws IOException {
-        Response outdatedResponse = new Response().with("storeAway", "timeout")
-                .problem("stale-topology", null, "timeout", 0);
+        Response outdatedResponse =
+                new Response().with("storeAway", "timeout").problem("stale-topology", null, "timeout", 0);
         outdatedResponse.fleet.put("version", 6);
 
         assertThat(advice(serve(outdatedResponse, new Response())).toString())
@@ -102,9 +103,10 @@ class StatusAdviceTest {
     @ParameterizedTest
     @ValueSource(strings = {"stale-topology", "store-unwritable", "isolated"})
     void noCommandIsSuggestedWhileARouterCannotUseTheStore(String cause) throws IOException {
-        for (Response response :
-                List.of(failoverResponse(REFUSED), restartResponse(), new Response()
-                        .problem("move-stuck", null, "overdue", 0.2))) {
+        for (Response response : List.of(
+                failoverResponse(REFUSED),
+                restartResponse(),
+                new Response().problem("move-stuck", null, "overdue", 0.2))) {
             String healthyStore = serve(response);
             assertThat(commands(healthyStore)).hasSize(1);
             assertThat(commands(healthyStore + "," + serve(response.problem(cause, null, "no space", 0))))
@@ -129,8 +131,9 @@ class StatusAdviceTest {
                 serve(new Response().with("storeAway", TIMEOUT).problem("stale-topology", null, TIMEOUT, 0));
 
         assertThat(advice(healthyRouter + "," + partitionedRouter).toString())
-                .contains("The store is reachable from " + healthyRouter, "network and credentials of "
-                        + partitionedRouter);
+                .contains(
+                        "The store is reachable from " + healthyRouter,
+                        "network and credentials of " + partitionedRouter);
     }
 
     @Test
@@ -155,7 +158,8 @@ class StatusAdviceTest {
     void recoveryIsSuggestedOnlyIfEveryNodeIsReachableAndNoneIsRejoining() throws IOException {
         assertThat(commands(serve(restartResponse())))
                 .containsExactly("clockwise recover -t etcd://store/cache --nodes-ca /ca.pem");
-        assertThat(commands(serve(restartResponse().down("c", "in-sync", TIMEOUT)))).isEmpty();
+        assertThat(commands(serve(restartResponse().down("c", "in-sync", TIMEOUT))))
+                .isEmpty();
         assertThat(commands(serve(
                         new Response().node("a", "up", "joining").problem("no-in-sync-copy", null, "resync", 0.3))))
                 .isEmpty();

@@ -104,8 +104,8 @@ class StatusCommandTest {
         Revision currentRevision = TopologyDocument.readRevision(file);
         Files.writeString(
                 file,
-                TopologyDocument.write(currentRevision.thenCopying(currentRevision.topology().minus("b")),
-                        DocumentFormat.YAML));
+                TopologyDocument.write(
+                        currentRevision.thenCopying(currentRevision.topology().minus("b")), DocumentFormat.YAML));
         awaitLine(watch, "move: step copy");
         up.toHandle().destroy();
         awaitLine(watch, "could not query");

@@ -133,7 +133,8 @@ class SuggestedCommandTest {
 
         Revision currentRevision = site.revision();
         Replication replication = currentRevision.replication().orElseThrow();
-        Revision copyingRevision = currentRevision.thenCopying(currentRevision.topology().minus("c"))
+        Revision copyingRevision = currentRevision
+                .thenCopying(currentRevision.topology().minus("c"))
                 .withReplication(
                         Optional.of(replication.movingTo(replication.members().subList(0, 2))));
         Files.writeString(site.file, TopologyDocument.write(copyingRevision, DocumentFormat.YAML));

@@ -258,7 +258,8 @@ class TopologyCommandTest {
         Topology twoNodeTopology = TopologyDocument.parse(TWO_NODES, "two");
         write(
                 "store.yaml",
-                TopologyDocument.write(Revision.of(twoNodeTopology).thenCopying(twoNodeTopology.plus(Node.of("c"))),
+                TopologyDocument.write(
+                        Revision.of(twoNodeTopology).thenCopying(twoNodeTopology.plus(Node.of("c"))),
                         DocumentFormat.YAML));
         assertThat(run(0, "topology show -t STORE").text()).contains("state: copying", "After the move:", "3 nodes");
         for (String command : List.of(

@@ -81,7 +81,8 @@ class TopologyOptionsTest {
             assertThat(run.err()).isEmpty();
             for (int i = 0; i < 3; i++) {
                 assertThat(run.jsonLines().get(i).get("owner").asString())
-                        .isNotEqualTo(reversedOrderRun.jsonLines().get(i).get("owner").asString());
+                        .isNotEqualTo(
+                                reversedOrderRun.jsonLines().get(i).get("owner").asString());
             }
         }
     }

@@ -98,8 +98,8 @@ class TypedFlagsTest {
     @Test
     void storedIdsAreNamedByTheirExactBytes() throws IOException {
         String nodes = "{ id: p }, { id: q }, { id: 'p,q' }, { id: ' p' }, { id: 'rack 1' }";
-        assertThat(
-                topologyAfterChange(nodes, "--remove", "p,q", "--weight", " p=2", "--add", "rack 2", "--zone", "q=a,b")
+        assertThat(topologyAfterChange(
+                                nodes, "--remove", "p,q", "--weight", " p=2", "--add", "rack 2", "--zone", "q=a,b")
                         .nodes())
                 .containsExactly(
                         Node.of(" p").withWeight("2"),
@@ -138,7 +138,8 @@ class TypedFlagsTest {
     @ParameterizedTest
     @ValueSource(strings = {"redis://app_cache_2:6380", "REDIS://127.0.0.1:2", "Rediss://u:p%40@127.0.0.1:2"})
     void addressesAreTakenAsTyped(String address) throws IOException {
-        assertThat(topologyAfterChange(NODE_WITH_ADDRESS, "--add", "q", "--address", "q=" + address).node("q"))
+        assertThat(topologyAfterChange(NODE_WITH_ADDRESS, "--add", "q", "--address", "q=" + address)
+                        .node("q"))
                 .contains(Node.of("q").withAddress(address));
     }
 

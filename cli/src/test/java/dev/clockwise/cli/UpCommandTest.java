@@ -111,7 +111,8 @@ class UpCommandTest {
                 InputStream in = client.getInputStream();
                 assertThat(in.readNBytes(5)).asString(StandardCharsets.US_ASCII).isEqualTo("+OK\r\n");
             }
-            JsonNode explanation = MAPPER.readTree(up.get("/explain?key=user:42").body());
+            JsonNode explanation =
+                    MAPPER.readTree(up.get("/explain?key=user:42").body());
             String owner = explanation.get("owner").asString();
             assertThat(up.get("/metrics").body())
                     .contains("clockwise_commands_total{cluster=\"redis\",kind=\"overwrite\",node=\"" + owner
@@ -166,7 +167,9 @@ class UpCommandTest {
             int nodePort = Integer.parseInt(
                     up.first(Pattern.compile("  node-1 at redis://127\\.0\\.0\\.1:([0-9]+), embedded .*")));
             assertThat(firstReplyLine(nodePort, "SHUTDOWN NOSAVE")).isNull();
-            assertThat(firstReplyLine(port, "GET " + keyOfKilledNode)).startsWith("-").contains("\"node-1\"");
+            assertThat(firstReplyLine(port, "GET " + keyOfKilledNode))
+                    .startsWith("-")
+                    .contains("\"node-1\"");
             assertThat(firstReplyLine(port, "STRLEN " + keyOfSurvivor)).isEqualTo(":1");
 
             Path draft = folder.resolve("next.yaml");
@@ -287,14 +290,18 @@ class UpCommandTest {
     void adminPortInUseIsReported() throws IOException {
         try (ServerSocket occupiedSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CommandRun run = CommandRun.of(
-                    "up", "--port", "0", "--embedded", "1", "--admin-port",
-                            Integer.toString(occupiedSocket.getLocalPort()));
+                    "up",
+                    "--port",
+                    "0",
+                    "--embedded",
+                    "1",
+                    "--admin-port",
+                    Integer.toString(occupiedSocket.getLocalPort()));
             assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
             assertThat(run.text()).isEmpty();
             assertThat(run.err())
-                    .startsWith(
-                            "clockwise up: the admin server cannot listen on localhost:"
-                                    + occupiedSocket.getLocalPort() + " (")
+                    .startsWith("clockwise up: the admin server cannot listen on localhost:"
+                            + occupiedSocket.getLocalPort() + " (")
                     .endsWith("or choose another port, or 0 for any free one (--admin-port 0), or use --admin-port"
                             + " off; nothing was started\n")
                     .hasLineCount(1);
@@ -316,7 +323,10 @@ class UpCommandTest {
     void invalidOptionsAreReported(String option, String value, String expectedMessage) {
         CommandRun run = CommandRun.of("up", option, value);
         assertThat(run.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(run.err()).startsWith("clockwise up: ").contains(expectedMessage).hasLineCount(1);
+        assertThat(run.err())
+                .startsWith("clockwise up: ")
+                .contains(expectedMessage)
+                .hasLineCount(1);
     }
 
     /** Redis users expect hash tags to work by default. Untagged keys must still agree with {@code clockwise owner}. */

@@ -64,8 +64,8 @@ class UpDescriptorsTest {
             }
             List<TestClient> laterClients = new ArrayList<>();
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> laterClients.addAll(connectUntilRejected(port)) && laterClients.size() >=
-                            saturatingClients.size());
+                    .until(() -> laterClients.addAll(connectUntilRejected(port))
+                            && laterClients.size() >= saturatingClients.size());
             assertThat(ordinaryClient.call("WATCH k")).isEqualTo("+OK\r\n");
             assertThat(folder.resolve("log"))
                     .content(UTF_8)

@@ -89,7 +89,9 @@ class UpEmbeddedTest {
 
     /** A minus before the process id sends the signal to the whole group. */
     private static void signal(Process up, String killCommand) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", killCommand + up.pid()).start().waitFor())
+        assertThat(new ProcessBuilder("sh", "-c", killCommand + up.pid())
+                        .start()
+                        .waitFor())
                 .isZero();
     }
 

@@ -113,7 +113,8 @@ class UpReplicatedTest {
             assertThat(awaitLine(up, " got "))
                     .containsPattern(documentedLines.get(3).replaceAll("\\b\\d+ ", "[1-9]\\\\d+ "));
             assertThat(awaitLine(up, "is in sync")).contains("\"node-1\"");
-            assertThat(awaitLine(up, documentedLines.get(4).replaceFirst(":.*", ""))).contains(NOTHING_LOST);
+            assertThat(awaitLine(up, documentedLines.get(4).replaceFirst(":.*", "")))
+                    .contains(NOTHING_LOST);
             assertAllKeysReadable(client);
 
             move("--add=node-5");
@@ -144,7 +145,8 @@ class UpReplicatedTest {
             assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
             server.destroyForcibly();
             assertThat(ProcessHandle.of(Long.parseLong(pid(awaitLine(secondRouter, "restarted the embedded server")))))
-                    .hasValueSatisfying(restartedServer -> assertThat(restartedServer.isAlive()).isTrue());
+                    .hasValueSatisfying(restartedServer ->
+                            assertThat(restartedServer.isAlive()).isTrue());
             assertThat(client.call("GET k")).isEqualTo("$1\r\n1\r\n");
         }
     }

@@ -66,8 +66,11 @@ class BalanceTest {
         mergedCounter.addAll(otherCounter);
         mergedCounter.addAll(Balance.counting(fourPositionRing));
         assertThat(mergedCounter.keys()).isEqualTo(1_000);
-        assertThat(mergedCounter.balance().nodes()).isEqualTo(singleCounter.balance().nodes());
-        assertThat(mergedCounter.keysOf("b")).isEqualTo(singleCounter.keysOf("b")).isPositive();
+        assertThat(mergedCounter.balance().nodes())
+                .isEqualTo(singleCounter.balance().nodes());
+        assertThat(mergedCounter.keysOf("b"))
+                .isEqualTo(singleCounter.keysOf("b"))
+                .isPositive();
         assertThat(mergedCounter.keysOf("d")).isZero();
     }
 

@@ -107,9 +107,12 @@ class FingerprintTest {
                 TOPOLOGY.with(Node.of("old").withWeight(0)),
                 TOPOLOGY.with(Node.of("old").withWeight(0).withZone("x")),
                 TOPOLOGY.withRule(RingRule.NATIVE.withMaxPoints(1_000)));
-        assertThat(samePlacementTopologies.stream().map(Topology::placementFingerprint).distinct())
+        assertThat(samePlacementTopologies.stream()
+                        .map(Topology::placementFingerprint)
+                        .distinct())
                 .hasSize(1);
-        assertThat(samePlacementTopologies.stream().map(Topology::documentFingerprint)).doesNotHaveDuplicates();
+        assertThat(samePlacementTopologies.stream().map(Topology::documentFingerprint))
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -136,7 +136,8 @@ class GoldenMappingTest {
 
             @Override
             List<Position> points(Space space, int node, int nodes) {
-                return List.of(positionAtFraction(space, 3 * node + 1, 23), positionAtFraction(space, 3 * node + 2, 29));
+                return List.of(
+                        positionAtFraction(space, 3 * node + 1, 23), positionAtFraction(space, 3 * node + 2, 29));
             }
         },
         /** Explicitly assigned slots, some of them unclaimed. */
@@ -425,8 +426,8 @@ class GoldenMappingTest {
         Map<String, String> expectedChecksums = new TreeMap<>();
         GOLDEN.lines()
                 .map(line -> line.split(" +"))
-                .forEach(row ->
-                        assertThat(expectedChecksums.put(row[0] + " " + row[1], row[2])).isNull());
+                .forEach(row -> assertThat(expectedChecksums.put(row[0] + " " + row[1], row[2]))
+                        .isNull());
         return expectedChecksums;
     }
 

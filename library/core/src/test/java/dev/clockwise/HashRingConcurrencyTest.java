@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class HashRingConcurrencyTest {
 
     /** The two memberships share ids but no values, so a mix of both gives an answer that neither does. */
-    private static final Map<String, String> FIRST_MEMBERS = Map.of("a", "a1", "b", "b1", "c", "c1", "d", "d1", "e", "e1");
+    private static final Map<String, String> FIRST_MEMBERS =
+            Map.of("a", "a1", "b", "b1", "c", "c1", "d", "d1", "e", "e1");
 
     private static final Map<String, String> SECOND_MEMBERS = Map.of("b", "b2", "d", "d2", "f", "f2");
 
@@ -39,7 +40,8 @@ class HashRingConcurrencyTest {
         long key = 0;
         do {
             assertThat(ring.locate(key)).isIn(firstRing.locate(key), secondRing.locate(key));
-            assertThat(List.of(firstRing.locate(key, 3), secondRing.locate(key, 3))).contains(ring.locate(key, 3));
+            assertThat(List.of(firstRing.locate(key, 3), secondRing.locate(key, 3)))
+                    .contains(ring.locate(key, 3));
             key++;
         } while (!writer.isDone());
         writer.get();

@@ -114,12 +114,14 @@ class KnownRingBugsTest {
     @Nested
     class WeightZero {
         private final Topology topologyWithoutC = Topology.of(KETAMA, List.of(Node.of("A"), Node.of("B")));
-        private final Topology topologyWithDrainedC = topologyWithoutC.plus(Node.of("C").withWeight(0));
+        private final Topology topologyWithDrainedC =
+                topologyWithoutC.plus(Node.of("C").withWeight(0));
 
         @Test
         void drainedNodeOwnsNothingButStaysInTopology() {
             Placement ring = Placement.of(topologyWithDrainedC);
-            assertThat(Movement.between(Placement.of(topologyWithoutC), ring).moved()).isEqualTo(Share.ZERO);
+            assertThat(Movement.between(Placement.of(topologyWithoutC), ring).moved())
+                    .isEqualTo(Share.ZERO);
             assertThat(USERS).noneMatch(key -> ring.owner(key).id().equals("C"));
             assertThat(topologyWithDrainedC.node("C")).isPresent();
             assertThat(Balance.of(ring).nodes())
@@ -130,8 +132,9 @@ class KnownRingBugsTest {
 
         @Test
         void keysHaveNoOwnerIfAllNodesAreDrained() {
-            Topology fullyDrainedTopology =
-                    topologyWithDrainedC.with(Node.of("A").withWeight(0)).with(Node.of("B").withWeight(0));
+            Topology fullyDrainedTopology = topologyWithDrainedC
+                    .with(Node.of("A").withWeight(0))
+                    .with(Node.of("B").withWeight(0));
             assertThat(Placement.of(fullyDrainedTopology).owner("user:1")).isSameAs(Node.NONE);
             assertThat(Placement.of(fullyDrainedTopology).owners("user:1", 2)).isEmpty();
         }
@@ -228,7 +231,8 @@ class KnownRingBugsTest {
         @Test
         void prefixingTheHostNameRemapsMostKeys() {
             UnaryOperator<String> prependHostName = id -> "cache" + id.charAt(7) + "/" + id;
-            Share movedShare = remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, prependHostName), prependHostName);
+            Share movedShare =
+                    remappedShare(eightNodes(KETAMA, id -> id), eightNodes(KETAMA, prependHostName), prependHostName);
             assertThat(movedShare.toPercent(1)).isEqualTo("88.5 %");
         }
     }

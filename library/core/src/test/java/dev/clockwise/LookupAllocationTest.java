@@ -52,20 +52,22 @@ class LookupAllocationTest {
         byte[] key = "user:1234567".getBytes(StandardCharsets.UTF_8);
         String text = "user:ключ:1234567";
         int[] ownersFound = {0};
-        assertThat(allocatedBytes(() -> ownersFound[0] += placement.owner(key, 2, 7).isNone() ? 0 : 1))
+        assertThat(allocatedBytes(
+                        () -> ownersFound[0] += placement.owner(key, 2, 7).isNone() ? 0 : 1))
                 .as("owner of bytes")
                 .isLessThan(LOOKUPS);
         assertThat(allocatedBytes(() -> ownersFound[0] += placement.owner(text).isNone() ? 0 : 1))
                 .as("owner of a text")
                 .isLessThan(LOOKUPS);
-        assertThat(allocatedBytes(
-                        () -> ownersFound[0] += placement.ownerAt(0x123456789abcdefL).isNone() ? 0 : 1))
+        assertThat(allocatedBytes(() ->
+                        ownersFound[0] += placement.ownerAt(0x123456789abcdefL).isNone() ? 0 : 1))
                 .as("owner of a position")
                 .isLessThan(LOOKUPS);
         // 3 measurements of 2 rounds each.
         assertThat(ownersFound[0]).isEqualTo(6 * LOOKUPS);
         ByteBuffer directBuffer = ByteBuffer.allocateDirect(key.length).put(key).flip();
-        assertThat(allocatedBytes(() -> ownersFound[0] += placement.owner(directBuffer).isNone() ? 0 : 1))
+        assertThat(allocatedBytes(
+                        () -> ownersFound[0] += placement.owner(directBuffer).isNone() ? 0 : 1))
                 .as("owner of a buffer")
                 .isLessThan(LOOKUPS);
         assertThat(ownersFound[0]).isEqualTo(8 * LOOKUPS);
@@ -112,7 +114,8 @@ class LookupAllocationTest {
         Placement placementWithLists = slots.withLists(3);
         Node[] owners = new Node[3];
         int[] nodesReturned = {0};
-        assertThat(allocatedBytes(() -> nodesReturned[0] += placementWithLists.owners(key, owners))).isLessThan(LOOKUPS);
+        assertThat(allocatedBytes(() -> nodesReturned[0] += placementWithLists.owners(key, owners)))
+                .isLessThan(LOOKUPS);
         assertThat(nodesReturned[0]).isEqualTo(6 * LOOKUPS);
     }
 
@@ -131,7 +134,9 @@ class LookupAllocationTest {
             assertThat(allocatedBytesForLists(Placement.of(placement.topology())))
                     .as(rule.type())
                     .isLessThan(LOOKUPS / 10);
-            assertThat(allocatedBytesForLists(placement.minus("n3"))).as(rule.type()).isLessThan(LOOKUPS / 10);
+            assertThat(allocatedBytesForLists(placement.minus("n3")))
+                    .as(rule.type())
+                    .isLessThan(LOOKUPS / 10);
         }
     }
 

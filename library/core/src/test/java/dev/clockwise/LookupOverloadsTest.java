@@ -50,8 +50,9 @@ class LookupOverloadsTest {
         directBuffer.limit(keyOffset + bytes.length).position(keyOffset);
         assertThat(placement.owner(text)).isEqualTo(owner);
         assertThat(placement.owner(paddedKey, keyOffset, bytes.length)).isEqualTo(owner);
-        for (ByteBuffer buffer :
-                new ByteBuffer[] {heapBuffer, heapBuffer.slice(), heapBuffer.asReadOnlyBuffer(), directBuffer, directBuffer.slice()}) {
+        for (ByteBuffer buffer : new ByteBuffer[] {
+            heapBuffer, heapBuffer.slice(), heapBuffer.asReadOnlyBuffer(), directBuffer, directBuffer.slice()
+        }) {
             ByteBuffer original = buffer.duplicate();
             assertThat(placement.owner(buffer)).isEqualTo(owner);
             assertThat(buffer).isEqualTo(original);
@@ -83,7 +84,8 @@ class LookupOverloadsTest {
     void longDirectBufferMapsLikeByteArray() {
         byte[] bytes = new byte[200_000];
         new SplittableRandom(7).nextBytes(bytes);
-        ByteBuffer directBuffer = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
+        ByteBuffer directBuffer =
+                ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
         assertThat(RING.owner(directBuffer)).isEqualTo(RING.owner(bytes));
     }
 }

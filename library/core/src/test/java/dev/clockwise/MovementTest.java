@@ -54,9 +54,11 @@ class MovementTest {
         assertThat(movement.needlessFlows())
                 .hasSize(6)
                 .noneMatch(flow -> flow.to().id().equals("d"));
-        Movement ruleChange = Movement.between(ring, Placement.of(ring.topology().withRule(RingRule.ofPoints(10))));
+        Movement ruleChange =
+                Movement.between(ring, Placement.of(ring.topology().withRule(RingRule.ofPoints(10))));
         assertThat(ruleChange.needless()).isEqualTo(ruleChange.moved());
-        Movement zoneChange = Movement.between(threeNodeModulo, threeNodeModulo.with(Node.of("a").withZone("z")));
+        Movement zoneChange = Movement.between(
+                threeNodeModulo, threeNodeModulo.with(Node.of("a").withZone("z")));
         assertThat(zoneChange.moved()).isEqualTo(Share.ZERO);
     }
 
@@ -96,13 +98,15 @@ class MovementTest {
 
         @Test
         void allKeysMoveToOrFromEmptyTopology() {
-            Placement emptyPlacement = Placement.of(Topology.of(xxh64Ring.topology().rule(), List.of()));
+            Placement emptyPlacement =
+                    Placement.of(Topology.of(xxh64Ring.topology().rule(), List.of()));
             assertThat(Movement.expected(ring, emptyPlacement).moved()).isEqualTo(Share.of(1, 1));
             assertThat(Movement.expected(emptyPlacement, ring).flows())
                     .hasSize(3)
                     .allMatch(flow -> flow.from().isNone());
             Placement emptyNativeRing = Placement.of(Topology.of(ring.topology().rule(), List.of()));
-            assertThat(Movement.expected(emptyPlacement, emptyNativeRing).flows()).isEmpty();
+            assertThat(Movement.expected(emptyPlacement, emptyNativeRing).flows())
+                    .isEmpty();
         }
 
         @Test
@@ -144,7 +148,8 @@ class MovementTest {
             mergedCounter.addAll(Movement.counting(ring, after));
             assertThat(mergedCounter.keys()).isEqualTo(3_000);
             assertThat(mergedCounter.moved()).isEqualTo(singleCounter.moved()).isGreaterThan(otherCounter.moved());
-            assertThat(mergedCounter.movement().flows()).isEqualTo(singleCounter.movement().flows());
+            assertThat(mergedCounter.movement().flows())
+                    .isEqualTo(singleCounter.movement().flows());
             assertThat(mergedCounter.balanceBefore().nodes())
                     .isEqualTo(singleCounter.balanceBefore().nodes());
         }
@@ -190,7 +195,8 @@ class MovementTest {
             Placement after = ring.with(Node.of("a").withAddress("h:1"));
             KeyMovement keyCounter = Movement.counting(ring, after);
             Keys.users(100)
-                    .forEach(key -> assertThat(keyCounter.add(key, 0, key.length)).isFalse());
+                    .forEach(key ->
+                            assertThat(keyCounter.add(key, 0, key.length)).isFalse());
             assertThat(keyCounter.movement().flows()).isEmpty();
         }
     }
@@ -317,12 +323,14 @@ class MovementTest {
         Node nodeA = Node.of("a").withAttribute("order", "0");
         Node nodeB = Node.of("b").withAttribute("order", "1");
         Topology orderedTopology = Topology.of(ModuloRule.NATIVE, nodeA, nodeB);
-        Topology rendezvousTopology = Topology.of(RendezvousRule.NATIVE, nodeA.withoutAttributes(), nodeB.withoutAttributes());
+        Topology rendezvousTopology =
+                Topology.of(RendezvousRule.NATIVE, nodeA.withoutAttributes(), nodeB.withoutAttributes());
         Movement movement = Movement.of(Placement.of(orderedTopology), Placement.of(rendezvousTopology));
         assertThat(movement.isUnchanged("a")).isTrue();
         assertThat(movement.needless()).isEqualTo(movement.moved());
         Topology reorderedTopology = orderedTopology.with(nodeA.withAttribute("order", "2"));
-        assertThat(Movement.of(Placement.of(orderedTopology), Placement.of(reorderedTopology)).isUnchanged("a"))
+        assertThat(Movement.of(Placement.of(orderedTopology), Placement.of(reorderedTopology))
+                        .isUnchanged("a"))
                 .isFalse();
     }
 }

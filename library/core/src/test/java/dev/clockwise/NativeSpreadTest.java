@@ -27,6 +27,7 @@ class NativeSpreadTest {
     private static final double ALPHA = 0.001;
     /** Four tests for each of the five key patterns, and four for each of the three ID patterns. */
     private static final int TESTS = 5 * 4 + 3 * 4;
+
     private static final int KEYS = 50_000;
 
     /** Key patterns. */

@@ -81,7 +81,8 @@ class PartitionsTest {
             Partitions partitionsAfterJoin = partitionsBeforeJoin.rebalance(allWorkers);
             Partitions partitionsAfterLeave = partitionsAfterJoin.rebalance(otherWorkers);
             for (String id : otherWorkers) {
-                assertThat(partitionsAfterJoin.gainedBy(id, partitionsBeforeJoin)).isEmpty();
+                assertThat(partitionsAfterJoin.gainedBy(id, partitionsBeforeJoin))
+                        .isEmpty();
                 assertThat(partitionsAfterLeave.lostBy(id, partitionsAfterJoin)).isEmpty();
             }
         });

@@ -109,7 +109,8 @@ class PublishedFiguresTest {
         private static final long[] KEYS = {7, 30, 50, 83, 99};
 
         private final Placement clockFace = Placement.of(Topology.of(
-                RingRule.TOKENS.withSpace(Space.modulus(100)), List.of(nodeAt("A", 12), nodeAt("B", 45), nodeAt("C", 78))));
+                RingRule.TOKENS.withSpace(Space.modulus(100)),
+                List.of(nodeAt("A", 12), nodeAt("B", 45), nodeAt("C", 78))));
 
         private static Node nodeAt(String id, long point) {
             return Node.of(id).withPoints(List.of(Position.of(point)));
@@ -146,7 +147,8 @@ class PublishedFiguresTest {
             Placement threeNodeModulo =
                     Placement.of(Topology.of(modulo, clockFace.topology().nodes()));
             Placement fourNodeModulo = threeNodeModulo.plus(nodeAt("D", 60));
-            assertThat(LongStream.of(KEYS).filter(key -> threeNodeModulo.ownerAt(key).equals(fourNodeModulo.ownerAt(key))))
+            assertThat(LongStream.of(KEYS)
+                            .filter(key -> threeNodeModulo.ownerAt(key).equals(fourNodeModulo.ownerAt(key))))
                     .containsExactly(50L);
         }
 

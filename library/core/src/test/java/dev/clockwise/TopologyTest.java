@@ -30,7 +30,9 @@ class TopologyTest {
                 AB.with(Node.of("a").withWeight(2)),
                 AB.withRule(ModuloRule.NATIVE),
                 AB.withReplicas(3));
-        assertThat(changedTopologies).allMatch(topology -> topology.epoch() == 2).doesNotHaveDuplicates();
+        assertThat(changedTopologies)
+                .allMatch(topology -> topology.epoch() == 2)
+                .doesNotHaveDuplicates();
         assertThat(changedTopologies.get(0).nodes()).extracting(Node::id).containsExactly("a", "b", "c");
         assertThat(changedTopologies.get(1).nodes()).extracting(Node::id).containsExactly("b");
         assertThat(changedTopologies.get(2).node("a")).contains(Node.of("a").withWeight(2));
@@ -133,7 +135,9 @@ class TopologyTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> topologyAtMaxEpoch.plus(Node.of("b")))
                 .withMessage(message);
-        assertThatIllegalStateException().isThrownBy(() -> topologyAtMaxEpoch.withReplicas(2)).withMessage(message);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> topologyAtMaxEpoch.withReplicas(2))
+                .withMessage(message);
         assertThat(topologyAtMaxEpoch.withEpoch(4).plus(Node.of("b")).epoch()).isEqualTo(5);
     }
 }

@@ -165,7 +165,8 @@ class AccessLogAnalyzerTest {
         assertThat(hotKeyReport.cause()).isEqualTo(AccessLogReport.Cause.KEYS);
         assertThat(hotKeyReport.verdict())
                 .startsWith("keys. Accesses have max/mean "
-                        + Formatting.ratio(hotKeyReport.accessBalance().maxOverMean().toDouble()));
+                        + Formatting.ratio(
+                                hotKeyReport.accessBalance().maxOverMean().toDouble()));
     }
 
     @Test

@@ -38,7 +38,8 @@ class BalanceCheckTest {
         Matcher points = POINTS.matcher(finding.remedy());
         assertThat(points.find()).as(finding.remedy()).isTrue();
         RingRule suggestedRule = RingRule.ofPoints(Integer.parseInt(points.group(1)));
-        Share suggestedMaxOverMean = Balance.of(suggestedRule.place(input.topology())).maxOverMean();
+        Share suggestedMaxOverMean =
+                Balance.of(suggestedRule.place(input.topology())).maxOverMean();
         assertThat(suggestedMaxOverMean).isLessThanOrEqualTo(CheckInput.toFraction(new BigDecimal(balanceLimit)));
         assertThat(Formatting.ratio(suggestedMaxOverMean.toDouble())).isEqualTo(points.group(2));
     }
@@ -58,13 +59,15 @@ class BalanceCheckTest {
                 .get(0);
         assertThat(finding.name()).isEqualTo(FindingName.TOO_FEW_POINTS);
         // The search reserves one point per node for rounding: (20,000 - 10) / 10 nodes = 1,999.
-        Share maxOverMeanAtCap = Balance.of(cappedRing.withPoints(1999)
-                        .place(Inputs.of(cappedRing, Inputs.ids("n", 10)).input().topology()))
+        Share maxOverMeanAtCap = Balance.of(cappedRing
+                        .withPoints(1999)
+                        .place(Inputs.of(cappedRing, Inputs.ids("n", 10))
+                                .input()
+                                .topology()))
                 .maxOverMean();
         assertThat(finding.remedy())
-                .startsWith(
-                        "even 1,999 points are too few (gives max/mean "
-                                + Formatting.ratio(maxOverMeanAtCap.toDouble()) + "): ")
+                .startsWith("even 1,999 points are too few (gives max/mean "
+                        + Formatting.ratio(maxOverMeanAtCap.toDouble()) + "): ")
                 .doesNotContain("set points");
     }
 
@@ -76,8 +79,9 @@ class BalanceCheckTest {
                 input.topology(), RingRule.ofPoints(10), input.balance().maxOverMean(), balanceLimit);
         assertThat(searchResult.maxOverMean()).isLessThanOrEqualTo(balanceLimit);
         boolean fewerPointsExceedLimit = false;
-        for (int points =
-                searchResult.points() - searchResult.points() / 16 - 1; points < searchResult.points(); points++) {
+        for (int points = searchResult.points() - searchResult.points() / 16 - 1;
+                points < searchResult.points();
+                points++) {
             Share maxOverMean = Balance.of(RingRule.ofPoints(points).place(input.topology()))
                     .maxOverMean();
             fewerPointsExceedLimit |= maxOverMean.compareTo(balanceLimit) > 0;

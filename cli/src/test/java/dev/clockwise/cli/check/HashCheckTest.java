@@ -50,7 +50,8 @@ class HashCheckTest {
     @Test
     void fewValuesMakeSharesCoarse() {
         ModuloRule modulo100 = new ModuloRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(100)));
-        CheckFinding finding = Inputs.of(modulo100, "a", "b", "c").findings(CHECK).get(0);
+        CheckFinding finding =
+                Inputs.of(modulo100, "a", "b", "c").findings(CHECK).get(0);
         assertThat(finding.name()).isEqualTo(FindingName.NARROW_HASH);
         assertThat(finding.value()).isEqualTo(33);
         assertThat(finding.description()).startsWith("the smallest node gets only 33 of 100 hash values");

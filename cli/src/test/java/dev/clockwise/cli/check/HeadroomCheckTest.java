@@ -36,7 +36,8 @@ class HeadroomCheckTest {
                 .mapToDouble(each -> each.node().weight().doubleValue())
                 .sum();
         double maxUtilization = 0;
-        for (Balance.NodeShare each : Balance.of(input.placement().minus(failedId)).nodes()) {
+        for (Balance.NodeShare each :
+                Balance.of(input.placement().minus(failedId)).nodes()) {
             double capacity = each.node().weight().doubleValue() / totalWeight;
             maxUtilization = Math.max(maxUtilization, utilization * each.share().toDouble() / capacity);
         }

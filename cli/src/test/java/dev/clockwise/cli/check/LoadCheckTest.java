@@ -190,7 +190,8 @@ class LoadCheckTest {
                 Node.of("A").withPoints(List.of(Position.of(12))),
                 Node.of("B").withPoints(List.of(Position.of(45))),
                 Node.of("C").withPoints(List.of(Position.of(78))));
-        Inputs inputs = Inputs.of(Placement.of(Topology.of(explicitPointsRule, nodes))).load("A=1", "B=2", "C=3");
+        Inputs inputs =
+                Inputs.of(Placement.of(Topology.of(explicitPointsRule, nodes))).load("A=1", "B=2", "C=3");
         assertThat(remedy(inputs))
                 .isEqualTo("give node \"C\" fewer keys, or raise --balance; this placement ignores weights");
         assertThat(report(inputs.input()).proposal()).isNull();

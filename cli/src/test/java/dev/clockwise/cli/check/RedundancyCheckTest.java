@@ -46,8 +46,8 @@ class RedundancyCheckTest {
         CheckFinding oneCopy = oneCopyInputs.findings(CHECK).get(0);
         assertThat(oneCopy.value()).isEqualTo(1);
         assertThat(oneCopy.description())
-                .contains(
-                        "up to " + oneCopyInputs.input().balance().nodes().get(1).share().toPercent(1));
+                .contains("up to "
+                        + oneCopyInputs.input().balance().nodes().get(1).share().toPercent(1));
         CheckFinding zoneFinding = Inputs.of(RingRule.NATIVE, "a@x", "b@y", "c@y", "d@y")
                 .replicas(4)
                 .findings(CHECK)

@@ -72,18 +72,21 @@ class WeightChecksTest {
         // 160 × 0.00625 is one point exactly
         assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0.00625").names(VANISHING_WEIGHT_CHECK))
                 .isEmpty();
-        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0").names(VANISHING_WEIGHT_CHECK)).isEmpty();
+        assertThat(Inputs.of(RingRule.NATIVE, "a", "b=0").names(VANISHING_WEIGHT_CHECK))
+                .isEmpty();
     }
 
     /** SHARE uses only the ratios of the weights, and FIXED ignores them, so a small value alone is not a problem. */
     @Test
     void reportsSmallWeightOnRingWithSharedPointCount() {
         RingRule sharedCountRing = RingRule.NATIVE.withCount(WeightCount.SHARE);
-        assertThat(Inputs.of(sharedCountRing, "a=0.001", "b=0.001").names(VANISHING_WEIGHT_CHECK)).isEmpty();
+        assertThat(Inputs.of(sharedCountRing, "a=0.001", "b=0.001").names(VANISHING_WEIGHT_CHECK))
+                .isEmpty();
         assertThat(Inputs.of(sharedCountRing, "a", "b=0.001").names(VANISHING_WEIGHT_CHECK))
                 .containsExactly(FindingName.VANISHING_WEIGHT);
         RingRule fixedCountRing = RingRule.NATIVE.withCount(WeightCount.FIXED);
-        assertThat(Inputs.of(fixedCountRing, "a", "b=0.001").names(VANISHING_WEIGHT_CHECK)).isEmpty();
+        assertThat(Inputs.of(fixedCountRing, "a", "b=0.001").names(VANISHING_WEIGHT_CHECK))
+                .isEmpty();
     }
 
     /** With 600 points in 100 positions, node3 loses all its points to collisions, although the weights are equal. */
@@ -92,8 +95,9 @@ class WeightChecksTest {
         RingRule narrowRing = RingRule.of(PositionHash.of(HashFunction.MD5, Space.modulus(100)))
                 .withLabel("{id}-{i}")
                 .withPoints(200);
-        CheckFinding finding =
-                Inputs.of(narrowRing, Inputs.ids("node", 3)).findings(VANISHING_WEIGHT_CHECK).get(0);
+        CheckFinding finding = Inputs.of(narrowRing, Inputs.ids("node", 3))
+                .findings(VANISHING_WEIGHT_CHECK)
+                .get(0);
         assertThat(finding.description())
                 .startsWith("node \"node3\" with weight 1 should own 33.3333 % of keys but owns 0.0000 %");
         assertThat(finding.remedy())

@@ -136,7 +136,8 @@ class AdviceTest {
                 .toDouble();
         assertThat(loss).isGreaterThan(maxRatio);
         double failureMargin = Math.nextUp(loss - maxRatio);
-        assertThat(advice(comparison, new Thresholds(maxRatio, failureMargin, 16, 0.1)).keepsCurrent())
+        assertThat(advice(comparison, new Thresholds(maxRatio, failureMargin, 16, 0.1))
+                        .keepsCurrent())
                 .isTrue();
         Advice adviceToChange = advice(comparison, new Thresholds(maxRatio, failureMargin - 0.001, 16, 0.1));
         assertThat(adviceToChange.keepsCurrent()).isFalse();
@@ -204,7 +205,8 @@ class AdviceTest {
         Topology unevenTopology = Topology.of(
                 ModuloRule.NATIVE,
                 List.of(Node.of("shard-0"), Node.of("shard-1").withWeight(2)));
-        assertThat(advice(compare(unevenTopology), Thresholds.DEFAULT).choice().type()).isEqualTo("rendezvous");
+        assertThat(advice(compare(unevenTopology), Thresholds.DEFAULT).choice().type())
+                .isEqualTo("rendezvous");
     }
 
     @Test
@@ -228,8 +230,8 @@ class AdviceTest {
         Advice advice = advice(comparison, Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");
         assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "the placement type stays the same");
-        Topology replannedTopology = Planner.of(unevenTopology.rule()).orElseThrow()
-                .plan(unevenTopology, unevenTopology);
+        Topology replannedTopology =
+                Planner.of(unevenTopology.rule()).orElseThrow().plan(unevenTopology, unevenTopology);
         assertThat(comparison.placement(advice.choice()).topology().nodes()).isEqualTo(replannedTopology.nodes());
         assertThat(advice.migrationShare())
                 .isEqualTo(Movement.between(Placement.of(unevenTopology), Placement.of(replannedTopology))

@@ -33,7 +33,8 @@ class ManyNodesTest {
             String id = "n" + random.nextInt(3);
             Placement placementWithNode = Placement.of(topology);
             Placement placementWithoutNode = Placement.of(topology.minus(id));
-            NodeMovement shortcutMovement = ModuloChange.of(placementWithNode, placementWithoutNode, id).orElseThrow();
+            NodeMovement shortcutMovement =
+                    ModuloChange.of(placementWithNode, placementWithoutNode, id).orElseThrow();
             assertThat(shortcutMovement)
                     .isEqualTo(NodeMovement.ofLeave(Movement.of(placementWithNode, placementWithoutNode), id));
             assertThat(shortcutMovement)

@@ -52,7 +52,8 @@ class ScenarioTest {
         Topology topology = Topology.of(nodes);
         assertThat(Scenario.of(topology).addedNode().zone()).isEqualTo("c");
         assertThat(Scenario.of(topology).zoneCount()).isEqualTo(3);
-        Topology topologyWithDrainedNode = topology.with(Node.of("b1").withZone("b").withWeight(0));
+        Topology topologyWithDrainedNode =
+                topology.with(Node.of("b1").withZone("b").withWeight(0));
         assertThat(Scenario.of(topologyWithDrainedNode).addedNode().zone()).isEqualTo("b");
         Node requestedNode = Node.of("new").withWeight(3);
         assertThat(Scenario.of(topology, requestedNode, Optional.of("a1")).addedNode())

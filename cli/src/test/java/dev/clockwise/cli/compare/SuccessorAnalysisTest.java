@@ -35,9 +35,10 @@ class SuccessorAnalysisTest {
                 .withLabel("{id}#{i}")
                 .withPoints(7)
                 .withBoundary(Boundary.STRICTLY_AFTER);
-        RingRule explicitPointsRing = RingRule.of(PositionHash.of(HashFunction.MD5, SPACE_OF_100)).withGivenPoints();
-        return List.of(RingRule.ofPoints(12), strictlyAfterRing, explicitPointsRing, SlotsRule.ofBits(9),
-                SlotsRule.ofBits(3));
+        RingRule explicitPointsRing =
+                RingRule.of(PositionHash.of(HashFunction.MD5, SPACE_OF_100)).withGivenPoints();
+        return List.of(
+                RingRule.ofPoints(12), strictlyAfterRing, explicitPointsRing, SlotsRule.ofBits(9), SlotsRule.ofBits(3));
     }
 
     @ParameterizedTest

@@ -145,9 +145,8 @@ class KeyWorkersTest {
             for (String end : List.of("", "\n", "\nmore\n")) {
                 String longestValidKey = "l".repeat(MAX_KEY_BYTES);
                 String text = (longestValidKey + "\nx\n").repeat(precedingLinePairs) + longestValidKey + "l" + end;
-                KeyWorkers workers =
-                        workers(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 10
-                                + precedingLinePairs);
+                KeyWorkers workers = workers(
+                        new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), 10 + precedingLinePairs);
                 assertThatThrownBy(() -> workers.run(sinks(threads)))
                         .isInstanceOf(BlockReader.LineTooLongException.class);
                 assertThat(workers.lines()).isEqualTo(2L * precedingLinePairs);

@@ -106,7 +106,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             assertThat(TopologyDocument.readRevision(file)).isEqualTo(before);
 
             String address = source.reserve();
-            Revision copyingRevision = before.thenCopying(targetTopology.with(Node.of("new").withAddress(address)));
+            Revision copyingRevision =
+                    before.thenCopying(targetTopology.with(Node.of("new").withAddress(address)));
             source.propose(before.version(), copyingRevision, "test")
                     .toCompletableFuture()
                     .get();
@@ -127,11 +128,16 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         try (EmbeddingSource source = EmbeddingSource.open(file)) {
             Revision servedRevision = source.current();
             assertThat(servedRevision.storedReplicas()).isEqualTo(2);
-            assertThat(servedRevision.replication().orElseThrow().members()).hasSize(3).allSatisfy(member -> {
-                assertThat(member.isInSync()).isTrue();
-                assertThat(ask(servedRevision.topology(), member.id(), "HGET clockwise:replication incarnation"))
-                        .endsWith(member.incarnation());
-            });
+            assertThat(servedRevision.replication().orElseThrow().members())
+                    .hasSize(3)
+                    .allSatisfy(member -> {
+                        assertThat(member.isInSync()).isTrue();
+                        assertThat(ask(
+                                        servedRevision.topology(),
+                                        member.id(),
+                                        "HGET clockwise:replication incarnation"))
+                                .endsWith(member.incarnation());
+                    });
         }
     }
 
@@ -217,8 +223,9 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         long initialChildCount = ProcessHandle.current().children().count();
         try (EmbeddedServers servers = new EmbeddedServers(address -> {})) {
             Topology targetTopology = TopologyDocument.read(writeTopology(1, 64));
-            Topology servedTopology =
-                    Topology.of(servers.withAddresses(targetTopology, targetTopology).nodes().get(0));
+            Topology servedTopology = Topology.of(servers.withAddresses(targetTopology, targetTopology)
+                    .nodes()
+                    .get(0));
             Topology nextTopology =
                     servers.withAddresses(servedTopology.plus(Node.of("new").withAddress("embedded")), servedTopology);
             assertThat(ask(nextTopology, "n1", "PING")).isEqualTo("+PONG");

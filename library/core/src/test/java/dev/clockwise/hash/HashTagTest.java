@@ -93,7 +93,8 @@ class HashTagTest {
             byte[] part = referenceHashedPart(key, tag);
             PositionHash taggedHash = wholeKeyHash.withTag(tag);
             assertThat(taggedHash.position(key, 0, key.length)).isEqualTo(wholeKeyHash.position(part, 0, part.length));
-            assertThat(taggedHash.positionAsLong(key, 0, key.length)).isEqualTo(wholeKeyHash.positionAsLong(part, 0, part.length));
+            assertThat(taggedHash.positionAsLong(key, 0, key.length))
+                    .isEqualTo(wholeKeyHash.positionAsLong(part, 0, part.length));
             assertThat(taggedHash.digest(key, 0, key.length)).isEqualTo(wholeKeyHash.digest(part, 0, part.length));
             assertThat(wholeKeyHash.hashedPart(key, 0, key.length)).isEqualTo(new HashedPart(0, key.length));
         });
@@ -155,7 +156,8 @@ class HashTagTest {
             wholeKeyHash.withTag(HashTag.BRACES).positions(label, 0, 4, 1, positions::add);
             wholeKeyHash.withTag(HashTag.BRACES).positions(label, 0, 4, 2, positions::add);
             assertThat(positions).containsOnly(wholeKeyHash.position(label, 0, 4), positions.get(2));
-            assertThat(wholeKeyHash.withTag(HashTag.BRACES).position(label, 0, 4)).isNotEqualTo(positions.get(0));
+            assertThat(wholeKeyHash.withTag(HashTag.BRACES).position(label, 0, 4))
+                    .isNotEqualTo(positions.get(0));
         }
     }
 
@@ -193,7 +195,9 @@ class HashTagTest {
                 .isNotEqualTo(wholeKeyHash)
                 .isNotEqualTo(wholeKeyHash.withTag(HashTag.parse("[]")));
         assertThat(PositionHash.REDIS_CLUSTER.tag()).isEqualTo(HashTag.BRACES);
-        assertThat(PositionHash.REDIS_CLUSTER.withTag(null)).isEqualTo(wholeKeyHash).hasToString("crc16[0:2:big] mod 2^14");
+        assertThat(PositionHash.REDIS_CLUSTER.withTag(null))
+                .isEqualTo(wholeKeyHash)
+                .hasToString("crc16[0:2:big] mod 2^14");
         assertThat(wholeKeyHash.tag()).isNull();
     }
 

@@ -137,11 +137,14 @@ class PositionHashTest {
             PositionHash baseHash = PositionHash.of(function, space);
             PositionHash prefixedHash = baseHash.withPrefix("ns:é");
             // Offset 2 and length 5 select "{tag}".
-            assertThat(prefixedHash.position(key, 2, 5)).isEqualTo(baseHash.position(prefixedKey, 0, prefixedKey.length));
-            assertThat(prefixedHash.positionAsLong(key, 2, 5)).isEqualTo(baseHash.positionAsLong(prefixedKey, 0, prefixedKey.length));
+            assertThat(prefixedHash.position(key, 2, 5))
+                    .isEqualTo(baseHash.position(prefixedKey, 0, prefixedKey.length));
+            assertThat(prefixedHash.positionAsLong(key, 2, 5))
+                    .isEqualTo(baseHash.positionAsLong(prefixedKey, 0, prefixedKey.length));
             assertThat(prefixedHash.digest(key, 2, 5)).isEqualTo(baseHash.digest(prefixedKey, 0, prefixedKey.length));
             PositionHash taggedHash = prefixedHash.withTag(HashTag.BRACES);
-            assertThat(taggedHash.position(key, 0, key.length)).isEqualTo(baseHash.position(prefixedTag, 0, prefixedTag.length));
+            assertThat(taggedHash.position(key, 0, key.length))
+                    .isEqualTo(baseHash.position(prefixedTag, 0, prefixedTag.length));
             List<Position> points = new ArrayList<>();
             baseHash.positions(key, 0, key.length, 1, points::add);
             prefixedHash.positions(key, 0, key.length, 1, points::add);

@@ -37,7 +37,8 @@ class RedisClusterSlotTest {
                     byte[] key = keys.get(i);
                     long slot = HASH.positionAsLong(key, 0, key.length);
                     if (slot != serverSlots.get(i)) {
-                        mismatches.add(HexFormat.of().formatHex(key) + " is in " + serverSlots.get(i) + ", not " + slot);
+                        mismatches.add(
+                                HexFormat.of().formatHex(key) + " is in " + serverSlots.get(i) + ", not " + slot);
                     }
                     slots.set((int) slot);
                     taggedKeyCount += HASH.hashedPart(key, 0, key.length).length() < key.length ? 1 : 0;

@@ -58,7 +58,8 @@ class BoundedLoadTest {
     @Test
     void largeFactorSendsAllLoadToOwner() {
         assertThat(acquireRepeatedly(BoundedLoad.of(ABC, "3"), 2, 50)).isEqualTo("c".repeat(50));
-        assertThat(acquireRepeatedly(BoundedLoad.of(ABC, BoundedLoad.MAX_FACTOR), 2, 50)).isEqualTo("c".repeat(50));
+        assertThat(acquireRepeatedly(BoundedLoad.of(ABC, BoundedLoad.MAX_FACTOR), 2, 50))
+                .isEqualTo("c".repeat(50));
     }
 
     @Test
@@ -111,7 +112,8 @@ class BoundedLoadTest {
     @Test
     void nodeOverCapacityAfterTotalDropsGetsNoNewLoad() {
         BoundedLoad load = BoundedLoad.of(ABC, "1.5");
-        assertThat(acquireRepeatedly(load, 0, 4) + acquireRepeatedly(load, 2, 2)).isEqualTo("ababcc");
+        assertThat(acquireRepeatedly(load, 0, 4) + acquireRepeatedly(load, 2, 2))
+                .isEqualTo("ababcc");
         for (String id : List.of("b", "b", "c", "c")) {
             load.release(Node.of(id));
         }

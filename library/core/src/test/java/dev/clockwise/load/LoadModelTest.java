@@ -129,7 +129,8 @@ class LoadModelTest {
             if (topology.nodes().isEmpty() || random.nextInt(4) == 0) {
                 return Placement.of(topologies.next(random));
             }
-            Node randomNode = topology.nodes().get(random.nextInt(topology.nodes().size()));
+            Node randomNode =
+                    topology.nodes().get(random.nextInt(topology.nodes().size()));
             return switch (random.nextInt(4)) {
                 case 0 -> Placement.of(topology.plus(topologies.newNode(random, topology)));
                 case 1 -> Placement.of(topology.minus(randomNode.id()));

@@ -94,7 +94,8 @@ class LoadThreadsTest {
                 assertThat(load.total()).isBetween((long) acquiredNodes.size(), (long) THREADS * maxHeld);
                 Node randomNode = NODES.get(random.nextInt(NODES.size()));
                 assertThat(load.load(randomNode)).isBetween(0L, load.capacity(randomNode, (long) THREADS * maxHeld));
-                long loadFromThisThread = acquiredNodes.stream().filter(randomNode::equals).count();
+                long loadFromThisThread =
+                        acquiredNodes.stream().filter(randomNode::equals).count();
                 assertThat(load.load(randomNode)).isGreaterThanOrEqualTo(loadFromThisThread);
             }
             acquiredNodes.forEach(load::release);

@@ -60,7 +60,8 @@ class SubKeysTest {
     @Test
     void badArgumentsAreRefused() {
         assertThatThrownBy(() -> SubKeys.of(0)).hasMessageContaining("1 to 65536 sub-keys (was 0)");
-        assertThatThrownBy(() -> SUB_KEYS.withTag(new HashTag('#', '#'))).hasMessageContaining("choose other characters");
+        assertThatThrownBy(() -> SUB_KEYS.withTag(new HashTag('#', '#')))
+                .hasMessageContaining("choose other characters");
         assertThatThrownBy(() -> SUB_KEYS.name("k", 400)).isInstanceOf(IndexOutOfBoundsException.class);
     }
 }

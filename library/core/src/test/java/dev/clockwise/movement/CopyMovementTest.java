@@ -150,7 +150,8 @@ class CopyMovementTest {
     void reportsNodeFromNewTopology() {
         Placement before = Placement.ring("a", "b", "c");
         Node readdressedNode = Node.of("b").withAddress("redis://10.0.0.2:6379");
-        CopyMovement movement = Movement.between(before, before.with(readdressedNode)).copies(2);
+        CopyMovement movement =
+                Movement.between(before, before.with(readdressedNode)).copies(2);
         assertThat(movement.nodes()).extracting(NodeCopies::node).contains(readdressedNode);
         assertThat(movement.arcs()).as("no list changes its ids").isEmpty();
         assertThat(movement.created()).isEqualTo(Share.ZERO);

@@ -98,7 +98,8 @@ class ExhaustiveMovementTest {
     private static void assertBalance(SmallWorld world, Side side) {
         Map<String, Share> countedShares = world.shares(side);
         for (Balance.NodeShare each : Balance.of(side.placement()).nodes()) {
-            assertThat(each.share()).isEqualTo(countedShares.getOrDefault(each.node().id(), Share.ZERO));
+            assertThat(each.share())
+                    .isEqualTo(countedShares.getOrDefault(each.node().id(), Share.ZERO));
         }
     }
 

@@ -72,13 +72,14 @@ class NeedlessMovementTest {
         Topology before = Topology.of(
                         SlotTableRule.REDIS_CLUSTER,
                         List.of(
-                                nodeWithPoints("a", LongStream.rangeClosed(0, 5_000)).withZone("x"),
+                                nodeWithPoints("a", LongStream.rangeClosed(0, 5_000))
+                                        .withZone("x"),
                                 nodeWithPoints("b", LongStream.rangeClosed(5_001, 6_000))
                                         .withZone("x"),
                                 Node.of("c").withZone("yy")))
                 .withReplicas(2);
-        Topology after =
-                plannedTopology(before, before.with(before.node("c").orElseThrow().withZone("zz")));
+        Topology after = plannedTopology(
+                before, before.with(before.node("c").orElseThrow().withZone("zz")));
         Movement movement = movement(before, after);
         assertThat(movement.needless().toPercent(2)).isEqualTo("6.20 %");
         assertThat(movement.needlessFlows())
@@ -94,7 +95,8 @@ class NeedlessMovementTest {
             for (PlacementRule rule : PLANNED_RULES) {
                 Topology before = plannedTopology(rule, nodes(random));
                 Node joiner = nodeInRandomZone(random, "new").withWeight(1 + random.nextInt(4));
-                Node randomNode = before.nodes().get(1 + random.nextInt(before.nodes().size() - 1));
+                Node randomNode =
+                        before.nodes().get(1 + random.nextInt(before.nodes().size() - 1));
                 Topology targetTopology = switch (random.nextInt(3)) {
                     case 0 -> before.plus(joiner);
                     case 1 -> before.minus(randomNode.id());
@@ -121,7 +123,8 @@ class NeedlessMovementTest {
     @Test
     void changingUserDefinedPointsMarksNodeAsChanged() {
         Topology before = Topology.of(
-                RingRule.RANGE, List.of(nodeWithPoints("a", LongStream.of(0)), nodeWithPoints("b", LongStream.of(1L << 62))));
+                RingRule.RANGE,
+                List.of(nodeWithPoints("a", LongStream.of(0)), nodeWithPoints("b", LongStream.of(1L << 62))));
         Topology after = before.with(nodeWithPoints("b", LongStream.of(1L << 61)));
         Movement movement = movement(before, after);
         // The range from 2^61 to 2^62 moves, which is 1/8 of the 2^64 positions.
@@ -143,7 +146,9 @@ class NeedlessMovementTest {
                 plannedTopology(RingRule.TOKENS, ring.nodes()),
                 Topology.of(
                         RingRule.RANGE,
-                        List.of(nodeWithPoints("a", LongStream.of(0)), nodeWithPoints("b", LongStream.of(1L << 62)))))) {
+                        List.of(
+                                nodeWithPoints("a", LongStream.of(0)),
+                                nodeWithPoints("b", LongStream.of(1L << 62)))))) {
             Movement movement = movement(ring, other);
             assertThat(movement.moved().isZero()).isFalse();
             assertThat(movement.needless()).isEqualTo(movement.moved());

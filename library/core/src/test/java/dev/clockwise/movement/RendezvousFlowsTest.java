@@ -118,7 +118,8 @@ class RendezvousFlowsTest {
             List<String> mismatches = new ArrayList<>();
             expected.forEach((pair, share) -> {
                 double p = share.toDouble();
-                double countedShare = countedFlows.getOrDefault(pair, Share.ZERO).toDouble();
+                double countedShare =
+                        countedFlows.getOrDefault(pair, Share.ZERO).toDouble();
                 // Allows six standard deviations plus one key, so that thousands of comparisons pass reliably.
                 if (Math.abs(countedShare - p) > 6 * Math.sqrt(p / keys) + 1.0 / keys) {
                     mismatches.add(pair + " expected " + p + " counted " + countedShare);
@@ -165,6 +166,7 @@ class RendezvousFlowsTest {
                 / after.stream()
                         .mapToDouble(node -> node.weight().doubleValue())
                         .sum();
-        assertThat(gained.toDouble() - lost.toDouble()).isCloseTo(newShare - oldShare, org.assertj.core.data.Offset.offset(1e-12));
+        assertThat(gained.toDouble() - lost.toDouble())
+                .isCloseTo(newShare - oldShare, org.assertj.core.data.Offset.offset(1e-12));
     }
 }

@@ -27,6 +27,7 @@ class JumpSpreadTest {
     private static final double ALPHA = 0.001;
     /** Four bucket counts and three topology changes. */
     private static final int TESTS = 4 + 3;
+
     private static final int KEYS = 100_000;
 
     private static void assertNotSignificant(double[] expected, long[] counts) {

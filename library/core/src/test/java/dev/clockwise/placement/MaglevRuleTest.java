@@ -151,7 +151,8 @@ class MaglevRuleTest {
         assertThat(entries[0]).isEqualTo(2);
         entries[0] = 1;
         assertThat(entries).containsOnly(1);
-        assertThat(Placement.of(largeTopology.minus("n1").minus("n2")).footprint()).isEqualTo(new Footprint(65_539, 131_096));
+        assertThat(Placement.of(largeTopology.minus("n1").minus("n2")).footprint())
+                .isEqualTo(new Footprint(65_539, 131_096));
     }
 
     /** The heaviest node has a turn in every round, while the lightest would have its first in round 10^9. */

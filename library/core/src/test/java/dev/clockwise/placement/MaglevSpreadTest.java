@@ -71,7 +71,8 @@ class MaglevSpreadTest {
         int count = placement.ownership().nodes().size();
         assertThat(entriesPerNode(placement)).containsOnly(65_537 / count, 65_537 / count + 1);
         double expectedMaxOverMean = (65_537 / count + 1) * count / 65_537.0;
-        assertThat(Balance.of(placement).maxOverMean().toDouble()).isBetween(expectedMaxOverMean - 1e-9, expectedMaxOverMean + 1e-9);
+        assertThat(Balance.of(placement).maxOverMean().toDouble())
+                .isBetween(expectedMaxOverMean - 1e-9, expectedMaxOverMean + 1e-9);
     }
 
     /**
@@ -95,7 +96,8 @@ class MaglevSpreadTest {
             for (int i = 0; i < entries.length; i++) {
                 long weight = placement.ownership().nodes().get(i).weight().longValueExact();
                 double idealEntries = 65_537.0 * weight / sum;
-                assertThat((double) entries[i]).isBetween(idealEntries - 2, idealEntries + 1 + entries.length * 1_000.0 / sum);
+                assertThat((double) entries[i])
+                        .isBetween(idealEntries - 2, idealEntries + 1 + entries.length * 1_000.0 / sum);
             }
         }
     }
@@ -126,13 +128,19 @@ class MaglevSpreadTest {
      */
     private static void assertMean(double[] needlessShares, double mean, double deviation) {
         double error = deviation / Math.sqrt(SEEDS);
-        assertThat(needlessShares[0]).as("every change moves some keys needlessly").isPositive();
+        assertThat(needlessShares[0])
+                .as("every change moves some keys needlessly")
+                .isPositive();
         assertThat(Arrays.stream(needlessShares).average().orElseThrow()).isBetween(mean - 4 * error, mean + 4 * error);
     }
 
     @Test
     void aLeaveMovesSomeKeysBetweenOthers() {
-        assertMean(needlessMovement(sample -> sample.topology().minus(sample.changing().id())), 0.002422, 0.000930);
+        assertMean(
+                needlessMovement(
+                        sample -> sample.topology().minus(sample.changing().id())),
+                0.002422,
+                0.000930);
     }
 
     @Test
@@ -142,6 +150,10 @@ class MaglevSpreadTest {
 
     @Test
     void aDoubledWeightMovesSomeKeysBetweenOthers() {
-        assertMean(needlessMovement(sample -> sample.topology().with(sample.changing().withWeight(2))), 0.002001, 0.000701);
+        assertMean(
+                needlessMovement(
+                        sample -> sample.topology().with(sample.changing().withWeight(2))),
+                0.002001,
+                0.000701);
     }
 }

@@ -114,7 +114,8 @@ class MaglevTableTest {
             for (int round = 1; turnsTaken < 200; round++) {
                 for (int node = 0; node < nodes && turnsTaken < 200; node++) {
                     BigInteger weight = BigInteger.valueOf(weights[node]);
-                    BigInteger turnsAfterRound = weight.multiply(BigInteger.valueOf(round)).divide(maxWeight);
+                    BigInteger turnsAfterRound =
+                            weight.multiply(BigInteger.valueOf(round)).divide(maxWeight);
                     BigInteger turnsBeforeRound =
                             weight.multiply(BigInteger.valueOf(round - 1L)).divide(maxWeight);
                     for (long turn = turnsAfterRound.subtract(turnsBeforeRound).longValueExact(); turn > 0; turn--) {

@@ -100,7 +100,8 @@ class ModuloRuleTest {
         Partition emptyPartition = (Partition) modulo().ownership();
         assertThat(emptyPartition.cells()).isEqualTo(1);
         assertThat(emptyPartition.owner(0)).isSameAs(Node.NONE);
-        assertThat(emptyPartition.ownerNumber(0)).isEqualTo(emptyPartition.nodes().size());
+        assertThat(emptyPartition.ownerNumber(0))
+                .isEqualTo(emptyPartition.nodes().size());
     }
 
     @Test
@@ -127,7 +128,8 @@ class ModuloRuleTest {
         for (int i = 0; i < equalWeightNodes.length; i++) {
             equalWeightNodes[i] = Node.of("n" + i).withWeight("999999999.999999999");
         }
-        assertThat(((ResidueRuns) modulo(equalWeightNodes).ownership()).modulus()).isEqualTo(11);
+        assertThat(((ResidueRuns) modulo(equalWeightNodes).ownership()).modulus())
+                .isEqualTo(11);
     }
 
     @Test

@@ -31,7 +31,9 @@ class NodesWithoutPointsTest {
             assertThat(placement.owner(key)).isNotEqualTo(LIGHT_NODE);
             assertThat(placement.owners(key, 4)).hasSize(4).contains(LIGHT_NODE).doesNotHaveDuplicates();
             List<Step> walk = placement.explain(key, 4).walk();
-            assertThat(walk.stream().filter(step -> step.node().equals(LIGHT_NODE)).map(Step::name))
+            assertThat(walk.stream()
+                            .filter(step -> step.node().equals(LIGHT_NODE))
+                            .map(Step::name))
                     .containsExactly("without a point");
         }
     }

@@ -66,10 +66,12 @@ class PrecomputedListsTest {
                 assertThat(precomputedPlacement.owners(key, copies)).isEqualTo(onDemandPlacement.owners(key, copies));
                 assertThat(precomputedPlacement.owners(key, actual)).isEqualTo(onDemandPlacement.owners(key, expected));
                 assertThat(actual).isEqualTo(expected);
-                assertThat(precomputedPlacement.ownersAt(hash, actual)).isEqualTo(onDemandPlacement.ownersAt(hash, expected));
+                assertThat(precomputedPlacement.ownersAt(hash, actual))
+                        .isEqualTo(onDemandPlacement.ownersAt(hash, expected));
                 assertThat(actual).isEqualTo(expected);
                 Position position = Position.of(i * 7L);
-                assertThat(precomputedPlacement.ownersAt(position, copies)).isEqualTo(onDemandPlacement.ownersAt(position, copies));
+                assertThat(precomputedPlacement.ownersAt(position, copies))
+                        .isEqualTo(onDemandPlacement.ownersAt(position, copies));
             }
         }
     }

@@ -119,7 +119,8 @@ class PreferenceListReferenceTest {
         Property.check("lists of jump are the plain ones", 60, random -> {
             List<Node> orderedNodes = new ArrayList<>();
             nodes(random)
-                    .forEach(node -> orderedNodes.add(node.withAttribute(Listing.ORDER, Integer.toString(orderedNodes.size()))));
+                    .forEach(node ->
+                            orderedNodes.add(node.withAttribute(Listing.ORDER, Integer.toString(orderedNodes.size()))));
             Placement placement = Placement.of(Topology.of(JumpRule.NATIVE, orderedNodes));
             for (long position : random.longs(5).toArray()) {
                 Collections.rotate(orderedNodes, -orderedNodes.indexOf(placement.ownerAt(position)));
@@ -134,7 +135,8 @@ class PreferenceListReferenceTest {
         Topology topology = Topology.of(SlotsRule.ofBits(10), nodes(new SplittableRandom(1)));
         Placement referencePlacement = Placement.of(topology);
         List<List<Node>> expected = IntStream.range(0, 1 << 10)
-                .mapToObj(slot -> referenceList(referencePlacement, ((Slots) referencePlacement.ownership()).owner(slot), slot)
+                .mapToObj(slot -> referenceList(
+                                referencePlacement, ((Slots) referencePlacement.ownership()).owner(slot), slot)
                         .subList(0, 3))
                 .toList();
         ExecutorService pool = Executors.newFixedThreadPool(threads);
@@ -170,7 +172,8 @@ class PreferenceListReferenceTest {
         Topology largeTopology = Topology.of(SlotsRule.ofBits(20), nodes);
         assertThat(bytesOfLists(largeTopology, 10)).isEqualTo(Footprint.array(16 << 20, 1));
         Placement placementAtCacheLimit = Placement.of(largeTopology.withReplicas(10));
-        List<Node> lastSlotList = referenceList(placementAtCacheLimit, placementAtCacheLimit.ownerAt(-1L), (1 << 20) - 1);
+        List<Node> lastSlotList =
+                referenceList(placementAtCacheLimit, placementAtCacheLimit.ownerAt(-1L), (1 << 20) - 1);
         assertLists(placementAtCacheLimit, -1L, lastSlotList, new SplittableRandom(1));
     }
 

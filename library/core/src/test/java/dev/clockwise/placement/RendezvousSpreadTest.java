@@ -146,7 +146,8 @@ class RendezvousSpreadTest {
         long heavyNodeKeys = IntStream.range(0, 10_000)
                 .filter(i -> placement.owner("key-" + i).id().equals("heavy"))
                 .count();
-        assertNotSignificant(new GTest().gTest(new double[] {1, 1}, new long[] {heavyNodeKeys, 10_000 - heavyNodeKeys}));
+        assertNotSignificant(
+                new GTest().gTest(new double[] {1, 1}, new long[] {heavyNodeKeys, 10_000 - heavyNodeKeys}));
     }
 
     private static long[] keyCounts(Placement placement, int keys) {

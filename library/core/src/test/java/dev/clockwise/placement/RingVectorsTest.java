@@ -110,12 +110,14 @@ class RingVectorsTest {
     }
 
     private static List<String> points(RingRule rule, Topology topology) {
-        List<Node> activeNodes = topology.nodes().stream().filter(Node::isActive).toList();
+        List<Node> activeNodes =
+                topology.nodes().stream().filter(Node::isActive).toList();
         RingPoints points = new RingPoints(rule, topology, new ActiveNodes(topology));
         List<String> descriptions = new ArrayList<>();
         for (int rank = 0; rank < points.count(); rank++) {
             String hexPosition = String.format("%016x", points.position(rank).low());
-            descriptions.add(hexPosition + " " + activeNodes.get(points.owner(rank)).id() + " " + points.index(rank));
+            descriptions.add(
+                    hexPosition + " " + activeNodes.get(points.owner(rank)).id() + " " + points.index(rank));
         }
         return descriptions;
     }
@@ -179,7 +181,9 @@ class RingVectorsTest {
                     .containsPattern("`" + key + "` .* \\| " + ring.owner(key).id() + " \\| " + list + " \\|");
         }
         Placement ringWithoutC = ring.minus("c");
-        assertThat(ringWithoutC.owner("user:7").id() + ringWithoutC.owner("user:14").id()).isEqualTo("aa");
+        assertThat(ringWithoutC.owner("user:7").id()
+                        + ringWithoutC.owner("user:14").id())
+                .isEqualTo("aa");
     }
 
     private static String spacedHex(byte[] bytes) {

@@ -98,7 +98,10 @@ class SlotTableRuleTest {
     @Test
     void slotOfRemovedOwnerGoesToSecondNodeInList() {
         Placement placement = Placement.of(table(
-                16, nodeWithSlots("a", 0, 1, 2, 3, 4, 5), nodeWithSlots("b", 6, 7, 8, 9, 10), nodeWithSlots("c", 11, 12, 13, 14, 15)));
+                16,
+                nodeWithSlots("a", 0, 1, 2, 3, 4, 5),
+                nodeWithSlots("b", 6, 7, 8, 9, 10),
+                nodeWithSlots("c", 11, 12, 13, 14, 15)));
         Placement placementWithoutA = placement.minus("a");
         Placement placementWithDrainedA =
                 placement.with(placement.topology().node("a").orElseThrow().withWeight(0));
@@ -138,7 +141,8 @@ class SlotTableRuleTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(table(8, nodeWith65BitSlot)))
                 .withMessage(message, "18446744073709551616");
-        assertThat(Placement.of(table(8, nodeWith65BitSlot.withWeight(0))).owner("key")).isSameAs(Node.NONE);
+        assertThat(Placement.of(table(8, nodeWith65BitSlot.withWeight(0))).owner("key"))
+                .isSameAs(Node.NONE);
     }
 
     @Test

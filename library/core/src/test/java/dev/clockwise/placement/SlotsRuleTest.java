@@ -71,7 +71,9 @@ class SlotsRuleTest {
         Placement slots =
                 Placement.of(Topology.of(SlotsRule.ofBits(6), List.of(Node.of("a"), Node.of("b"), Node.of("c"))));
         Topology topologyWithMoreSlots = slots.topology().withRule(SlotsRule.ofBits(8));
-        assertThat(owners(slots.changedTo(topologyWithMoreSlots))).hasSize(256).isEqualTo(owners(Placement.of(topologyWithMoreSlots)));
+        assertThat(owners(slots.changedTo(topologyWithMoreSlots)))
+                .hasSize(256)
+                .isEqualTo(owners(Placement.of(topologyWithMoreSlots)));
     }
 
     @Test

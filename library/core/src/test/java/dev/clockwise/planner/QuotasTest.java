@@ -43,7 +43,8 @@ class QuotasTest {
         int mode = random.nextInt(3);
         for (int i = 0; i < currentCounts.length && mode > 0; i++) {
             int nearIdealCount = oracle.floor(List.of(nodes.get(i))) + random.nextInt(4) - 1;
-            currentCounts[i] = Math.max(0, Math.min(remainingPieces, mode == 1 ? random.nextInt(remainingPieces + 1) : nearIdealCount));
+            currentCounts[i] = Math.max(
+                    0, Math.min(remainingPieces, mode == 1 ? random.nextInt(remainingPieces + 1) : nearIdealCount));
             remainingPieces -= currentCounts[i];
         }
         return currentCounts;

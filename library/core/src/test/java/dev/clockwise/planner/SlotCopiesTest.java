@@ -26,7 +26,8 @@ class SlotCopiesTest {
         List<Node> members = IntStream.range(0, nodes)
                 .mapToObj(i -> zones == 0 ? Node.of("n" + i) : Node.of("n" + i).withZone("z" + i % zones))
                 .toList();
-        return PLANNER.plan(Topology.of(RULE, List.of()), Topology.of(RULE, members).withReplicas(copies));
+        return PLANNER.plan(
+                Topology.of(RULE, List.of()), Topology.of(RULE, members).withReplicas(copies));
     }
 
     private static Topology addNode(Topology topology, String id) {
@@ -63,7 +64,8 @@ class SlotCopiesTest {
                 boolean joins = nodes < 16 || (nodes < 24 && random.nextBoolean());
                 topology = joins ? addNode(topology, "new-" + change) : removeRandomNode(topology, random);
             }
-            int fairShare = RULE.slots() * topology.replicas() / topology.nodes().size();
+            int fairShare =
+                    RULE.slots() * topology.replicas() / topology.nodes().size();
             assertThat(loads(topology)).hasSameSizeAs(topology.nodes());
             assertThat(loads(topology).values()).allMatch(load -> load > fairShare * 3 / 4 && load < fairShare * 5 / 4);
         });

@@ -76,7 +76,9 @@ class SlotTablePlannerTest {
         /** Returns the next desired topology, before planning. */
         Topology wanted() {
             Topology desiredTopology = topology;
-            for (int remainingChanges = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 1; remainingChanges > 0; remainingChanges--) {
+            for (int remainingChanges = random.nextInt(4) == 0 ? 1 + random.nextInt(5) : 1;
+                    remainingChanges > 0;
+                    remainingChanges--) {
                 desiredTopology = applyRandomChange(desiredTopology);
             }
             return desiredTopology;
@@ -148,7 +150,8 @@ class SlotTablePlannerTest {
             return;
         }
         Map<String, Integer> oldSlotCounts = new HashMap<>();
-        IntStream.range(0, slots).forEach(slot -> oldSlotCounts.merge(oldPlacement.ownerAt(slot).id(), 1, Integer::sum));
+        IntStream.range(0, slots)
+                .forEach(slot -> oldSlotCounts.merge(oldPlacement.ownerAt(slot).id(), 1, Integer::sum));
         LeastMoves oracle = new LeastMoves(activeNodes(after), oldSlotCounts, slots);
         activeNodes(after)
                 .forEach(node -> assertThat(node.points().size())
@@ -178,7 +181,10 @@ class SlotTablePlannerTest {
     private static void assertMinimalMovement(Placement oldPlacement, Placement newPlacement, int minimumMoves) {
         int slots = slots(newPlacement.topology());
         long moved = IntStream.range(0, slots)
-                .filter(slot -> !oldPlacement.ownerAt(slot).id().equals(newPlacement.ownerAt(slot).id()))
+                .filter(slot -> !oldPlacement
+                        .ownerAt(slot)
+                        .id()
+                        .equals(newPlacement.ownerAt(slot).id()))
                 .count();
         assertThat(moved).isEqualTo(minimumMoves);
         Movement movement = Movement.between(oldPlacement, newPlacement);
@@ -208,7 +214,10 @@ class SlotTablePlannerTest {
         Placement newPlacement = Placement.of(after);
         Movement movement = Movement.between(oldPlacement, newPlacement);
         long needlessMoves = IntStream.range(0, slots(after))
-                .filter(slot -> !oldPlacement.ownerAt(slot).id().equals(newPlacement.ownerAt(slot).id()))
+                .filter(slot -> !oldPlacement
+                        .ownerAt(slot)
+                        .id()
+                        .equals(newPlacement.ownerAt(slot).id()))
                 .filter(slot -> movement.isUnchanged(oldPlacement.ownerAt(slot).id()))
                 .filter(slot -> movement.isUnchanged(newPlacement.ownerAt(slot).id()))
                 .count();
@@ -236,8 +245,10 @@ class SlotTablePlannerTest {
                 assertThat(Movement.between(Placement.of(topology), Placement.of(grownTable))
                                 .flows())
                         .allMatch(flow -> flow.to().id().startsWith("new-"));
-                String leaver =
-                        grownTable.nodes().get(random.nextInt(grownTable.nodes().size())).id();
+                String leaver = grownTable
+                        .nodes()
+                        .get(random.nextInt(grownTable.nodes().size()))
+                        .id();
                 Topology shrunkTable = plan(grownTable, grownTable.minus(leaver));
                 assertThat(Movement.between(Placement.of(grownTable), Placement.of(shrunkTable))
                                 .flows())
@@ -295,7 +306,8 @@ class SlotTablePlannerTest {
                             .toArray(String[]::new));
             Topology desiredTopology = before;
             for (int i = 1 + random.nextInt(8); i > 0; i--) {
-                desiredTopology = desiredTopology.plus(Node.of("new-" + i).withWeight(BigDecimal.valueOf(1 + random.nextInt(30), 1)));
+                desiredTopology = desiredTopology.plus(
+                        Node.of("new-" + i).withWeight(BigDecimal.valueOf(1 + random.nextInt(30), 1)));
             }
             Topology after = plan(before, desiredTopology.minus("n0"));
             Map<String, Integer> slotsBySource = new HashMap<>();

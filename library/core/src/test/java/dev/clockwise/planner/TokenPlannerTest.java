@@ -193,7 +193,8 @@ class TokenPlannerTest {
     @Test
     void theFirstNodesOwnTheirIdealSharesExactly() {
         Topology topology = PLANNER.plan(
-                EMPTY, unplannedTopology(Node.of("a"), Node.of("b"), Node.of("c").withWeight(2)));
+                EMPTY,
+                unplannedTopology(Node.of("a"), Node.of("b"), Node.of("c").withWeight(2)));
         assertThat(Balance.of(Placement.of(topology)).maxOverMean()).isEqualTo(Share.of(1, 1));
         // The nodes get 30, 30 and 60 cells, and adjacent cells of one node are merged.
         assertThat(topology.nodes()).extracting(node -> node.points().size()).containsExactly(28, 30, 39);
@@ -202,12 +203,17 @@ class TokenPlannerTest {
     @Test
     void singleNodeGetsOneTokenAndEmptyRingGetsNone() {
         assertThat(planAndVerify(EMPTY, EMPTY).nodes()).isEmpty();
-        Topology singleNodeRing = planAndVerify(EMPTY, unplannedTopology(Node.of("a"), Node.of("idle").withWeight(0)));
-        assertThat(singleNodeRing.nodes()).extracting(node -> node.points().size()).containsExactly(1, 0);
+        Topology singleNodeRing = planAndVerify(
+                EMPTY, unplannedTopology(Node.of("a"), Node.of("idle").withWeight(0)));
+        assertThat(singleNodeRing.nodes())
+                .extracting(node -> node.points().size())
+                .containsExactly(1, 0);
         Topology twoNodeRing = planAndVerify(singleNodeRing, singleNodeRing.plus(Node.of("b")));
         Topology ringAfterLeave = planAndVerify(twoNodeRing, twoNodeRing.minus("b"));
         assertThat(ringAfterLeave.nodes().get(0).points()).hasSize(1);
-        Topology drainedRing = planAndVerify(ringAfterLeave, ringAfterLeave.with(ringAfterLeave.nodes().get(0).withWeight(0)));
+        Topology drainedRing = planAndVerify(
+                ringAfterLeave,
+                ringAfterLeave.with(ringAfterLeave.nodes().get(0).withWeight(0)));
         assertThat(Placement.of(drainedRing).owner("key")).isSameAs(Node.NONE);
         planAndVerify(drainedRing, drainedRing.with(Node.of("a")).plus(Node.of("b")));
     }
@@ -348,7 +354,8 @@ class TokenPlannerTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PLANNER.plan(EMPTY, Topology.of(RingRule.RANGE, List.of())));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> PLANNER.plan(unplannedTopology(Node.of("a")), unplannedTopology(Node.of("a"), Node.of("b"))))
+                .isThrownBy(() ->
+                        PLANNER.plan(unplannedTopology(Node.of("a")), unplannedTopology(Node.of("a"), Node.of("b"))))
                 .withMessageContaining("has no points");
         assertThat(Planner.of(RingRule.TOKENS)).contains(PLANNER);
         assertThat(Planner.of(RingRule.NATIVE)).isEmpty();

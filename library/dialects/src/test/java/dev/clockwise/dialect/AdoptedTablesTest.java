@@ -68,7 +68,8 @@ class AdoptedTablesTest {
         List<Position> sourceSlots = new ArrayList<>(sourceNode.points());
         List<Position> targetSlots = new ArrayList<>(targetNode.points());
         targetSlots.add(sourceSlots.remove(sourceSlots.size() - 1));
-        Topology topologyWithMovedSlot = adoptedTopology.with(sourceNode.withPoints(sourceSlots)).with(targetNode.withPoints(targetSlots));
+        Topology topologyWithMovedSlot =
+                adoptedTopology.with(sourceNode.withPoints(sourceSlots)).with(targetNode.withPoints(targetSlots));
         assertThat(Adoption.haveSameOwners(Placement.of(table), Placement.of(topologyWithMovedSlot)))
                 .contains(false);
     }
@@ -79,7 +80,8 @@ class AdoptedTablesTest {
         Placement md5Table =
                 Placement.of(Adoption.of(dialectTopology("twemproxy-modula", Map.of("hash", "md5"), "3", "4")));
         Placement smallerTable = Placement.of(Adoption.of(dialectTopology("twemproxy-modula", "1", "1")));
-        Placement taggedTable = Placement.of(Adoption.of(dialectTopology("twemproxy-modula", Map.of("hashTag", "{}"), "3", "4")));
+        Placement taggedTable =
+                Placement.of(Adoption.of(dialectTopology("twemproxy-modula", Map.of("hashTag", "{}"), "3", "4")));
         for (Placement other : List.of(md5Table, smallerTable, taggedTable)) {
             assertThat(Adoption.haveSameOwners(table, other)).isEmpty();
         }
@@ -101,7 +103,9 @@ class AdoptedTablesTest {
         Topology adoptedTopology = Adoption.of(redisCliTopology);
         assertThat(adoptedTopology.rule()).isEqualTo(SlotTableRule.REDIS_CLUSTER);
         assertThat(adoptedTopology.nodes()).extracting(Node::weight).containsOnly(BigDecimal.ONE);
-        assertThat(adoptedTopology.nodes()).extracting(node -> node.points().size()).containsExactly(5461, 5462, 5461);
+        assertThat(adoptedTopology.nodes())
+                .extracting(node -> node.points().size())
+                .containsExactly(5461, 5462, 5461);
         Movement movement = Movement.of(Placement.of(redisCliTopology), Placement.of(adoptedTopology));
         assertThat(movement.flows()).isEmpty();
     }

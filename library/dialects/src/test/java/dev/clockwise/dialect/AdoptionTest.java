@@ -56,7 +56,8 @@ class AdoptionTest {
         assertThat(difference.different()).isZero();
         assertThat(adoptedTopology.epoch()).isEqualTo(topology.epoch() + 1);
         assertThat(adoptedTopology.nodes())
-                .allMatch(node -> adoptedTopology.rule()
+                .allMatch(node -> adoptedTopology
+                        .rule()
                         .attributes()
                         .containsAll(node.attributes().keySet()));
 
@@ -64,8 +65,8 @@ class AdoptionTest {
         Balance balance = Balance.of(Placement.of(adoptedTopology));
         boolean uneven =
                 balance.maxOverMean().toDouble() > 1.5 || balance.minOverMean().toDouble() < 0.5;
-        boolean needsRebalancing =
-                adoptedTopology.rule() instanceof SlotTableRule && balance.maxOverMean().toDouble() > 1.01;
+        boolean needsRebalancing = adoptedTopology.rule() instanceof SlotTableRule
+                && balance.maxOverMean().toDouble() > 1.01;
         boolean tooFewSlots = adoptedTopology.rule() instanceof SlotTableRule table
                 && table.slots() < 100 * adoptedTopology.nodes().size();
         if (planner == null || uneven || needsRebalancing || tooFewSlots) {

@@ -49,9 +49,10 @@ class ClientDialectsTest {
         for (int i = 0; i < slots.size(); i++) {
             byte[] key = Recorded.KEYS.get(i);
             assertThat(hash.positionAsLong(key, 0, key.length)).isEqualTo(Long.parseLong(slots.get(i)));
-            keysDifferingFromRedis += PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length) == Long.parseLong(slots.get(i))
-                    ? 0
-                    : 1;
+            keysDifferingFromRedis +=
+                    PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length) == Long.parseLong(slots.get(i))
+                            ? 0
+                            : 1;
         }
         assertThat(keysDifferingFromRedis).isEqualTo(4);
     }

@@ -159,7 +159,11 @@ class EnvoyTest {
     private static Topology ring(int minRingSize, int maxRingSize, List<Node> hosts) {
         return topology(
                 "envoy-ring-hash",
-                Map.of("minimumRingSize", Integer.toString(minRingSize), "maximumRingSize", Integer.toString(maxRingSize)),
+                Map.of(
+                        "minimumRingSize",
+                        Integer.toString(minRingSize),
+                        "maximumRingSize",
+                        Integer.toString(maxRingSize)),
                 hosts);
     }
 

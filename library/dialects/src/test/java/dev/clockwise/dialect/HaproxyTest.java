@@ -33,13 +33,15 @@ class HaproxyTest {
 
     @Test
     void drainedServerKeepsItsListPosition() {
-        Placement placementWithDrainedServer = placement(CONSISTENT, server("a", 0).withWeight(0), server("b", 1), server("c", 2));
+        Placement placementWithDrainedServer =
+                placement(CONSISTENT, server("a", 0).withWeight(0), server("b", 1), server("c", 2));
         Placement placementWithExplicitIds = placement(
                 CONSISTENT,
                 Node.of("b").withAttribute("serverId", "2"),
                 Node.of("c").withAttribute("serverId", "3"));
         for (byte[] key : Recorded.KEYS) {
-            assertThat(placementWithDrainedServer.owner(key).id()).isEqualTo(placementWithExplicitIds.owner(key).id());
+            assertThat(placementWithDrainedServer.owner(key).id())
+                    .isEqualTo(placementWithExplicitIds.owner(key).id());
         }
     }
 
@@ -69,7 +71,8 @@ class HaproxyTest {
     void twoServersOfOneIdAreRefused() {
         Node serverWithId7 = server("a", 0).withAttribute("serverId", "7");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> placement(CONSISTENT, serverWithId7, server("b", 1).withAttribute("serverId", "7")))
+                .isThrownBy(() ->
+                        placement(CONSISTENT, serverWithId7, server("b", 1).withAttribute("serverId", "7")))
                 .withMessageContaining("which another node has");
     }
 

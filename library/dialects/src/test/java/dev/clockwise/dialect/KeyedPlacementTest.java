@@ -83,7 +83,8 @@ class KeyedPlacementTest {
     void positionLookupIsUnsupported() {
         Placement placement = fourNodePlacement();
         assertThat(placement.hasPositions()).isFalse();
-        String expectedMessage = "hashes the whole key for each node and does not support positions: look up the key instead";
+        String expectedMessage =
+                "hashes the whole key for each node and does not support positions: look up the key instead";
         assertThatExceptionOfType(UnsupportedOperationException.class)
                 .isThrownBy(() -> placement.ownerAt(1))
                 .withMessageEndingWith(expectedMessage);

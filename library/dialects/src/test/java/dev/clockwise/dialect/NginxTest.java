@@ -45,14 +45,17 @@ class NginxTest {
 
     @Test
     void aServerThatIsUpAgainGetsItsKeysBack() {
-        Placement healthyPlacement = placement(HASH, server("a", 0), server("b", 1).withWeight(2), server("c", 2));
+        Placement healthyPlacement =
+                placement(HASH, server("a", 0), server("b", 1).withWeight(2), server("c", 2));
         Placement placementWithBDown = placement(HASH, server("a", 0), down("b", 1, "2"), server("c", 2));
         for (byte[] key : Recorded.KEYS) {
             Node owner = healthyPlacement.owner(key);
             if (!owner.id().equals("b")) {
                 assertThat(placementWithBDown.owner(key)).isEqualTo(owner);
             }
-            assertThat(placementWithBDown.owners(key, 3)).startsWith(placementWithBDown.owner(key)).hasSize(2);
+            assertThat(placementWithBDown.owners(key, 3))
+                    .startsWith(placementWithBDown.owner(key))
+                    .hasSize(2);
         }
     }
 

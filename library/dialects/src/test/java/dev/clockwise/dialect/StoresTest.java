@@ -143,15 +143,17 @@ class StoresTest {
                 .isEqualTo(nodeAa);
         Node higherUuidNode = nodeAa.withAttribute("uuid", "00000000-0000-0000-0000-000000000002");
         Node lowerUuidNode = nodeBb.withAttribute("uuid", "00000000-0000-0000-0000-000000000001");
-        assertThat(Placement.of(topology("ignite", Map.of(), higherUuidNode, lowerUuidNode)).owner("key"))
+        assertThat(Placement.of(topology("ignite", Map.of(), higherUuidNode, lowerUuidNode))
+                        .owner("key"))
                 .isEqualTo(lowerUuidNode);
         Node namedNode = Node.of("x").withAttribute("consistentId", "Aa");
         Node otherNode = Node.of("a").withAttribute("consistentId", "BB");
-        assertThat(Placement.of(topology("ignite", Map.of(), namedNode, otherNode)).owner("key"))
+        assertThat(Placement.of(topology("ignite", Map.of(), namedNode, otherNode))
+                        .owner("key"))
                 .isEqualTo(otherNode);
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () -> Placement.of(topology("ignite", Map.of(), higherUuidNode.withAttribute("uuid", "2"), lowerUuidNode)))
+                .isThrownBy(() -> Placement.of(
+                        topology("ignite", Map.of(), higherUuidNode.withAttribute("uuid", "2"), lowerUuidNode)))
                 .withMessage(
                         "uuid of node \"Aa\" must be a UUID, as Ignite prints it (was \"2\"): correct it, or leave it"
                                 + " out; nothing was built");
@@ -166,7 +168,9 @@ class StoresTest {
         Topology plannedTopology = planner.plan(emptyTopology, desiredTopology);
         assertThat(plannedTopology.rule()).isEqualTo(emptyTopology.rule());
         assertThat(plannedTopology.epoch()).isEqualTo(7);
-        assertThat(plannedTopology.nodes()).extracting(node -> node.points().size()).containsExactly(5, 5);
+        assertThat(plannedTopology.nodes())
+                .extracting(node -> node.points().size())
+                .containsExactly(5, 5);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> planner.plan(Topology.of(), desiredTopology))
                 .withMessageStartingWith(
@@ -205,12 +209,14 @@ class StoresTest {
                 .withMessage("segment 2 must belong to a node (none of the 1 nodes lists it): assign it to one;"
                         + " nothing was built");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Placement.of(topology("infinispan", fourSegments, nodeA, nodeB, withSlots("c", 3, 3))))
+                .isThrownBy(
+                        () -> Placement.of(topology("infinispan", fourSegments, nodeA, nodeB, withSlots("c", 3, 3))))
                 .withMessageStartingWith("segment 3 is listed by both \"c\" and an earlier node");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Placement.of(topology("infinispan", fourSegments, nodeA, withSlots("b", 2, 4))))
                 .withMessageStartingWith("segments of node \"b\" must be below 4 (was 4)");
-        assertThat(Placement.of(topology("infinispan", fourSegments)).owner("a")).isEqualTo(Node.NONE);
+        assertThat(Placement.of(topology("infinispan", fourSegments)).owner("a"))
+                .isEqualTo(Node.NONE);
     }
 
     @Test

@@ -147,8 +147,8 @@ class DiagnosisTest {
     @Test
     void detectsDifferentIdFormat() {
         Topology left = Topology.of(ketama(), SERVERS);
-        List<Node> serversWithoutPorts =
-                mapServers(node -> Node.of(node.id().replace(":11211", "")).withAttribute("order", node.attribute("order")));
+        List<Node> serversWithoutPorts = mapServers(
+                node -> Node.of(node.id().replace(":11211", "")).withAttribute("order", node.attribute("order")));
         Change change = cause(left, Topology.of(ketama(), serversWithoutPorts));
         assertThat(change.aspect()).isEqualTo(Aspect.SPELLING);
         assertThat(change.left()).isEqualTo("labels such as 10.0.0.10:11211-0");
@@ -289,13 +289,17 @@ class DiagnosisTest {
         assertThat(change.aspect()).isEqualTo(Aspect.WEIGHTS);
         assertThat(change.left()).isEqualTo("10.0.0.11:11211, 10.0.0.1:11211 weigh 3");
         assertThat(change.right()).isEqualTo("1");
-        Change libmemcachedChange = cause(dialect("libmemcached-ketama"), dialect("libmemcached-ketama", Map.of(), weightedServers));
+        Change libmemcachedChange =
+                cause(dialect("libmemcached-ketama"), dialect("libmemcached-ketama", Map.of(), weightedServers));
         assertThat(libmemcachedChange.aspect()).isEqualTo(Aspect.WEIGHTS);
-        Change ignoredWeightsChange = cause(Topology.of(ketama(), weightedServers), Topology.of(ketama().withCount(WeightCount.FIXED), weightedServers));
+        Change ignoredWeightsChange = cause(
+                Topology.of(ketama(), weightedServers),
+                Topology.of(ketama().withCount(WeightCount.FIXED), weightedServers));
         assertThat(ignoredWeightsChange.aspect()).isEqualTo(Aspect.WEIGHTS);
         assertThat(ignoredWeightsChange.right()).isEqualTo("ignored");
-        Change tableChange =
-                cause(dialect("xmemcached-array", Map.of(), weightedServers), dialect("spymemcached-array-mod", Map.of(), weightedServers));
+        Change tableChange = cause(
+                dialect("xmemcached-array", Map.of(), weightedServers),
+                dialect("spymemcached-array-mod", Map.of(), weightedServers));
         assertThat(tableChange.aspect()).isEqualTo(Aspect.WEIGHTS);
     }
 
@@ -304,11 +308,13 @@ class DiagnosisTest {
         List<Node> namedServers = mapServers(node -> node.withAttribute("name", "n" + node.attribute("order")));
         assertAttribute(dialect("twemproxy-ketama"), dialect("twemproxy-ketama", Map.of(), namedServers), "name");
         List<Node> serversWithIds = mapServers(node -> node.withAttribute("serverId", "7" + node.attribute("order")));
-        assertAttribute(dialect("haproxy-consistent"), dialect("haproxy-consistent", Map.of(), serversWithIds), "serverId");
+        assertAttribute(
+                dialect("haproxy-consistent"), dialect("haproxy-consistent", Map.of(), serversWithIds), "serverId");
         List<Node> sockets =
                 mapServers(node -> node.withAttribute("socket", "host" + node.attribute("order") + "/" + node.id()));
         assertAttribute(dialect("spymemcached-ketama"), dialect("spymemcached-ketama", Map.of(), sockets), "socket");
-        List<Node> servers = mapServers(node -> node.withAttribute("server", node.id().replace(":11211", "")));
+        List<Node> servers =
+                mapServers(node -> node.withAttribute("server", node.id().replace(":11211", "")));
         assertAttribute(dialect("uhashring"), dialect("uhashring", Map.of(), servers), "server");
     }
 
@@ -338,7 +344,9 @@ class DiagnosisTest {
         assertThat(reverseChange.right()).contains("its id is hashed, not its address 10.0.0.");
         // The boundary rule is the only other difference between the two systems.
         Diagnosis twoCauseDiagnosis = Diagnosis.of(left, dialect("spymemcached-ketama"));
-        assertThat(twoCauseDiagnosis.causes().stream().map(cause -> cause.change().name())).containsExactly("server", "boundary");
+        assertThat(twoCauseDiagnosis.causes().stream()
+                        .map(cause -> cause.change().name()))
+                .containsExactly("server", "boundary");
         assertThat(twoCauseDiagnosis.isWhole()).isTrue();
         // A dialect that hashes numbers or names does not hash these ids.
         assertThat(Diagnosis.hashedById(dialect("haproxy-consistent", Map.of(), aliasedServers)))
@@ -392,15 +400,20 @@ class DiagnosisTest {
         Change setting = diagnosis.setting().orElseThrow();
         assertThat(setting.name() + setting.right() + setting.side()).isEqualTo("formatLIBMEMCACHEDleft");
         Change reverseSetting = Diagnosis.of(libmemcached, spy).setting().orElseThrow();
-        assertThat(reverseSetting.name() + reverseSetting.left() + reverseSetting.side()).isEqualTo("formatLIBMEMCACHEDright");
+        assertThat(reverseSetting.name() + reverseSetting.left() + reverseSetting.side())
+                .isEqualTo("formatLIBMEMCACHEDright");
     }
 
     @Test
     void detectsDifferentNativeOptions() {
-        assertThat(cause(Topology.of(RingRule.NATIVE, serversWithoutAttributes()), Topology.of(RingRule.ofPoints(100), serversWithoutAttributes()))
+        assertThat(cause(
+                                Topology.of(RingRule.NATIVE, serversWithoutAttributes()),
+                                Topology.of(RingRule.ofPoints(100), serversWithoutAttributes()))
                         .aspect())
                 .isEqualTo(Aspect.POINTS);
-        Change change = cause(Topology.of(SlotsRule.NATIVE, serversWithoutAttributes()), Topology.of(SlotsRule.ofBits(17), serversWithoutAttributes()));
+        Change change = cause(
+                Topology.of(SlotsRule.NATIVE, serversWithoutAttributes()),
+                Topology.of(SlotsRule.ofBits(17), serversWithoutAttributes()));
         assertThat(change.aspect()).isEqualTo(Aspect.OPTION);
         assertThat(change.right()).isEqualTo("bits=17");
     }
@@ -412,7 +425,8 @@ class DiagnosisTest {
     @Test
     void reportsDifferentAlgorithmFamilies() {
         PlacementRule rendezvous = new RendezvousRule(PositionHash.NATIVE);
-        for (Topology right : List.of(dialect("pymemcache"), dialect("jedis3"), Topology.of(rendezvous, serversWithoutAttributes()))) {
+        for (Topology right : List.of(
+                dialect("pymemcache"), dialect("jedis3"), Topology.of(rendezvous, serversWithoutAttributes()))) {
             Diagnosis diagnosis = Diagnosis.of(dialect("libmemcached-modula"), right);
             assertThat(diagnosis.causes()).isEmpty();
             assertThat(diagnosis.isWhole()).isFalse();
@@ -457,7 +471,11 @@ class DiagnosisTest {
         Topology defaultTopology = dialect("twemproxy-ketama");
         assertRecorded(defaultTopology, dialect("twemproxy-ketama", Map.of("hash", "md5"), SERVERS), "hash", "md5");
         assertRecorded(defaultTopology, dialect("pymemcache"), "dialect", "pymemcache");
-        assertRecorded(defaultTopology, dialect("spymemcached-ketama", Map.of("format", "LIBMEMCACHED"), SERVERS), "hash", "md5");
+        assertRecorded(
+                defaultTopology,
+                dialect("spymemcached-ketama", Map.of("format", "LIBMEMCACHED"), SERVERS),
+                "hash",
+                "md5");
         assertRecorded(
                 Topology.of(ketama().withBoundary(Boundary.AT_OR_BEFORE), SERVERS),
                 Topology.of(ketama(), SERVERS),

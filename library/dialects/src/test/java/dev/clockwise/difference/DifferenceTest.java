@@ -75,7 +75,8 @@ class DifferenceTest {
         assertThat(cause.change().aspect()).isEqualTo(Aspect.DIGEST_BYTES);
         assertThat(cause.change().right()).isEqualTo("12 bytes of each digest");
         assertThat(cause.isWhole()).isTrue();
-        Difference remainingDifference = Difference.between(Placement.of(cause.change().changed()), Placement.of(partialDigestRing));
+        Difference remainingDifference =
+                Difference.between(Placement.of(cause.change().changed()), Placement.of(partialDigestRing));
         assertThat(remainingDifference.share()).isEqualTo(Share.ZERO);
         assertThat(remainingDifference.first()).isEmpty();
     }
@@ -153,7 +154,8 @@ class DifferenceTest {
         Topology left = of(ketama(), servers(6, "10.0.0.%d:11311"));
         for (RingRule rule : singleChanges()) {
             Diagnosis diagnosis = Diagnosis.of(left, of(rule, left.nodes()));
-            boolean hasNoDifference = diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
+            boolean hasNoDifference =
+                    diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
             assertThat(hasNoDifference || diagnosis.isWhole()).as("%s", rule).isTrue();
         }
     }

@@ -124,8 +124,8 @@ class ClusterOutputTest {
         for (int i = 0; i < 300; i++) {
             int copies = 1 + i % 3;
             assertThat(twoRackPlacement.owners("row" + i, copies).stream().map(Node::id))
-                    .containsExactlyInAnyOrderElementsOf(
-                            referenceReplicas(oneRackPlacement.owners("row" + i, 5).stream().toList(), copies));
+                    .containsExactlyInAnyOrderElementsOf(referenceReplicas(
+                            oneRackPlacement.owners("row" + i, 5).stream().toList(), copies));
         }
         assertThat(Samples.warnings(pool))
                 .singleElement()
@@ -146,7 +146,9 @@ class ClusterOutputTest {
 
     @Test
     void nodetoolNoteDoesNotHideRows() {
-        String ringWithNotes = "  Note: Non-system keyspaces differ\n" + RING.replace("192.0.2.4", "  Note: again\n192.0.2.4");
-        assertThat(Samples.pool(ringWithNotes).topology()).isEqualTo(Samples.pool(RING).topology());
+        String ringWithNotes =
+                "  Note: Non-system keyspaces differ\n" + RING.replace("192.0.2.4", "  Note: again\n192.0.2.4");
+        assertThat(Samples.pool(ringWithNotes).topology())
+                .isEqualTo(Samples.pool(RING).topology());
     }
 }

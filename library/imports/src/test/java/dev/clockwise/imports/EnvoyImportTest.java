@@ -108,11 +108,12 @@ class EnvoyImportTest {
     @Test
     void aDumpAndAListOfResourcesAreReadWithTheirListeners() {
         Topology expected = importWithFilters(CLUSTER, CATCH_ALL_ROUTE).topology();
-        String dump =
-                "configs:\n- dynamic_listeners: [ { " + CATCH_ALL_ROUTE + " } ]\n- dynamic_active_clusters:\n  - cluster:\n"
-                        + CLUSTER.replaceFirst("-", " ").indent(4);
+        String dump = "configs:\n- dynamic_listeners: [ { " + CATCH_ALL_ROUTE
+                + " } ]\n- dynamic_active_clusters:\n  - cluster:\n"
+                + CLUSTER.replaceFirst("-", " ").indent(4);
         assertThat(Samples.pool(dump).topology()).isEqualTo(expected);
-        String resources = "resources:\n- { '@type': envoy.config.listener.v3.Listener, " + CATCH_ALL_ROUTE + " }\n" + CLUSTER;
+        String resources =
+                "resources:\n- { '@type': envoy.config.listener.v3.Listener, " + CATCH_ALL_ROUTE + " }\n" + CLUSTER;
         assertThat(Samples.pool(resources).topology()).isEqualTo(expected);
     }
 
@@ -120,7 +121,8 @@ class EnvoyImportTest {
     void aClusterMayMergeAnother() {
         Configuration configuration =
                 Samples.read(CLUSTER.replace("- name", "- &shared\n  name") + "- <<: *shared\n  name: copy\n");
-        assertThat(configuration.pool("copy").topology()).isEqualTo(configuration.pool("kv").topology());
+        assertThat(configuration.pool("copy").topology())
+                .isEqualTo(configuration.pool("kv").topology());
     }
 
     @ParameterizedTest

@@ -147,8 +147,8 @@ class SavedFormsTest {
     void aManifestIsUnwrapped(String name) {
         String text = Samples.text(name);
         String block = CONFIG_MAP + "  level: debug\n  main.conf: |\n" + text.indent(4);
-        String object =
-                "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"data\": {\"main.conf\": " + jsonString(text) + "}}";
+        String object = "{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"data\": {\"main.conf\": "
+                + jsonString(text) + "}}";
         for (String manifest : List.of(
                 block,
                 CONFIG_MAP + "  main.conf: " + jsonString(text) + "\n",

@@ -141,7 +141,8 @@ class TopologyClientTest {
             publishAndAwait(source, client, Topology.of(rule, currentNodes));
             String value = writeAllKeys(client, source);
             MemcachedClient stockClient = awaitConnected(new MemcachedClient(
-                    stockFactory, AddrUtil.getAddresses(currentNodes.stream().map(Node::id).toList())));
+                    stockFactory,
+                    AddrUtil.getAddresses(currentNodes.stream().map(Node::id).toList())));
             assertThat(stockClient.getBulk(KEYS).values()).hasSameSizeAs(KEYS).containsOnly(value);
         }
     }
@@ -209,15 +210,19 @@ class TopologyClientTest {
     }
 
     private TopologySource source(Topology initialTopology) throws IOException {
-        TopologySource source = TopologySource.open(
-                Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(initialTopology, DocumentFormat.YAML)));
+        TopologySource source = TopologySource.open(Files.writeString(
+                folder.resolve("topology.yaml"), TopologyDocument.write(initialTopology, DocumentFormat.YAML)));
         resources.push(source);
         return source;
     }
 
     private static void publish(TopologySource source, Topology next) {
         Revision currentRevision = source.current();
-        source.propose(currentRevision.version(), currentRevision.then(next.withEpoch(currentRevision.topology().nextEpoch())), "test")
+        source.propose(
+                        currentRevision.version(),
+                        currentRevision.then(
+                                next.withEpoch(currentRevision.topology().nextEpoch())),
+                        "test")
                 .toCompletableFuture()
                 .join();
     }

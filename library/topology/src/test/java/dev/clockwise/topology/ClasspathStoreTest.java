@@ -102,6 +102,7 @@ class ClasspathStoreTest {
                 replicas: 2
                 nodes: [{ id: a }, { id: b }]
                 """;
-        assertThatThrownBy(() -> open(NAME, replicatedDocument)).hasMessageContainingAll(NAME, "cannot record a failover");
+        assertThatThrownBy(() -> open(NAME, replicatedDocument))
+                .hasMessageContainingAll(NAME, "cannot record a failover");
     }
 }

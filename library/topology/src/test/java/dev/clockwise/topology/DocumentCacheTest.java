@@ -23,15 +23,18 @@ class DocumentCacheTest {
         Revision cutoverRevision = holdingRevision.then(holdingRevision.next().orElseThrow());
 
         routerCache.precomputeCutover(copyingRevision, content);
-        assertThat(routerCache.serialize(holdingRevision, content)).isEqualTo(moverCache.serialize(holdingRevision, content));
+        assertThat(routerCache.serialize(holdingRevision, content))
+                .isEqualTo(moverCache.serialize(holdingRevision, content));
 
-        assertThat(routerCache.lookUp(moverCache.serialize(cutoverRevision, content))).isEqualTo(cutoverRevision);
-        assertThat(routerCache.lookUp(moverCache.serialize(holdingRevision, content))).isEqualTo(holdingRevision);
+        assertThat(routerCache.lookUp(moverCache.serialize(cutoverRevision, content)))
+                .isEqualTo(cutoverRevision);
+        assertThat(routerCache.lookUp(moverCache.serialize(holdingRevision, content)))
+                .isEqualTo(holdingRevision);
         assertThat(routerCache.lookUp(moverCache.serialize(holdingRevision.withVersion(12), content)))
                 .isNull();
         Revision otherMove = copyingRevision.withVersion(7).thenCopying(Topology.of(Node.of("a"), Node.of("c")));
-        assertThat(routerCache.lookUp(
-                        moverCache.serialize(otherMove.thenHolding(holdingRevision.deadline().orElseThrow()), content)))
+        assertThat(routerCache.lookUp(moverCache.serialize(
+                        otherMove.thenHolding(holdingRevision.deadline().orElseThrow()), content)))
                 .isNull();
         assertThat(routerCache.lookUp(moverCache.serialize(holdingRevision.then(holdingRevision.topology()), content)))
                 .isNull();

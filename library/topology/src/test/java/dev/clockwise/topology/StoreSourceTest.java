@@ -223,7 +223,8 @@ class StoreSourceTest {
         put(at(7));
         StoreSource source = StoreSource.builder(store).scheduler(scheduler).open();
         int readsBefore = store.reads;
-        List<CompletionStage<Revision>> queuedReads = List.of(source.readNewest(), source.readNewest(), source.readNewest());
+        List<CompletionStage<Revision>> queuedReads =
+                List.of(source.readNewest(), source.readNewest(), source.readNewest());
         scheduler.run();
         assertThat(store.reads).isEqualTo(readsBefore + 1);
         queuedReads.forEach(read -> assertThat(read).isCompletedWithValue(at(7)));

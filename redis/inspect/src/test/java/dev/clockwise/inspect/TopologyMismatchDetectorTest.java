@@ -38,13 +38,16 @@ class TopologyMismatchDetectorTest {
                                     Node.of("z").withAddress(addressOfZ))),
                             FleetOptions.of(NodeOptions.of("two")));
                     PresenceAnnouncer firstAnnouncer = new PresenceAnnouncer(firstRouter.fleet(), Duration.ZERO);
-                    PresenceAnnouncer secondAnnouncer = new PresenceAnnouncer(secondRouter.fleet(), Duration.ZERO, log::add)) {
+                    PresenceAnnouncer secondAnnouncer =
+                            new PresenceAnnouncer(secondRouter.fleet(), Duration.ZERO, log::add)) {
                 firstAnnouncer.start();
                 await().until(() -> direct.call("CLIENT LIST").contains(",serves:"));
                 secondAnnouncer.start(Duration.ofMillis(10));
                 await().atMost(Duration.ofSeconds(30)).until(() -> !log.isEmpty());
                 assertThat(log.get(0))
-                        .contains(firstRouter.fleet().options().nodes().name(), "a different topology with the same version 1");
+                        .contains(
+                                firstRouter.fleet().options().nodes().name(),
+                                "a different topology with the same version 1");
             }
         }
     }
@@ -58,8 +61,10 @@ class TopologyMismatchDetectorTest {
                             new FixedTopologySource(topology.withEpoch(4)), FleetOptions.of(NodeOptions.of("late")));
                     Router aheadRouter = Router.connect(
                             new FixedTopologySource(topology.withEpoch(5)), FleetOptions.of(NodeOptions.of("ahead")));
-                    PresenceAnnouncer lateAnnouncer = new PresenceAnnouncer(lateRouter.fleet(), Duration.ZERO, log::add);
-                    PresenceAnnouncer aheadAnnouncer = new PresenceAnnouncer(aheadRouter.fleet(), Duration.ZERO, log::add)) {
+                    PresenceAnnouncer lateAnnouncer =
+                            new PresenceAnnouncer(lateRouter.fleet(), Duration.ZERO, log::add);
+                    PresenceAnnouncer aheadAnnouncer =
+                            new PresenceAnnouncer(aheadRouter.fleet(), Duration.ZERO, log::add)) {
                 lateAnnouncer.start(Duration.ofMillis(10));
                 aheadAnnouncer.start(Duration.ofMillis(10));
                 await().atMost(Duration.ofSeconds(60)).until(() -> log.size() >= 2);

@@ -93,7 +93,8 @@ class EmbeddedTlsTest {
         options.addAll(List.of("--bind", "127.0.0.1", "127.0.0.2", "--tls-port", "" + port));
         options.addAll(List.of("--tls-auth-clients", "no", "--tls-ca-cert-file", CERTIFICATE.toString()));
         options.addAll(List.of("--tls-cert-file", CERTIFICATE.toString()));
-        options.addAll(List.of("--tls-key-file", TLS_DIRECTORY.resolve("server.key").toString()));
+        options.addAll(
+                List.of("--tls-key-file", TLS_DIRECTORY.resolve("server.key").toString()));
         return resources.add(RedisServer.start(options.toArray(String[]::new)));
     }
 
@@ -109,7 +110,8 @@ class EmbeddedTlsTest {
                 "ca",
                 PemPair.parseCertificates(Files.readAllBytes(trustedCertificate))
                         .get(0));
-        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        TrustManagerFactory trustManagerFactory =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trustManagerFactory.init(trustStore);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trustManagerFactory.getTrustManagers(), null);

@@ -157,7 +157,8 @@ class LocalRouterTest {
         assertThat(callServer(0, "INFO commandstats") + callServer(1, "INFO commandstats"))
                 .as("one probe and one transaction for each protocol")
                 .containsPattern("(?s)cmdstat_exec:calls=4,.*cmdstat_exec:calls=4,");
-        assertThat(exec(client, "SET " + keyOnNode0 + " 1", "INCR " + keyOnNode0)).isEqualTo("*2\r\n+OK\r\n:2\r\n");
+        assertThat(exec(client, "SET " + keyOnNode0 + " 1", "INCR " + keyOnNode0))
+                .isEqualTo("*2\r\n+OK\r\n:2\r\n");
     }
 
     @Test
@@ -171,7 +172,8 @@ class LocalRouterTest {
                 .startsWith("-CROSSNODE")
                 .contains("transaction=False", "docs/reference/frameworks.md");
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
-        assertThat(client.call("MULTI") + client.call("SET " + keyOnNode0 + " 1")).isEqualTo(OK + "+QUEUED\r\n");
+        assertThat(client.call("MULTI") + client.call("SET " + keyOnNode0 + " 1"))
+                .isEqualTo(OK + "+QUEUED\r\n");
         assertThat(client.call("RENAME " + keyOnNode0 + " " + keyOnNode1)).startsWith("-CROSSNODE");
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
         assertThat(client.call("EXISTS " + keyOnNode0 + " " + keyOnNode1)).isEqualTo(":0\r\n");

@@ -35,7 +35,8 @@ class ClientKeepaliveTest {
             client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(client.getInputStream().read()).isEqualTo('+');
             // /proc/net/tcp shows 127.0.0.1 as 0100007F, and ports in hexadecimal.
-            String endpoints = String.format(Locale.ROOT, "0100007F:%04X 0100007F:%04X", router.port(), client.getLocalPort());
+            String endpoints =
+                    String.format(Locale.ROOT, "0100007F:%04X 0100007F:%04X", router.port(), client.getLocalPort());
             // The kernel's socket table is not read atomically, so a line may be missing or repeated. It also shows a
             // different timer until the PONG is acknowledged.
             await().untilAsserted(() -> assertThat(sockets())

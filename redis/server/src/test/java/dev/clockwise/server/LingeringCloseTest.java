@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a client which is still sending receives the reply to every executed command when the router disconnects it. */
 class LingeringCloseTest {
-    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final Path TLS_DIRECTORY =
+            Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final String PLAINTEXT = "plaintext";
     private static final String POP = "LPOP jobs\r\n";
     private static final int IN_FLIGHT = 100;
@@ -59,7 +60,8 @@ class LingeringCloseTest {
         assertReceivesEveryJob(PLAINTEXT, "", Duration.ofSeconds(11));
     }
 
-    private void assertReceivesEveryJob(String protocol, String lastRequest, Duration firstJobDuration) throws Exception {
+    private void assertReceivesEveryJob(String protocol, String lastRequest, Duration firstJobDuration)
+            throws Exception {
         try (TestServer router = startRouter(protocol);
                 TestClient direct = redis.connect()) {
             direct.call("RPUSH jobs" + (" " + "j".repeat(JOB_BYTES)).repeat(IN_FLIGHT));

@@ -88,12 +88,13 @@ class ListenerLifecycleTest extends OnTwoServers {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         1,
                         FleetOptions.of(NodeOptions.of("late").withReplyTimeout(Duration.ofMillis(200))))));
-        TestClient connection = closedLater(new TestClient(lateListener.address().getPort()));
+        TestClient connection =
+                closedLater(new TestClient(lateListener.address().getPort()));
 
         assertThat(connection.call("INCR " + movingKey)).startsWith("-TRYAGAIN");
         assertThat(connection.call("FLUSHALL")).startsWith("-TRYAGAIN");
-        AdminServer admin =
-                closedLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(lateListener), "1"), false));
+        AdminServer admin = closedLater(
+                AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(lateListener), "1"), false));
         HttpResponse<String> readyResponse = HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create(admin.url() + "/ready"))

@@ -99,7 +99,8 @@ class ListenerLimitsTest {
                 TestClient healthyClient = router.openClient()) {
             slowClient.send(bytes("*2\r\n$3\r\nGET\r\n$10\r\n"));
             assertThat(healthyClient.call("PING")).isEqualTo("+PONG\r\n");
-            assertThat(readReply(slowClient)).startsWith("-ERR Protocol error: a request must arrive completely within 300 ms");
+            assertThat(readReply(slowClient))
+                    .startsWith("-ERR Protocol error: a request must arrive completely within 300 ms");
             assertThat(slowClient.isClosed()).isTrue();
             assertThat(router.count(RejectionReason.REQUEST)).isEqualTo(1);
             assertThat(healthyClient.call("PING")).isEqualTo("+PONG\r\n");

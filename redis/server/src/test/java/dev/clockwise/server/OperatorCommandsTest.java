@@ -106,7 +106,8 @@ class OperatorCommandsTest {
 
     @Test
     void slowlogIsDeniedByDefaultAndTheErrorNamesTheRemedy() throws Exception {
-        TestClient client = closeAfterTest(closeAfterTest(TestServer.ofFields(folder, "")).openClient());
+        TestClient client =
+                closeAfterTest(closeAfterTest(TestServer.ofFields(folder, "")).openClient());
         for (String command : List.of("SLOWLOG GET", "slowlog len", "SLOWLOG RESET")) {
             assertThat(client.call(command)).startsWith("-NOPERM ").contains("slowlogUsers", "--allow-slowlog");
         }
@@ -155,7 +156,8 @@ class OperatorCommandsTest {
         RedisServer serverA = closeAfterTest(RedisServer.start(OtherServers.redis8()));
         RedisServer serverB = closeAfterTest(RedisServer.start(OtherServers.redis8()));
         RedisServer valkey = closeAfterTest(RedisServer.start(OtherServers.valkey()));
-        assertThat(closeAfterTest(serverA.connect()).call("ACL SETUSER default -module")).isEqualTo(OK);
+        assertThat(closeAfterTest(serverA.connect()).call("ACL SETUSER default -module"))
+                .isEqualTo(OK);
         try (TestServer fleet = TestServer.of(folder, List.of(serverA.port(), serverB.port()));
                 TestClient client = fleet.openClient();
                 TestClient direct = serverB.connect()) {

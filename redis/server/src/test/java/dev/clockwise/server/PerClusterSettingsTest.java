@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PerClusterSettingsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final Path TLS_DIRECTORY =
+            Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final String FAST_CHECKS = ", checks: { period: 100ms, good: 2, bad: 2 }";
 
     @TempDir
@@ -99,7 +100,9 @@ class PerClusterSettingsTest {
             assertThat(failFastClient.call("SET " + key + " before")).isEqualTo("+OK\r\n");
             assertThat(serverA.process().destroyForcibly()).isTrue();
             awaitDown(router);
-            assertThat(failFastClient.call("GET " + key)).startsWith("-NODEDOWN ").contains("\"a\"");
+            assertThat(failFastClient.call("GET " + key))
+                    .startsWith("-NODEDOWN ")
+                    .contains("\"a\"");
             assertThat(defaultTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
             assertThat(ttlMillis(defaultTtlClient, key)).as("the default").isBetween(2_001L, 30_000L);
             assertThat(shortTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
@@ -127,7 +130,8 @@ class PerClusterSettingsTest {
                             List.of(checkedServer.port()));
                     TestClient checkedClient = new TestClient(port(router, 0));
                     TestClient uncheckedClient = new TestClient(port(router, 1))) {
-                assertThat(checkedClient.call("SET k v") + uncheckedClient.call("SET k v")).isEqualTo("+OK\r\n+OK\r\n");
+                assertThat(checkedClient.call("SET k v") + uncheckedClient.call("SET k v"))
+                        .isEqualTo("+OK\r\n+OK\r\n");
                 await().atMost(TIMEOUT).until(() -> healthCheckCount(checkedServer) >= 25);
                 assertThat(healthCheckCount(uncheckedServer)).isZero();
                 assertThat(options(router, 0).checks()).isEqualTo(new Checks(Duration.ofMillis(100), 5, 4));
@@ -161,7 +165,12 @@ class PerClusterSettingsTest {
             try {
                 longTimeoutClient.send(TestClient.request(TestClient.splitArguments("GET k")));
                 assertThat(shortTimeoutClient.call("GET k")).startsWith("-");
-                assertThat(router.server().clusters().get(1).listener().clients().all())
+                assertThat(router.server()
+                                .clusters()
+                                .get(1)
+                                .listener()
+                                .clients()
+                                .all())
                         .singleElement()
                         .satisfies(client ->
                                 assertThat(client.session().inFlight()).isEqualTo(1));

@@ -29,7 +29,8 @@ class RouterServerTest {
     @Test
     void eachClusterHasAListenerOfItsOwn() throws Exception {
         try (TestServer router = TestServer.ofDocument(folder, document(0))) {
-            int secondPort = router.server().clusters().get(1).listener().address().getPort();
+            int secondPort =
+                    router.server().clusters().get(1).listener().address().getPort();
             try (TestClient firstClusterClient = router.openClient();
                     TestClient secondClusterClient = new TestClient(secondPort)) {
                 assertThat(firstClusterClient.call("SET k v")).isEqualTo("+OK\r\n");
@@ -37,7 +38,8 @@ class RouterServerTest {
                 assertThat(secondClusterClient.call("AUTH ada right")).isEqualTo("+OK\r\n");
                 assertThat(secondClusterClient.call("GET k")).isEqualTo("$1\r\nv\r\n");
                 // Two parts mean one entry: the other cluster's client is not listed.
-                assertThat(firstClusterClient.call("CLIENT LIST").split("id=", -1)).hasSize(2);
+                assertThat(firstClusterClient.call("CLIENT LIST").split("id=", -1))
+                        .hasSize(2);
             }
         }
     }

@@ -38,9 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a TLS listener, including certificate reloading and clients that do not use TLS. */
 class TlsTest {
 
-    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
-    private static final String TLS_FIELDS =
-            ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: " + TLS_DIRECTORY.resolve("server.key") + " }";
+    private static final Path TLS_DIRECTORY =
+            Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final String TLS_FIELDS = ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: "
+            + TLS_DIRECTORY.resolve("server.key") + " }";
 
     @TempDir
     private Path folder;
@@ -52,8 +53,10 @@ class TlsTest {
         trustStore.setCertificateEntry(
                 "server",
                 CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(TLS_DIRECTORY.resolve(certificate)))));
-        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+                        .generateCertificate(
+                                new ByteArrayInputStream(Files.readAllBytes(TLS_DIRECTORY.resolve(certificate)))));
+        TrustManagerFactory trustManagerFactory =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trustManagerFactory.init(trustStore);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trustManagerFactory.getTrustManagers(), null);
@@ -72,7 +75,8 @@ class TlsTest {
                 try (TestClient client = new TestClient(connect(router.port(), "server.crt", protocol))) {
                     assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
                     byte[] largeValue = new byte[3 << 20];
-                    assertThat(client.call(bytes("SET"), bytes("large"), largeValue)).isEqualTo(bytes("+OK\r\n"));
+                    assertThat(client.call(bytes("SET"), bytes("large"), largeValue))
+                            .isEqualTo(bytes("+OK\r\n"));
                     // The framing adds 12 bytes: "$3145728" and two CRLFs.
                     assertThat(client.call("GET large")).hasSize(largeValue.length + 12);
                     assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
@@ -107,7 +111,8 @@ class TlsTest {
     @Test
     void loginWorksOverTls() throws Exception {
         try (TestServer router = TestServer.ofFields(
-                        folder, TLS_FIELDS + ", users: [ { name: ada, password: \"" + TestServer.PASSWORD_HASH + "\" } ]");
+                        folder,
+                        TLS_FIELDS + ", users: [ { name: ada, password: \"" + TestServer.PASSWORD_HASH + "\" } ]");
                 TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
             assertThat(client.call("GET k")).startsWith("-NOAUTH");
             assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
@@ -153,8 +158,8 @@ class TlsTest {
     void mismatchedCertificateAndKeyFailStartup() {
         assertThatThrownBy(() -> TestServer.ofFields(
                         folder,
-                        ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: " + TLS_DIRECTORY.resolve("other.key")
-                                + " }"))
+                        ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: "
+                                + TLS_DIRECTORY.resolve("other.key") + " }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("the private key does not match the certificate");
         assertThatThrownBy(() -> TestServer.ofFields(folder, ", tls: { certificate: none.crt, key: none.key }"))
@@ -162,15 +167,16 @@ class TlsTest {
                 .hasMessageContaining("none.crt cannot be read");
         assertThatThrownBy(() -> TestServer.ofFields(
                         folder,
-                        ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: " + TLS_DIRECTORY.resolve("server.crt")
-                                + " }"))
+                        ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: "
+                                + TLS_DIRECTORY.resolve("server.crt") + " }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no unencrypted PKCS #8 key");
     }
 
     @Test
     void supportsEd25519Certificates() throws Exception {
-        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
+        try (TestServer router =
+                TestServer.ofFields(folder, TLS_FIELDS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
             connect(router.port(), "ed25519.crt").close();
         }
     }

@@ -69,7 +69,8 @@ class TopologyVersionsTest {
                     .contains("copying", "redis://h:1")
                     .doesNotContain("s3cret");
             String invalidDocument = TopologyDocument.write(
-                    copyingRevision.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))), DocumentFormat.YAML);
+                    copyingRevision.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))),
+                    DocumentFormat.YAML);
             fleet.replace(invalidDocument);
             await().until(() -> fleet.listener().fleet().refusal() != null);
 
@@ -89,8 +90,8 @@ class TopologyVersionsTest {
         try (TestServer fleet = TestServer.ofServers(folder, 1)) {
             Revision servedRevision = Revision.of(30, fleet.topology());
             serve(fleet, servedRevision);
-            await().untilAsserted(() -> assertThat(
-                            ConnectedRouters.query(servedRevision, options -> options).entries())
+            await().untilAsserted(() -> assertThat(ConnectedRouters.query(servedRevision, options -> options)
+                            .entries())
                     .extracting(ConnectedRouters.RouterEntry::state)
                     .containsExactly(ConnectedRouters.State.CURRENT));
         }

@@ -67,7 +67,8 @@ class WaitingClientsTest {
         "SSUBSCRIBE, SUNSUBSCRIBE, SPUBLISH"
     })
     void subscribedClientIsNotIdle(String subscribe, String unsubscribe, String publish) throws Exception {
-        assumeTrue(!subscribe.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
+        assumeTrue(
+                !subscribe.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
         try (RedisServer redis = RedisServer.start();
                 TestServer router = startRouter(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());

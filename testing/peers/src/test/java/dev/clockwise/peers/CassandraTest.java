@@ -83,7 +83,8 @@ class CassandraTest {
         ReplicationStrategy simpleStrategy = new DefaultReplicationStrategyFactory(CONTEXT)
                 .newInstance(Map.of(
                         "class", "org.apache.cassandra.locator.SimpleStrategy", "replication_factor", "" + copies));
-        Map<Token, Set<Node>> replicas = simpleStrategy.computeReplicasByToken(primaries, List.copyOf(primaries.keySet()));
+        Map<Token, Set<Node>> replicas =
+                simpleStrategy.computeReplicasByToken(primaries, List.copyOf(primaries.keySet()));
         List<String> keys = draw.keys(KEYS);
         List<String> owners = new ArrayList<>();
         for (String key : keys) {

@@ -126,7 +126,8 @@ class HaproxyTest {
             }
             Path configuration = Files.writeString(haproxy.directory().resolve("configuration"), text);
             haproxy.start(
-                    () -> acceptsConnections(socket(haproxy, listens.size() - 1)), List.of("-db", "-f", configuration.toString()));
+                    () -> acceptsConnections(socket(haproxy, listens.size() - 1)),
+                    List.of("-db", "-f", configuration.toString()));
             for (int i = 0; i < listens.size(); i++) {
                 Listen listen = listens.get(i);
                 List<String> requestKeys = listen.balance == Balance.URI ? paths : keys;

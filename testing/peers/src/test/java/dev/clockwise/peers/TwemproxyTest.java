@@ -109,7 +109,13 @@ class TwemproxyTest {
             Path configuration = Files.writeString(twemproxy.directory().resolve("pools.yml"), text);
             twemproxy.start(
                     () -> acceptsConnections(socket(twemproxy, pools.size() - 1)),
-                    List.of("-c", configuration.toString(), "-a", statsEndpoint.host(), "-s", "" + statsEndpoint.port()));
+                    List.of(
+                            "-c",
+                            configuration.toString(),
+                            "-a",
+                            statsEndpoint.host(),
+                            "-s",
+                            "" + statsEndpoint.port()));
             for (int i = 0; i < pools.size(); i++) {
                 Pool pool = pools.get(i);
                 List<String> owners = owners(socket(twemproxy, i), keys);

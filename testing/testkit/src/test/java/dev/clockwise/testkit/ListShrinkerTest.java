@@ -31,7 +31,8 @@ class ListShrinkerTest {
             Set<Integer> requiredElements = new HashSet<>(
                     random.ints(1 + random.nextInt(5), 0, 300).boxed().toList());
             assertThat(ListShrinker.shrink(NUMBERS, list -> new HashSet<>(list).containsAll(requiredElements)))
-                    .containsExactlyElementsOf(requiredElements.stream().sorted().toList());
+                    .containsExactlyElementsOf(
+                            requiredElements.stream().sorted().toList());
         });
     }
 

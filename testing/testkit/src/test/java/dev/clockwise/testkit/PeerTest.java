@@ -28,7 +28,8 @@ class PeerTest {
         createExecutable(sbin);
         Path expected = createExecutable(bin);
 
-        Peer peer = new Peer("server", String.join(File.pathSeparator, "", "" + emptyDirectory, "" + bin, "" + sbin), true);
+        Peer peer =
+                new Peer("server", String.join(File.pathSeparator, "", "" + emptyDirectory, "" + bin, "" + sbin), true);
 
         assertThat(peer.path()).contains(expected);
         assertThat(peer.require()).isEqualTo(expected);

@@ -120,11 +120,13 @@ class CustomRingDocumentTest {
             String dialect, Map<String, String> parameters, String placement, String nodes) {
         Topology customTopology = parse(placement, nodes);
         RingRule ring = (RingRule) customTopology.rule();
-        Topology dialectTopology = Topology.of(Dialects.named(dialect).orElseThrow().rule(parameters), customTopology.nodes());
+        Topology dialectTopology =
+                Topology.of(Dialects.named(dialect).orElseThrow().rule(parameters), customTopology.nodes());
         Placement dialectPlacement = Placement.of(dialectTopology);
         Placement customPlacement = Placement.of(customTopology);
         assertThat(Difference.isExact(dialectPlacement, customPlacement)).isTrue();
-        assertThat(Difference.between(dialectPlacement, customPlacement).share().isZero()).isTrue();
+        assertThat(Difference.between(dialectPlacement, customPlacement).share().isZero())
+                .isTrue();
         for (int i = 0; i < 1000; i++) {
             String key = "{user:" + i + "}:é";
             assertThat(customPlacement.owners(key, 3)).isEqualTo(dialectPlacement.owners(key, 3));
@@ -153,14 +155,16 @@ class CustomRingDocumentTest {
     void canBeAdopted(String dialect, Map<String, String> parameters, String placement, String nodes) {
         Topology customTopology = parse(placement, nodes);
         Topology adoptedTopology = Adoption.of(customTopology);
-        Topology parsedTopology = TopologyDocument.parse(TopologyDocument.write(adoptedTopology, DocumentFormat.YAML), "adopted");
+        Topology parsedTopology =
+                TopologyDocument.parse(TopologyDocument.write(adoptedTopology, DocumentFormat.YAML), "adopted");
         assertThat(parsedTopology).as(dialect).isEqualTo(adoptedTopology);
         for (int i = 0; i < 1000; i++) {
             String key = parameters.size() + "user:" + i;
             assertThat(Placement.of(parsedTopology).owner(key).id())
                     .isEqualTo(Placement.of(customTopology).owner(key).id());
         }
-        assertThat(((RingRule) parsedTopology.rule()).keyHash()).isEqualTo(((RingRule) customTopology.rule()).keyHash());
+        assertThat(((RingRule) parsedTopology.rule()).keyHash())
+                .isEqualTo(((RingRule) customTopology.rule()).keyHash());
     }
 
     @Test

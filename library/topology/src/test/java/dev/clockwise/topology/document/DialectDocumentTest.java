@@ -244,7 +244,8 @@ class DialectDocumentTest {
     void invalidNodeIsReportedAtItsLine(String dialect, String validNode, String invalidNode, String message) {
         DocumentException error = catchThrowableOfType(
                 DocumentException.class,
-                () -> parse(document("{ dialect: " + dialect + " }", "{ " + validNode + " }", "{ " + invalidNode + " }")));
+                () -> parse(
+                        document("{ dialect: " + dialect + " }", "{ " + validNode + " }", "{ " + invalidNode + " }")));
         assertThat(error).as("the parse error").isNotNull();
         assertThat(error).hasMessageStartingWith("topology.yaml:" + message);
     }

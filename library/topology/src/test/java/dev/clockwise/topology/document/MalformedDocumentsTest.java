@@ -91,7 +91,8 @@ class MalformedDocumentsTest {
                 .isEqualTo(
                         "topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 is invalid): save it in that encoding");
         byte[] truncatedCharacter = Arrays.copyOf("a \ud83d\ude00".getBytes(StandardCharsets.UTF_8), 4);
-        assertThat(parseError(truncatedCharacter)).startsWith("topology.yaml:1:3: a document must be in UTF-8 (byte 0xf0 ");
+        assertThat(parseError(truncatedCharacter))
+                .startsWith("topology.yaml:1:3: a document must be in UTF-8 (byte 0xf0 ");
     }
 
     @Test
@@ -121,7 +122,8 @@ class MalformedDocumentsTest {
                         + " specify another file");
         String duplicateIds = "clockwise: 1\nnodes: [" + "{id: a},".repeat(2) + "]";
         assertThat(parseError(duplicateIds)).contains("node ids must be distinct");
-        assertThat(parseError("clockwise: 1\nnodes: [{ id: a, points: [" + "1, ".repeat(ValueReader.MAX_VALUES) + "] }]"))
+        assertThat(parseError(
+                        "clockwise: 1\nnodes: [{ id: a, points: [" + "1, ".repeat(ValueReader.MAX_VALUES) + "] }]"))
                 .endsWith("a field may contain at most 1048576 values (exceeded here): use fewer");
     }
 

@@ -88,7 +88,9 @@ class OutageTest {
                     .toList();
             switch (random.nextInt(5)) {
                 case 0, 1 ->
-                    fail(selectedMembers.stream().filter(each -> !outOfSyncMembers.contains(each)).toList());
+                    fail(selectedMembers.stream()
+                            .filter(each -> !outOfSyncMembers.contains(each))
+                            .toList());
                 case 2 ->
                     outOfSyncMembers.stream()
                             .limit(1)
@@ -123,12 +125,15 @@ class OutageTest {
                     .entrySet()
                     .removeIf(each -> lossAccepted
                             ? each.getKey().stream().map(this::currentMember).anyMatch(Member::isInSync)
-                            : idsWithCompleteCopy(each.getValue()).stream().map(this::currentMember).anyMatch(Member::isInSync));
+                            : idsWithCompleteCopy(each.getValue()).stream()
+                                    .map(this::currentMember)
+                                    .anyMatch(Member::isInSync));
         }
 
         List<String> idsWithCompleteCopy(List<Member> holders) {
             return holders.stream()
-                    .filter(each -> each.incarnation().equals(currentMember(each.id()).incarnation()))
+                    .filter(each ->
+                            each.incarnation().equals(currentMember(each.id()).incarnation()))
                     .map(Member::id)
                     .toList();
         }

@@ -80,7 +80,9 @@ class ReplicationFormatTest {
         }
         Replication sectionWithDuplicates = Replication.of(
                 TOPOLOGY, 2, Collections.nCopies(3, SECTION.members().get(0)));
-        assertThat(BASE_REVISION.withReplication(Optional.of(sectionWithDuplicates)).replicationFits())
+        assertThat(BASE_REVISION
+                        .withReplication(Optional.of(sectionWithDuplicates))
+                        .replicationFits())
                 .isFalse();
     }
 
@@ -104,7 +106,8 @@ class ReplicationFormatTest {
         for (DocumentFormat format : DocumentFormat.values()) {
             String validDocument = TopologyDocument.write(BASE_REVISION, format);
             int start = validDocument.indexOf("replication");
-            String invalidDocument = validDocument.substring(0, start) + validDocument.substring(start).replaceFirst(pattern, replacement);
+            String invalidDocument = validDocument.substring(0, start)
+                    + validDocument.substring(start).replaceFirst(pattern, replacement);
 
             assertThatThrownBy(() -> parse(invalidDocument))
                     .isInstanceOf(DocumentException.class)

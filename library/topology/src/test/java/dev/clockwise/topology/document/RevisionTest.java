@@ -36,7 +36,8 @@ class RevisionTest {
             // The digests are the CRC-32 values of the empty key and of "123456789".
             assertThat(pausingRevision.held()).containsExactly(0L, 3421780262L);
             assertThat(pausingRevision.isHeld(heldKey)).isTrue();
-            for (Revision revision : List.of(copyingRevision, pausingRevision, copyingRevision.thenHolding(Instant.ofEpochMilli(1234567)))) {
+            for (Revision revision : List.of(
+                    copyingRevision, pausingRevision, copyingRevision.thenHolding(Instant.ofEpochMilli(1234567)))) {
                 byte[] document = TopologyDocument.write(revision, format).getBytes(StandardCharsets.UTF_8);
                 assertThat(TopologyDocument.parseRevision(document, "t")).isEqualTo(revision);
             }

@@ -474,7 +474,10 @@ class FileTopologySourceTest {
     void startsItsOwnThreadUnlessGivenAScheduler() throws Exception {
         try (StoreSource sourceWithOwnThread = StoreSource.builder(new FileStore(file, Duration.ofMillis(10), null))
                 .open()) {
-            assertThat(sourceWithOwnThread.propose(7, revisionAt(8), "test").toCompletableFuture().get())
+            assertThat(sourceWithOwnThread
+                            .propose(7, revisionAt(8), "test")
+                            .toCompletableFuture()
+                            .get())
                     .isEqualTo(revisionAt(8));
         }
     }

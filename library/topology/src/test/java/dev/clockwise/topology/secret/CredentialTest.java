@@ -139,7 +139,8 @@ class CredentialTest {
     @Test
     void expiredCertificateIsAProblem() throws IOException {
         Reloadable.Expiring expiryTimes = () -> Map.of(Path.of("a.crt"), Instant.EPOCH, Path.of("b.crt"), Instant.MAX);
-        assertThat(Reloadable.open("a certificate", List.of(), () -> expiryTimes).problems())
+        assertThat(Reloadable.open("a certificate", List.of(), () -> expiryTimes)
+                        .problems())
                 .containsExactly("the certificate in a.crt expired at 1970-01-01T00:00:00Z");
     }
 }

@@ -73,7 +73,8 @@ class EnsembleStoreTest {
         CompletableFuture<Boolean> proxiedWrite =
                 CompletableFuture.supplyAsync(() -> write(proxiedStore, initialContent, 2, "ours"));
         await().atMost(TIMEOUT).until(() -> directStore.versions().contains(2L));
-        assertThat(write(directStore, directStore.read().orElseThrow(), 3, "later")).isTrue();
+        assertThat(write(directStore, directStore.read().orElseThrow(), 3, "later"))
+                .isTrue();
         assertThat(proxiedWrite).isNotDone();
         proxy.setFault(NetworkFault.REFUSING);
         proxy.setFault(NetworkFault.NONE);

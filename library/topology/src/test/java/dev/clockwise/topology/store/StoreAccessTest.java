@@ -249,7 +249,8 @@ class StoreAccessTest {
     private static void awaitStreamed(Store writer, AtomicReference<String> streamedDocument, String document) {
         await().pollInterval(Duration.ofMillis(500))
                 .atMost(Duration.ofSeconds(30))
-                .until(() -> write(writer, writer.read().orElse(null), 1, document) && document.equals(streamedDocument.get()));
+                .until(() -> write(writer, writer.read().orElse(null), 1, document)
+                        && document.equals(streamedDocument.get()));
     }
 
     @Test
@@ -294,7 +295,9 @@ class StoreAccessTest {
         }
         for (String login : List.of("", "operator:s3cret-wrong@")) {
             try (Store unauthorizedStore = openAs(login, ensemble)) {
-                assertThatThrownBy(unauthorizedStore::read).hasMessageContaining(refusal).hasMessageNotContaining("s3cret");
+                assertThatThrownBy(unauthorizedStore::read)
+                        .hasMessageContaining(refusal)
+                        .hasMessageNotContaining("s3cret");
                 assertThatThrownBy(() -> unauthorizedStore.entry(1)).hasMessageContaining(refusal);
             }
         }

@@ -34,14 +34,17 @@ class TextDecoderTest {
     void slowPipeDecodesLikeFile(SavedForm form) throws IOException {
         byte[] savedBytes = form.encode(TEXT);
         assertThat(TextDecoder.open(oneBytePerRead(savedBytes)).readAllBytes())
-                .isEqualTo(TextDecoder.open(new ByteArrayInputStream(savedBytes)).readAllBytes());
+                .isEqualTo(
+                        TextDecoder.open(new ByteArrayInputStream(savedBytes)).readAllBytes());
     }
 
     @Test
     void allMembersOfAGzipStreamAreRead() throws IOException {
-        InputStream twoMemberStream =
-                new SequenceInputStream(oneBytePerRead(SavedForm.GZIP.encode("a\n")), oneBytePerRead(SavedForm.GZIP.encode("b\n")));
-        assertThat(TextDecoder.open(twoMemberStream).readAllBytes()).asString(UTF_8).isEqualTo("a\nb\n");
+        InputStream twoMemberStream = new SequenceInputStream(
+                oneBytePerRead(SavedForm.GZIP.encode("a\n")), oneBytePerRead(SavedForm.GZIP.encode("b\n")));
+        assertThat(TextDecoder.open(twoMemberStream).readAllBytes())
+                .asString(UTF_8)
+                .isEqualTo("a\nb\n");
     }
 
     @Test

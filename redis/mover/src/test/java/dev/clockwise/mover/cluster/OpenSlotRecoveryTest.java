@@ -119,9 +119,13 @@ class OpenSlotRecoveryTest {
                     String setSlotCommand = "CLUSTER SETSLOT " + range.first();
                     until(
                             "the epoch is known",
-                            () -> view(owner).epoch() >= view(otherPrimary).self().epoch());
-                    askAll(owner, List.of(setSlotCommand + " IMPORTING " + id(otherPrimary), setSlotCommand + " NODE "
-                            + id(owner)));
+                            () -> view(owner).epoch()
+                                    >= view(otherPrimary).self().epoch());
+                    askAll(
+                            owner,
+                            List.of(
+                                    setSlotCommand + " IMPORTING " + id(otherPrimary),
+                                    setSlotCommand + " NODE " + id(owner)));
                     ask(otherPrimary, setSlotCommand + " NODE " + id(owner));
                 }
             }
@@ -131,7 +135,8 @@ class OpenSlotRecoveryTest {
     @Test
     void cancelFailsWhileTheTargetHasStaleKeysInTheSlot() {
         ask(firstPrimary, "SET {b}one new");
-        askAll(secondPrimary,
+        askAll(
+                secondPrimary,
                 List.of("CLUSTER SETSLOT " + SLOT + " IMPORTING " + id(firstPrimary), "ASKING", "SET {b}old old"));
         ClusterMover.Result failedCancel = operator.cancel();
         assertThat(failedCancel.status()).isEqualTo(ClusterMover.Status.FAILED);

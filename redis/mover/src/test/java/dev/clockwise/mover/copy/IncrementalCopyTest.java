@@ -244,7 +244,9 @@ class IncrementalCopyTest extends TwoServers {
     private void assertFullCopy(Copier activeCopier, String reason) throws IOException {
         assertThat(activeCopier.finish().join()).isFalse();
         assertThat(activeCopier.dirtyBigKeys()).hasSize(1);
-        assertThat(activeCopier.fullCopyReason(activeCopier.dirtyBigKeys().get(0)).orElseThrow())
+        assertThat(activeCopier
+                        .fullCopyReason(activeCopier.dirtyBigKeys().get(0))
+                        .orElseThrow())
                 .contains(reason);
         activeCopier.copyBig(activeCopier.dirtyBigKeys()).join();
         assertThat(activeCopier.finish().join()).isTrue();

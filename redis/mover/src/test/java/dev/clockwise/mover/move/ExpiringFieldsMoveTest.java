@@ -84,8 +84,8 @@ class ExpiringFieldsMoveTest {
             }
 
             CompletableFuture<MoveOutcome> move = CompletableFuture.supplyAsync(
-                    () -> mover.move(store.current().topology(), topologyOf(targetServer)), task -> new Thread(task)
-                            .start());
+                    () -> mover.move(store.current().topology(), topologyOf(targetServer)),
+                    task -> new Thread(task).start());
             while (writes && !move.isDone()) {
                 write(router, random.nextInt(hashes), random.nextInt(fields));
             }

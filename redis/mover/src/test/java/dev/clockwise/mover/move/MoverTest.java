@@ -156,7 +156,10 @@ class MoverTest extends MoveFixture {
             MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + proxy.port())));
 
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
-            assertThat(foreignClient.call("MGET " + String.join(" ", KEYS)).lines().filter("foreign"::equals))
+            assertThat(foreignClient
+                            .call("MGET " + String.join(" ", KEYS))
+                            .lines()
+                            .filter("foreign"::equals))
                     .hasSameSizeAs(KEYS);
         }
     }
@@ -180,7 +183,10 @@ class MoverTest extends MoveFixture {
         try (Audit lateAudit =
                 Audit.run(initialRevision, List::of, Placement.of(twoNodes), 1000, MoveFixture::withLongTimeouts)) {
             assertThat(lateAudit.serverResults().get(0).problem()).contains("fenced");
-            assertThat(lateAudit.prepareRemoval(() -> true, true).run(() -> true).removed())
+            assertThat(lateAudit
+                            .prepareRemoval(() -> true, true)
+                            .run(() -> true)
+                            .removed())
                     .isZero();
         }
         assertServes(twoNodes.minus("b"));

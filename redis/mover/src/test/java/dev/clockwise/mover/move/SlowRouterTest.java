@@ -63,8 +63,8 @@ class SlowRouterTest {
             Path file = Files.writeString(
                     folder.resolve("topology.yaml"), TopologyDocument.write(before, DocumentFormat.YAML));
             String role = Presence.roleOf(sameTopology ? before : Topology.of(a), a);
-            presenceConnection.call("CLIENT SETNAME " + new Presence(ROUTER, role, 1, 0, "", true, true)
-                    .toClientName());
+            presenceConnection.call(
+                    "CLIENT SETNAME " + new Presence(ROUTER, role, 1, 0, "", true, true).toClientName());
             dataConnection.call("CLIENT SETNAME " + ROUTER + ",version:1");
             // The lag ends when the connection stops reporting version 1.
             FutureTask<String> endLag = new FutureTask<>(() -> dataConnection.call("CLIENT SETNAME " + ROUTER));

@@ -184,7 +184,8 @@ class RecoveryTest {
         try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
                 TopologySource source = TopologySource.open(fleet.router.file())) {
             Revision outdatedRevision = source.current();
-            Revision latestRevision = outdatedRevision.thenMembers(outdatedRevision.replication().orElseThrow());
+            Revision latestRevision =
+                    outdatedRevision.thenMembers(outdatedRevision.replication().orElseThrow());
             source.propose(outdatedRevision.version(), latestRevision, "test")
                     .toCompletableFuture()
                     .join();

@@ -114,7 +114,8 @@ class ReplicatedMoveTest {
             assertThat(fleet.router.revision().storedReplicas()).isEqualTo(1);
             fleet.assertPlaced(KEYS, "v");
             Topology unchangedTopology = fleet.router.revision().topology();
-            assertThat(withMover(fleet, mover -> mover.move(unchangedTopology, unchangedTopology)).problem())
+            assertThat(withMover(fleet, mover -> mover.move(unchangedTopology, unchangedTopology))
+                            .problem())
                     .contains("replicas: 2");
 
             move(fleet, UnaryOperator.identity());
@@ -154,8 +155,10 @@ class ReplicatedMoveTest {
                 public void onStep(Step step) {
                     Revision latestRevision = source.current();
                     if (step == Step.REMOVE && removals.incrementAndGet() <= 4) {
-                        source.propose(latestRevision.version(), latestRevision.then(latestRevision.topology()),
-                                "router")
+                        source.propose(
+                                        latestRevision.version(),
+                                        latestRevision.then(latestRevision.topology()),
+                                        "router")
                                 .toCompletableFuture()
                                 .join();
                     }

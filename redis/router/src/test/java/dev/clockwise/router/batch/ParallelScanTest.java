@@ -113,7 +113,8 @@ class ParallelScanTest {
                 // Requests 100 to 199 add 300,000 other keys, and requests 200 to 299 delete them.
                 if (requests >= 100 && requests < 300) {
                     int first = requests % 100 * 3_000;
-                    callForEachIndex(client, first, first + 2_999, requests < 200 ? "'SET', 'x' .. i, 1" : "'DEL', 'x' .. i");
+                    callForEachIndex(
+                            client, first, first + 2_999, requests < 200 ? "'SET', 'x' .. i, 1" : "'DEL', 'x' .. i");
                 }
                 return call(client, request);
             });

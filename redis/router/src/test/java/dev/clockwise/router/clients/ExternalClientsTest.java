@@ -127,7 +127,8 @@ class ExternalClientsTest {
             allByteValues[i] = (byte) i;
         }
         assertThat(cli(allByteValues, "-x", "set", "bytes")).isEqualTo("OK\n");
-        assertThat(cli("", "--raw", "get", "bytes")).isEqualTo(new String(allByteValues, StandardCharsets.ISO_8859_1) + "\n");
+        assertThat(cli("", "--raw", "get", "bytes"))
+                .isEqualTo(new String(allByteValues, StandardCharsets.ISO_8859_1) + "\n");
         StringBuilder setCommands = new StringBuilder();
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 10_000; i++) {

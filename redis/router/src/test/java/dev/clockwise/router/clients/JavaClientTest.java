@@ -117,7 +117,8 @@ class JavaClientTest {
         assertThat(storedValues).hasSize(101);
         assertThat(storedValues.get(100)).isEmpty();
         for (int i = 0; i < 100; i++) {
-            assertThat(storedValues.get(i)).hasValueSatisfying(value -> assertThat(value).isNotEmpty());
+            assertThat(storedValues.get(i))
+                    .hasValueSatisfying(value -> assertThat(value).isNotEmpty());
             assertThat(new String(storedValues.get(i).orElseThrow(), UTF_8)).isEqualTo("value" + i);
         }
         assertThat(router.getAll(List.of()).join()).isEmpty();

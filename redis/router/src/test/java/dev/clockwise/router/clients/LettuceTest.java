@@ -157,7 +157,8 @@ class LettuceTest {
     @Test
     void blockingPopReceivesAnElement() throws Exception {
         try (StatefulRedisConnection<String, String> blockedConnection = client.connect()) {
-            RedisFuture<KeyValue<String, String>> popReply = blockedConnection.async().blpop(20, "queue");
+            RedisFuture<KeyValue<String, String>> popReply =
+                    blockedConnection.async().blpop(20, "queue");
             RedisFuture<String> queuedGet = blockedConnection.async().get("s");
             assertThat(redis.rpush("queue", "job")).isEqualTo(1);
             assertThat(popReply.get(20, TimeUnit.SECONDS)).isEqualTo(KeyValue.just("queue", "job"));
@@ -188,9 +189,11 @@ class LettuceTest {
             allByteValues[i] = (byte) i;
         }
         try (StatefulRedisConnection<byte[], byte[]> binaryConnection = client.connect(ByteArrayCodec.INSTANCE)) {
-            assertThat(binaryConnection.sync().set(allByteValues, allByteValues)).isEqualTo("OK");
+            assertThat(binaryConnection.sync().set(allByteValues, allByteValues))
+                    .isEqualTo("OK");
             assertThat(binaryConnection.sync().get(allByteValues)).isEqualTo(allByteValues);
-            assertThat(binaryConnection.sync().append(allByteValues, new byte[0])).isEqualTo(256);
+            assertThat(binaryConnection.sync().append(allByteValues, new byte[0]))
+                    .isEqualTo(256);
         }
     }
 

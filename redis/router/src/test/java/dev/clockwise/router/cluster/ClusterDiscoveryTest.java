@@ -108,7 +108,8 @@ class ClusterDiscoveryTest {
         client.call("SET b own");
         ask(
                 cluster.primaries().get(0),
-                "CLUSTER FORGET " + ask(formerSeed, "CLUSTER MYID").lines().toList().get(1));
+                "CLUSTER FORGET "
+                        + ask(formerSeed, "CLUSTER MYID").lines().toList().get(1));
         ask(formerSeed, "CLUSTER RESET");
         takeAllSlots(formerSeed);
 
@@ -196,13 +197,17 @@ class ClusterDiscoveryTest {
         LocalCluster foreignCluster = startCluster(1, 0);
         String foreignUri = foreignCluster.name();
         LocalCluster ownCluster = startCluster(2, 0);
-        String firstPrimaryAddress = "127.0.0.1:" + ownCluster.primaries().get(0).port();
-        assertThat(startRouter(ownCluster.name().replace("cluster://", foreignUri + ",")).owner("b"))
+        String firstPrimaryAddress =
+                "127.0.0.1:" + ownCluster.primaries().get(0).port();
+        assertThat(startRouter(ownCluster.name().replace("cluster://", foreignUri + ","))
+                        .owner("b"))
                 .isEqualTo(firstPrimaryAddress);
         Warnings.await("another cluster");
-        assertThatThrownBy(() -> ClusterSource.open(foreignUri + "," + firstPrimaryAddress)).hasMessageContaining("different clusters");
+        assertThatThrownBy(() -> ClusterSource.open(foreignUri + "," + firstPrimaryAddress))
+                .hasMessageContaining("different clusters");
 
-        ClusterSource source = resources.add(ClusterSource.open(ownCluster.name().replace("cluster://", foreignUri + ",")));
+        ClusterSource source =
+                resources.add(ClusterSource.open(ownCluster.name().replace("cluster://", foreignUri + ",")));
         assertThat(source.foreignSeeds()).hasSize(1);
         foreignCluster.close();
         until(() -> source.foreignSeeds().isEmpty());

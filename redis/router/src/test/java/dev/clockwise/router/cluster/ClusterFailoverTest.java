@@ -153,7 +153,8 @@ class ClusterFailoverTest {
     @Test
     void writesWaitWhileTheClusterOnlyAcceptsReads() throws Exception {
         LocalRedis survivingPrimary = cluster.primaries().get(2);
-        assertThat(ask(survivingPrimary, "CONFIG SET cluster-allow-reads-when-down yes")).isEqualTo("+OK\r\n");
+        assertThat(ask(survivingPrimary, "CONFIG SET cluster-allow-reads-when-down yes"))
+                .isEqualTo("+OK\r\n");
         try (TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
                 FailoverTraffic traffic = new FailoverTraffic(fleet)) {
             // The key a is on the surviving primary. In an expected reply, % stands for the round number.

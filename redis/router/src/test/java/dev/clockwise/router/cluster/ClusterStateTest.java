@@ -52,9 +52,13 @@ class ClusterStateTest {
     @Test
     void aReplacedPrimaryIsDistrustedUntilItIsAReplica() {
         ClusterView takeover = view("1 master - 1 0-99", "2 master - 2", "3 master - 3 100-16383");
-        ClusterState stateAfterTakeover = ClusterState.of(takeover, ADDRESS, ClusterState.of(takeover, ADDRESS, healthyState()));
+        ClusterState stateAfterTakeover =
+                ClusterState.of(takeover, ADDRESS, ClusterState.of(takeover, ADDRESS, healthyState()));
         assertThat(stateAfterTakeover.replaced()).containsExactly("10.0.0.2:6379");
-        assertThat(ClusterState.of(view("1 master - 1 0-99", "2 slave 3 3", "3 master - 3 100-16383"), ADDRESS, stateAfterTakeover)
+        assertThat(ClusterState.of(
+                                view("1 master - 1 0-99", "2 slave 3 3", "3 master - 3 100-16383"),
+                                ADDRESS,
+                                stateAfterTakeover)
                         .replaced())
                 .isEmpty();
         assertThat(stateAfterTakeover.isNewerThan(healthyState().view())).isTrue();
@@ -89,7 +93,9 @@ class ClusterStateTest {
         ClusterState stateWithoutFailFlag = ClusterState.of(
                 view("1 master - 1 0-99", "2 master,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, healthyState());
         ClusterState stateWithFailFlag = ClusterState.of(
-                view("1 master - 1 0-99", "2 master,fail,noaddr - 2 100-16383", "3 slave 2 2"), ADDRESS, stateWithoutFailFlag);
+                view("1 master - 1 0-99", "2 master,fail,noaddr - 2 100-16383", "3 slave 2 2"),
+                ADDRESS,
+                stateWithoutFailFlag);
         assertThat(stateWithFailFlag.differsFrom(stateWithoutFailFlag)).isFalse();
     }
 

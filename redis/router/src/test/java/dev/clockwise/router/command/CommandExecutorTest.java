@@ -151,7 +151,8 @@ class CommandExecutorTest {
     void heldCommandResumesWhenTheNextReadIsPostponed() throws Exception {
         Node nodeB = TestFleet.node('b', server.port());
         RecordingSink replies = new RecordingSink();
-        try (TestFleet fleet = new SmallFleet(folder, Topology.of(TestFleet.node('a', silentNode.getLocalPort()), nodeB))) {
+        try (TestFleet fleet =
+                new SmallFleet(folder, Topology.of(TestFleet.node('a', silentNode.getLocalPort()), nodeB))) {
             Map<String, String> keyByOwner = new HashMap<>();
             IntStream.range(0, 100).forEach(i -> keyByOwner.put(fleet.owner("k" + i), "k" + i));
             direct.call("SETRANGE " + keyByOwner.get("b") + " 300000 x");
@@ -168,7 +169,8 @@ class CommandExecutorTest {
                         .submit(() -> session.onData(Unpooled.wrappedBuffer(pipeline)))
                         .get();
                 fleet.serve(fleet.revision()
-                        .then(Topology.of(TestFleet.node('a', server.port()), nodeB).withEpoch(2)));
+                        .then(Topology.of(TestFleet.node('a', server.port()), nodeB)
+                                .withEpoch(2)));
             } finally {
                 server.signal("CONT");
             }
@@ -280,8 +282,8 @@ class CommandExecutorTest {
     @Test
     void aHoldLeavesOtherKeysOnTheFastPath() throws Exception {
         try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
-            fleet.serve(
-                    fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', silentNode.getLocalPort()))));
+            fleet.serve(fleet.revision()
+                    .thenCopying(fleet.topology().plus(TestFleet.node('b', silentNode.getLocalPort()))));
             fleet.serve(fleet.revision().thenHolding(Instant.MAX));
             RoutingTable table = fleet.router().fleet().table();
             KeyPolicy policy = new HoldPolicy(new ReroutePolicy(Duration.ofSeconds(1), System::nanoTime));

@@ -45,7 +45,8 @@ class ForgedRepliesTest extends OnTwoServers {
         TestClient client = start();
         assertThat(client.call("HELLO " + protocolVersion)).contains("proto");
         int count = 0;
-        for (String injectedText : List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
+        for (String injectedText :
+                List.of("+forged", "garbage", "$99", "*9", ">1", "-BUSY\\r\\n:0", "x".repeat(200_000))) {
             String script = scriptInjecting(injectedText);
             for (String command : List.of(
                     "EVAL " + script + " 1 k",

@@ -81,9 +81,10 @@ class FunctionsTest extends OnTwoServers {
         Object scriptSha = value(client, "SCRIPT LOAD return(7)");
         awaitConnections();
         originalServer.close();
-        TestClient restartedNodeClient =
-                closedLater(closedLater(RedisServer.start(originalServer.port())).connect());
+        TestClient restartedNodeClient = closedLater(
+                closedLater(RedisServer.start(originalServer.port())).connect());
         awaitResult(restartedNodeClient, "price", 2);
-        eventually(() -> assertThat(restartedNodeClient.call("EVALSHA " + scriptSha + " 0")).isEqualTo(":7\r\n"));
+        eventually(() -> assertThat(restartedNodeClient.call("EVALSHA " + scriptSha + " 0"))
+                .isEqualTo(":7\r\n"));
     }
 }

@@ -145,7 +145,8 @@ class MergedRepliesTest {
     void onlyKeysOfAnUnresponsiveNodeGetErrors() throws Exception {
         try (ScriptedNode silentNode = faultyNode(null);
                 ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(silentNode.port(), healthyNode.port()), Duration.ofMillis(300));
+                TestFleet fleet =
+                        TestFleet.of(folder, List.of(silentNode.port(), healthyNode.port()), Duration.ofMillis(300));
                 TestClient client = fleet.openClient()) {
             List<String> keys = keys(10_000);
             String reply = call(client, "MGET", keys);
@@ -168,9 +169,13 @@ class MergedRepliesTest {
             List<String> keys = keys(10);
             String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + stoppedServer.port() + " is down (";
             String partialSuccess = "; 1 of 2 nodes succeeded\r\n";
-            assertThat(call(client, "MSET", keys(20))).startsWith(nodeDownPrefix).endsWith(partialSuccess);
+            assertThat(call(client, "MSET", keys(20)))
+                    .startsWith(nodeDownPrefix)
+                    .endsWith(partialSuccess);
             for (String command : List.of("DEL", "UNLINK")) {
-                assertThat(call(client, command, keys)).startsWith(nodeDownPrefix).endsWith(partialSuccess);
+                assertThat(call(client, command, keys))
+                        .startsWith(nodeDownPrefix)
+                        .endsWith(partialSuccess);
             }
             assertThat(client.call("FLUSHALL")).startsWith(nodeDownPrefix).endsWith(partialSuccess);
             for (String command : List.of("DBSIZE", "KEYS *")) {

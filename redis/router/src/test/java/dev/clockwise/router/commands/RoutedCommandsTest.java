@@ -99,7 +99,8 @@ class RoutedCommandsTest {
         String keyOnA = keyOf("a");
         String keyOnB = keyOf("b");
         assertThat(client.call("RENAME " + keyOnA + " " + keyOnB))
-                .startsWith("-CROSSNODE keys of 'rename' are on different nodes (" + keyOnA + " at a, " + keyOnB + " at b)");
+                .startsWith("-CROSSNODE keys of 'rename' are on different nodes (" + keyOnA + " at a, " + keyOnB
+                        + " at b)");
         client.call("SET {t}1 v");
         assertThat(client.call("RENAME {t}1 {t}2")).isEqualTo("+OK\r\n");
     }
@@ -127,7 +128,8 @@ class RoutedCommandsTest {
         for (int i = 0; i < count; i++) {
             requests.writeBytes(
                     TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "ECHO " + i : "SET key" + i + " " + i)));
-            requests.writeBytes(TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "PING " + i : "GET key" + i)));
+            requests.writeBytes(
+                    TestClient.request(TestClient.splitArguments(i % 3 == 0 ? "PING " + i : "GET key" + i)));
         }
         Thread sender = new Thread(() -> {
             try {

@@ -26,7 +26,8 @@ class ReplicatedConformanceTest extends CommandConformance {
     TestFleet startFleet(Path folder) throws Exception {
         replicatedFleet = closeAfterAll(ReplicatedFleet.of(folder, 3, 2));
         for (Node node : replicatedFleet.router.topology().nodes()) {
-            servers.put(node.id(), closeAfterAll(replicatedFleet.server(node.id()).connect()));
+            servers.put(
+                    node.id(), closeAfterAll(replicatedFleet.server(node.id()).connect()));
         }
         return replicatedFleet.router;
     }

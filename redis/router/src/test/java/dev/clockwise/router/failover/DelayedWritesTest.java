@@ -140,7 +140,8 @@ class DelayedWritesTest {
         try (TestFleet fleet = startFleet()) {
             TestClient slowClient = client(fleet);
             assertThat(slowClient.call("SETRANGE big 3000000 x")).startsWith(":");
-            String connectionId = direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
+            String connectionId =
+                    direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
             assertThat(connectionId).startsWith("\nid=");
             // Delay each chunk by 100 ms, with practically no bandwidth limit.
             network.setFaultOnExisting(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));

@@ -120,7 +120,10 @@ class DemotedPrimaryTest {
 
             oldPrimary.signal("STOP");
 
-            assertThat(listConsumer.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("the server stopped responding");
+            assertThat(listConsumer.read())
+                    .asString()
+                    .startsWith("-OUTCOMEUNKNOWN")
+                    .contains("the server stopped responding");
             assertThat(streamConsumer.read()).asString().startsWith("-OUTCOMEUNKNOWN");
         }
     }
@@ -142,7 +145,10 @@ class DemotedPrimaryTest {
                 }
             }
 
-            assertThat(blockedClient.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("points to another server");
+            assertThat(blockedClient.read())
+                    .asString()
+                    .startsWith("-OUTCOMEUNKNOWN")
+                    .contains("points to another server");
         }
     }
 }

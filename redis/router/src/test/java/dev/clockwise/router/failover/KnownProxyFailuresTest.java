@@ -126,11 +126,22 @@ class KnownProxyFailuresTest {
         String keyOnA = keyOf("a");
         String keyOnB = keyOf("b");
         String keyOnC = keyOf("c");
-        client.call("MSET " + keyOnA + " A " + keyOnB + " B " + keyOnC + " C {" + keyOnA + "}x AX {" + keyOnB + "}x BX");
+        client.call(
+                "MSET " + keyOnA + " A " + keyOnB + " B " + keyOnC + " C {" + keyOnA + "}x AX {" + keyOnB + "}x BX");
         for (NetworkFault fault : OUTAGE_FAULTS) {
             proxies.get(0).setFault(fault);
-            String[] replies = client.call(
-                            "MGET " + String.join(" ", keyOnB, keyOnA, keyOnC, "{" + keyOnA + "}x", "{" + keyOnB + "}x", "{" + keyOnA, "}{", keyOnB, keyOnA))
+            String[] replies = client.call("MGET "
+                            + String.join(
+                                    " ",
+                                    keyOnB,
+                                    keyOnA,
+                                    keyOnC,
+                                    "{" + keyOnA + "}x",
+                                    "{" + keyOnB + "}x",
+                                    "{" + keyOnA,
+                                    "}{",
+                                    keyOnB,
+                                    keyOnA))
                     .split("\r\n", -1);
             assertThat(replies[0]).isEqualTo("*9");
             List<String> values = new ArrayList<>();
@@ -149,7 +160,9 @@ class KnownProxyFailuresTest {
             assertThat(values.get(4)).isEqualTo("BX");
             assertThat(values.get(7)).isEqualTo("B");
             assertThat(values.get(8)).startsWith("-");
-            assertThat(client.call("EXISTS " + keyOnA + " " + keyOnB)).startsWith("-").contains("node \"a\"");
+            assertThat(client.call("EXISTS " + keyOnA + " " + keyOnB))
+                    .startsWith("-")
+                    .contains("node \"a\"");
             assertThat(client.call("EXISTS " + keyOnB + " " + keyOnC)).isEqualTo(":2\r\n");
             assertThat(client.call("MSET " + keyOnB + " B " + keyOnA + " A"))
                     .startsWith("-")
@@ -171,7 +184,8 @@ class KnownProxyFailuresTest {
             load.answered(2);
             Topology nextTopology = fleet.topology();
             for (int i = 0; i < 3; i++) {
-                nextTopology = nextTopology.with(TestFleet.node((char) ('a' + i), startProxy(i).port()));
+                nextTopology = nextTopology.with(
+                        TestFleet.node((char) ('a' + i), startProxy(i).port()));
             }
             fleet.change(nextTopology);
             Duration recoveryTime = load.served();

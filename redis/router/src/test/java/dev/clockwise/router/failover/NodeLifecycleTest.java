@@ -69,7 +69,8 @@ class NodeLifecycleTest {
             String nextConnection = receivedCommands.get(lastSetIndex).split(" ", 2)[0];
             assertThat(nextConnection).isNotEqualTo(brokenConnection);
             // The scripted node reports 70 plus the connection number as the client ID.
-            String killCommand = " CLIENT KILL ID " + (70 + Integer.parseInt(brokenConnection)) + " ADDR 10.1.2.3:" + brokenConnection;
+            String killCommand = " CLIENT KILL ID " + (70 + Integer.parseInt(brokenConnection)) + " ADDR 10.1.2.3:"
+                    + brokenConnection;
             assertThat(receivedCommands.subList(0, lastSetIndex)).anyMatch(line -> line.endsWith(killCommand));
         }
     }

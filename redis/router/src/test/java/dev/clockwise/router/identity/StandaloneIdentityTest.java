@@ -121,7 +121,8 @@ class StandaloneIdentityTest {
 
         fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('b', foreignServer.port()))));
 
-        await().until(() -> call(foreignServer, "EXISTS " + ReservedKeys.REPLICATION).equals(":1\r\n"));
+        await().until(() ->
+                call(foreignServer, "EXISTS " + ReservedKeys.REPLICATION).equals(":1\r\n"));
         assertThat(fleet.router()
                         .fleet()
                         .identities()
@@ -240,7 +241,8 @@ class StandaloneIdentityTest {
         Node[] nodes = {node('a', addressA), node('b', addressB), TestFleet.node('c', serverC.port())};
         Router firstRouter = connect(OPTIONS, nodes);
         Router otherFleetRouter = connect(
-                OPTIONS, TestFleet.nodes(Collections.nCopies(3, otherFleetServer.port())).toArray(Node[]::new));
+                OPTIONS,
+                TestFleet.nodes(Collections.nCopies(3, otherFleetServer.port())).toArray(Node[]::new));
         awaitMark(serverB, "b");
         awaitMark(serverC, "c");
         awaitMark(otherFleetServer, "a");

@@ -101,7 +101,9 @@ class ReadAheadTest extends GatedRouterTestBase {
         GatedClient client = newClient();
         client.roundTrips("MULTI;SADD s x;EXEC;");
         client.send(repeat(100, "MULTI;SUNIONSTORE {s}copy s;EXEC;"));
-        for (long queuedTransactions = network.waiting("exec"); queuedTransactions > 0; queuedTransactions = network.waiting("exec")) {
+        for (long queuedTransactions = network.waiting("exec");
+                queuedTransactions > 0;
+                queuedTransactions = network.waiting("exec")) {
             assertThat(queuedTransactions).isLessThan(20);
             // Each transaction takes a twentieth of the reply timeout, so a queue of 20 would time out.
             network.advance(OPTIONS.nodes().replyTimeout().dividedBy(20).multipliedBy(queuedTransactions));
@@ -124,7 +126,8 @@ class ReadAheadTest extends GatedRouterTestBase {
     @Test
     void readAheadIsLimitedForAllClientsTogether() throws IOException {
         setLargeValue(16_000);
-        List<GatedClient> greedyClients = Stream.generate(this::newClient).limit(50).toList();
+        List<GatedClient> greedyClients =
+                Stream.generate(this::newClient).limit(50).toList();
         for (GatedClient client : greedyClients) {
             client.stopReading();
             client.send(repeat(1000, "GET large;"));
@@ -135,7 +138,8 @@ class ReadAheadTest extends GatedRouterTestBase {
         }
         // The warm-up client from start(), the 50 greedy clients and the 30 that sent INCR.
         assertThat(router.clients().all()).as("no client was evicted").hasSize(1 + 50 + 30);
-        assertThat(greedyClients.stream().mapToLong(GatedClient::pendingBytes).sum()).isLessThan(64 << 20);
+        assertThat(greedyClients.stream().mapToLong(GatedClient::pendingBytes).sum())
+                .isLessThan(64 << 20);
     }
 
     @Test

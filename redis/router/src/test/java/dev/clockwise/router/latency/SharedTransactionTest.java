@@ -82,7 +82,9 @@ class SharedTransactionTest extends GatedRouterTestBase {
         otherClient.send("GET n;");
         assertThat(client.replies().get(2)).startsWith("-OUTCOMEUNKNOWN").contains("rejected MULTI");
         assertThat(otherClient.replies()).containsExactly("$1 2");
-        assertThat(runBetweenOtherClients(blockingTransaction)).startsWith("-EXECABORT").contains("nothing was sent");
+        assertThat(runBetweenOtherClients(blockingTransaction))
+                .startsWith("-EXECABORT")
+                .contains("nothing was sent");
     }
 
     @Test

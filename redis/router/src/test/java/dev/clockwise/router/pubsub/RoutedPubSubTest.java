@@ -84,7 +84,8 @@ class RoutedPubSubTest {
         String channelOnA = channelOf("a");
         String channelOnB = channelOf("b");
         String channelOnC = channelOf("c");
-        assertThat(client.call("SUBSCRIBE " + channelOnC + " " + channelOnA + " " + channelOnB + " " + channelOnA)).isEqualTo(array("subscribe", channelOnC, ":1"));
+        assertThat(client.call("SUBSCRIBE " + channelOnC + " " + channelOnA + " " + channelOnB + " " + channelOnA))
+                .isEqualTo(array("subscribe", channelOnC, ":1"));
         assertThat(readFrame(client)).isEqualTo(array("subscribe", channelOnA, ":2"));
         assertThat(readFrame(client)).isEqualTo(array("subscribe", channelOnB, ":3"));
         assertThat(readFrame(client)).isEqualTo(array("subscribe", channelOnA, ":3"));
@@ -95,14 +96,16 @@ class RoutedPubSubTest {
         for (int i = 0; i < 3; i++) {
             try (TestClient node = nodes.get(i).connect()) {
                 assertThat(node.call("PUBSUB CHANNELS"))
-                        .isEqualTo(array(List.of(channelOnA, channelOnB, channelOnC).get(i)));
+                        .isEqualTo(array(
+                                List.of(channelOnA, channelOnB, channelOnC).get(i)));
             }
         }
         assertThat(client.call("GET k"))
                 .isEqualTo("-ERR Can't execute 'get': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are"
                         + " allowed in this context\r\n");
         assertThat(client.call("PING")).isEqualTo(array("pong", ""));
-        assertThat(client.call("UNSUBSCRIBE " + channelOnB + " none")).isEqualTo(array("unsubscribe", channelOnB, ":2"));
+        assertThat(client.call("UNSUBSCRIBE " + channelOnB + " none"))
+                .isEqualTo(array("unsubscribe", channelOnB, ":2"));
         assertThat(readFrame(client)).isEqualTo(array("unsubscribe", "none", ":2"));
         assertThat(publisher.call("PUBLISH " + channelOnB + " hello")).isEqualTo(":0\r\n");
         assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
@@ -190,7 +193,8 @@ class RoutedPubSubTest {
             nodes.get(1).close();
             assertThat(subscriberOfB.isClosed()).isTrue();
             assertThat(patternSubscriber.isClosed()).isTrue();
-            assertThat(lateSubscriber.call("SUBSCRIBE " + channelOnA + " " + channelOnB)).startsWith("-NODEDOWN node \"b\"");
+            assertThat(lateSubscriber.call("SUBSCRIBE " + channelOnA + " " + channelOnB))
+                    .startsWith("-NODEDOWN node \"b\"");
             assertThat(lateSubscriber.isClosed()).isTrue();
             assertThat(publisher.call("PUBLISH " + channelOnA + " hello")).isEqualTo(":1\r\n");
             assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "hello"));

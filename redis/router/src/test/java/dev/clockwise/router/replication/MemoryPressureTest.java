@@ -128,7 +128,8 @@ class MemoryPressureTest {
             for (; reply.equals(OK) && keys < 1000; keys++) {
                 reply = ask(
                         client,
-                        writeTemplate.replace("%k", prefix + keys)
+                        writeTemplate
+                                .replace("%k", prefix + keys)
                                 .replace("%v", PADDING.repeat(10))
                                 .split("\\|", -1));
             }

@@ -195,7 +195,8 @@ class ReplicatedCommandsTest {
     void aKeyAboveTheLimitMayBeReadShrunkOrReplaced(String growCommand, String allowedCommand) throws IOException {
         Random random = new Random(1);
         // Each element has 30,000 random characters (150,000 bits in base 32), so four exceed the limit.
-        Supplier<String> nextGrowCommand = () -> growCommand + " {big}1 " + new BigInteger(150_000, random).toString(32);
+        Supplier<String> nextGrowCommand =
+                () -> growCommand + " {big}1 " + new BigInteger(150_000, random).toString(32);
         try (TestClient client = fleet.router.openClient()) {
             client.call("DEL {big}1 {big}2");
             for (int i = 0; i < 4; i++) {

@@ -171,7 +171,8 @@ class ReplicatedScriptsTest {
         try (TestClient client = fleet.router.openClient();
                 TopologySource source = TopologySource.open(fleet.router.file());
                 Router otherRouter = Router.connect(source)) {
-            String sha = otherRouter.send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
+            String sha = otherRouter
+                    .send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
                     .join()
                     .toString();
 

@@ -35,7 +35,11 @@ class ResyncSourceFlushTest {
         ReplicatedFleet fleet = resources.add(ReplicatedFleet.of(folder, 3, 3));
         Revision inSyncRevision = fleet.router.source().current();
         Member joiner = new Member(
-                "c", fleet.member("c").incarnation(), Member.State.JOINING, inSyncRevision.version(), Member.Missing.ALL);
+                "c",
+                fleet.member("c").incarnation(),
+                Member.State.JOINING,
+                inSyncRevision.version(),
+                Member.Missing.ALL);
         Membership membership = Membership.of(inSyncRevision.withReplication(
                 Optional.of(inSyncRevision.replication().orElseThrow().with(joiner))));
         String key = fleet.keyStoredOn("k", "a");

@@ -47,7 +47,8 @@ class RollingServerUpgradeTest {
     private static void writeAll(TestClient client) throws IOException {
         for (int i = 0; i < 10; i++) {
             for (List<String> writeAndRead : TRAFFIC) {
-                assertThat(client.call(writeAndRead.get(0).replace("%", "" + i))).doesNotStartWith("-");
+                assertThat(client.call(writeAndRead.get(0).replace("%", "" + i)))
+                        .doesNotStartWith("-");
             }
         }
     }

@@ -28,7 +28,8 @@ class SetReadBackTest {
             String replica = fleet.holders("k").get(1);
             client.call("SET k first");
             fleet.callAllNodes("CONFIG RESETSTAT");
-            for (String setCommand : List.of("SET k v ex 900", "SET k v PX 900000", "SETEX k 900 v", "PSETEX k 900000 v")) {
+            for (String setCommand :
+                    List.of("SET k v ex 900", "SET k v PX 900000", "SETEX k 900 v", "PSETEX k 900000 v")) {
                 assertThat(client.call(setCommand)).isEqualTo("+OK\r\n");
                 assertThat(fleet.callNode(replica, "GET k") + fleet.callNode(replica, "TTL k"))
                         .matches("(?s).*v\r\n:(8..|900)\r\n");

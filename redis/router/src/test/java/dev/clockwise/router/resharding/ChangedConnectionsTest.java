@@ -100,9 +100,11 @@ class ChangedConnectionsTest extends OnTwoServers {
                             return NodeClient.over(firstConnection)
                                     .execute("BLPOP", "list", "0")
                                     .applyToEither(
-                                            NodeClient.over(secondConnection).execute("BLPOP", "list", "0"), element -> element)
+                                            NodeClient.over(secondConnection).execute("BLPOP", "list", "0"),
+                                            element -> element)
                                     .thenCompose(element -> {
-                                        (firstConnection.pendingCount() > 0 ? firstConnection : secondConnection).abort();
+                                        (firstConnection.pendingCount() > 0 ? firstConnection : secondConnection)
+                                                .abort();
                                         return Futures.allOf(IntStream.range(0, 20)
                                                 .mapToObj(i -> NodeClient.over(
                                                                 loop.openExclusive(node, RedisProtocol.RESP2))

@@ -376,7 +376,8 @@ class FenceTest {
         CompletableFuture<Revision> storeRead = source.nextAnswer();
         try (RedisServer joiningServer = RedisServer.start();
                 Router router = connect(source)) {
-            Revision newRevision = Revision.of(6, revisionAt(3).topology().plus(TestFleet.node('b', joiningServer.port())));
+            Revision newRevision =
+                    Revision.of(6, revisionAt(3).topology().plus(TestFleet.node('b', joiningServer.port())));
             CompletableFuture<String> movedKeyWrite = outcome(router.set(keyOf("b", newRevision), "1"));
             CompletableFuture<String> flush = outcome(router.send("FLUSHALL"));
             CompletableFuture<String> stayingKeyWrite = outcome(router.set(keyOf("a", newRevision), "1"));

@@ -268,7 +268,8 @@ class HoldTest extends OnTwoServers {
         subscriber.call("SUBSCRIBE " + movingKey + "late");
 
         eventually(() -> {
-            assertThat(value(second, "SCRIPT EXISTS " + shaBeforeCopy + " " + shaDuringCopy)).hasToString("[1, 1]");
+            assertThat(value(second, "SCRIPT EXISTS " + shaBeforeCopy + " " + shaDuringCopy))
+                    .hasToString("[1, 1]");
             assertThat(second.call("PUBSUB CHANNELS")).startsWith("*2");
         });
         startHold();
@@ -304,7 +305,11 @@ class HoldTest extends OnTwoServers {
     void movingKeysAreNotReroutedAndNoStaleValueReturns() throws Exception {
         fleet.close();
         RedisServer failedServer = closedLater(RedisServer.start());
-        route(Duration.ofSeconds(5), options -> options.withPolicy(FailurePolicy.REROUTE), firstPort, failedServer.port());
+        route(
+                Duration.ofSeconds(5),
+                options -> options.withPolicy(FailurePolicy.REROUTE),
+                firstPort,
+                failedServer.port());
         failedServer.close();
         fleet.await("b", NodeState.DOWN);
         TestClient connection = client();

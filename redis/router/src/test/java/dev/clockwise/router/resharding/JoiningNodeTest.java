@@ -41,7 +41,8 @@ class JoiningNodeTest {
             String flushedSha =
                     client.call("SCRIPT LOAD return(1)").lines().toList().get(1);
             assertThat(client.call("SCRIPT FLUSH")).isEqualTo(OK);
-            String keptSha = client.call("SCRIPT LOAD return(2)").lines().toList().get(1);
+            String keptSha =
+                    client.call("SCRIPT LOAD return(2)").lines().toList().get(1);
             client.send(
                     "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
             boolean hasFunctions = !read(client).contains("unknown command");
@@ -69,7 +70,8 @@ class JoiningNodeTest {
             subscriber.call(scenario.substring(0, scenario.indexOf(',')));
             network.setFault(NetworkFault.STALLED);
             (scenario.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");
-            fleet.change(fleet.topology().plus(TestFleet.node('b', newServer.port())).minus("a"));
+            fleet.change(
+                    fleet.topology().plus(TestFleet.node('b', newServer.port())).minus("a"));
             publisher.send("PUBLISH", "news", "second");
             // Release the first message with a delay, which gives the second a chance to overtake it.
             network.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));

@@ -61,7 +61,9 @@ class MovedBlockingTest extends OnTwoServers {
             if (serversKnow(blockingCase.command())) {
                 TestClient client = client();
                 clients.put(blockingCase, client);
-                send(client, blockingCase.command().replace("#", key(blockingCase)).replace("?", "" + blockingCase.time()));
+                send(
+                        client,
+                        blockingCase.command().replace("#", key(blockingCase)).replace("?", "" + blockingCase.time()));
             }
         }
         awaitBlocked(first, clients.size());

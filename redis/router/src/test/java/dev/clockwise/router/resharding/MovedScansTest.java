@@ -74,7 +74,9 @@ class MovedScansTest extends OnTwoServers {
         while (!cursor.equals("0")) {
             recordPage(value(client, nextScanCommand()));
         }
-        assertThat(ELEMENTS.stream().filter(each -> !scannedElements.contains(each)).count())
+        assertThat(ELEMENTS.stream()
+                        .filter(each -> !scannedElements.contains(each))
+                        .count())
                 .as("missed elements")
                 .isZero();
     }

@@ -137,7 +137,8 @@ class TopologyCopyFencingTest {
             if (otherState.equals("down")) {
                 proxy.setFault(NetworkFault.REFUSING);
             } else if (otherState.startsWith("fenced")) {
-                writeFence(otherServerClient, 3, otherState.equals("fenced") ? runId(otherServerClient) : EARLIER_RUN_ID);
+                writeFence(
+                        otherServerClient, 3, otherState.equals("fenced") ? runId(otherServerClient) : EARLIER_RUN_ID);
             }
             NodeOptions options =
                     LONG_TIMEOUTS.withConnectTimeout(Duration.ofDays(1)).withReplyTimeout(Duration.ofDays(2));

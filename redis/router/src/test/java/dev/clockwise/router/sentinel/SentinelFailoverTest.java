@@ -137,7 +137,10 @@ class SentinelFailoverTest {
                     .asString()
                     .isEqualTo("*1\r\n:1\r\n");
             assertThat(ask(successor, "GET n")).isEqualTo("$1\r\n1\r\n");
-            assertThat(blockedClient.read()).asString().startsWith("-OUTCOMEUNKNOWN").contains("another primary");
+            assertThat(blockedClient.read())
+                    .asString()
+                    .startsWith("-OUTCOMEUNKNOWN")
+                    .contains("another primary");
             until(() -> client.call("EVALSHA " + sha + " 0").equals(":7\r\n"));
         }
     }
@@ -207,7 +210,9 @@ class SentinelFailoverTest {
     void wrongCredentialsOrPrimaryNameAreReported() throws Exception {
         try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS)) {
             String validAddress = String.valueOf(group.node("a").address());
-            assertThat(getThroughNewRouter(group.address("shop"))).startsWith("-NODEDOWN").contains("add ?sentinel-password=");
+            assertThat(getThroughNewRouter(group.address("shop")))
+                    .startsWith("-NODEDOWN")
+                    .contains("add ?sentinel-password=");
             assertThat(getThroughNewRouter(validAddress.replace("/shop", "/shed")))
                     .contains("does not monitor a primary named shed")
                     .doesNotContain("cret");

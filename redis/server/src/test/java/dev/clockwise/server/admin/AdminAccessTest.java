@@ -52,7 +52,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AdminAccessTest {
 
     private static final String TOKEN = "0123456789abcdef-token";
-    private static final Path TLS_DIRECTORY = Path.of("src", "test", "resources", "tls").toAbsolutePath();
+    private static final Path TLS_DIRECTORY =
+            Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final InetSocketAddress LOCAL_ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @TempDir
@@ -109,7 +110,8 @@ class AdminAccessTest {
     @Test
     void servesHttpsWithConfiguredCertificate() throws Exception {
         KeyStore store = generateCertificate();
-        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        TrustManagerFactory trustManagerFactory =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trustManagerFactory.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trustManagerFactory.getTrustManagers(), null);
@@ -160,7 +162,8 @@ class AdminAccessTest {
                         name, CertificateFactory.getInstance("X.509").generateCertificate(in));
             }
         }
-        TrustManagerFactory trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        TrustManagerFactory trustManagerFactory =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trustManagerFactory.init(trustStore);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trustManagerFactory.getTrustManagers(), null);

@@ -143,7 +143,8 @@ class AdminClustersTest {
         assertThat(cacheReadiness.get("reason").asString())
                 .startsWith("cluster cache: none of 1 active nodes can be reached: \"two\" is ")
                 .doesNotContain("sessions");
-        assertThat(cacheReadiness.get("missing").get(0).get("cluster").asString()).isEqualTo("cache");
+        assertThat(cacheReadiness.get("missing").get(0).get("cluster").asString())
+                .isEqualTo("cache");
         assertThat(get("/ready?cluster=sessions").statusCode()).isEqualTo(200);
         assertThat(get("/ready?cluster=cache").statusCode()).isEqualTo(503);
         assertThat(get("/ready?cluster=none").statusCode()).isEqualTo(400);
@@ -199,7 +200,8 @@ class AdminClustersTest {
                 assertThat(sessionsClient.call("PING")).isEqualTo("+PONG\r\n");
             }
             try (TestClient excessClient = new TestClient(port(1))) {
-                assertThat(new String(excessClient.read(), StandardCharsets.US_ASCII)).startsWith("-ERR max number of clients");
+                assertThat(new String(excessClient.read(), StandardCharsets.US_ASCII))
+                        .startsWith("-ERR max number of clients");
             }
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(get("/metrics").body())

@@ -100,7 +100,8 @@ class AdminFallbackTest {
 
         server(owner).signal("STOP");
         await().atMost(TIMEOUT).until(() -> servedBy().equals(fallback));
-        assertThat(explainRouting().get("owners").get(0).get("state").asString()).isEqualTo("down");
+        assertThat(explainRouting().get("owners").get(0).get("state").asString())
+                .isEqualTo("down");
         assertThat(reportedNodeState(owner).get("state").asString()).isEqualTo("down");
         assertThat(reportedNodeState(owner).get("cause").asString()).isNotEmpty();
         assertThat(reportedNodeState(fallback).get("state").asString()).isEqualTo("up");

@@ -105,8 +105,10 @@ class AdminPageTest {
                         .limit(20)
                         .toList();
                 await().atMost(Duration.ofSeconds(25))
-                        .until(() ->
-                                responseStatuses.stream().filter(CompletableFuture::isDone).count() == 4);
+                        .until(() -> responseStatuses.stream()
+                                        .filter(CompletableFuture::isDone)
+                                        .count()
+                                == 4);
                 assertThat(status(admin, "/health").join()).isEqualTo(200);
             }
             assertThat(responseStatuses.stream().map(CompletableFuture::join))

@@ -101,7 +101,8 @@ class AdminReplicationTest {
 
         server(owner).signal("CONT");
         awaitMetric("replication_refills_total{cluster=\"redis\"} 1.0");
-        await().atMost(TIMEOUT).until(() -> explainRouting().at("/replication/inSync").asInt() == 2);
+        await().atMost(TIMEOUT)
+                .until(() -> explainRouting().at("/replication/inSync").asInt() == 2);
         assertThat(explainRouting().get("servedBy").asString()).isEqualTo(owner);
     }
 

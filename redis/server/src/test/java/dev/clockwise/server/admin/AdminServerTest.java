@@ -58,7 +58,8 @@ class AdminServerTest {
             RedisServer node = requiresPassword ? RedisServer.start("--requirepass", SECRET) : RedisServer.start();
             nodes.add(node);
             topologyNodes.add(Node.of(id)
-                    .withAddress("redis://" + (requiresPassword ? ":" + SECRET + "@" : "") + "127.0.0.1:" + node.port()));
+                    .withAddress(
+                            "redis://" + (requiresPassword ? ":" + SECRET + "@" : "") + "127.0.0.1:" + node.port()));
         }
         topologyNodes.add(Node.of("d").withAddress("redis://127.0.0.1:1").withWeight(0));
         fleet = TestServer.ofNodes(folder, topologyNodes);
@@ -91,7 +92,8 @@ class AdminServerTest {
         try {
             HttpResponse<String> response = fleet.get("/health");
             assertThat(response.statusCode()).isEqualTo(503);
-            assertThat(response.body()).contains("\"status\":\"stuck\"", "event loop 1 of 2 did not respond within 1 s");
+            assertThat(response.body())
+                    .contains("\"status\":\"stuck\"", "event loop 1 of 2 did not respond within 1 s");
             assertThat(fleet.get("/metrics").body())
                     .contains("clockwise_loop_answers{loop=\"0\"} 1.0", "clockwise_loop_answers{loop=\"1\"} 0.0");
         } finally {
@@ -140,7 +142,8 @@ class AdminServerTest {
             percentEncodedKey.append(String.format("%%%02x", each));
         }
         JsonNode explanation = fleet.json("/explain?key=" + percentEncodedKey);
-        JsonNode base64Explanation = fleet.json("/explain?keyBase64=" + Base64.getEncoder().encodeToString(bytes));
+        JsonNode base64Explanation =
+                fleet.json("/explain?keyBase64=" + Base64.getEncoder().encodeToString(bytes));
         assertThat(base64Explanation).isEqualTo(explanation);
         assertThat(explanation.get("key").asString()).isEqualTo(key);
         try (TestClient client = fleet.openClient()) {

@@ -119,7 +119,9 @@ class LessonRunTest {
         JsonNode fullCacheRun = json(send("POST", FULL_CACHE_SCENE));
         assertThat(Stream.concat(
                         LessonRedis.KEYS.stream(),
-                        Stream.of(missRun.get("key").asString(), fullCacheRun.get("added").asString())))
+                        Stream.of(
+                                missRun.get("key").asString(),
+                                fullCacheRun.get("added").asString())))
                 .map(key ->
                         json(send("GET", "/page/walk?key=" + key)).get("owner").asString())
                 .containsOnly("D");
@@ -139,7 +141,8 @@ class LessonRunTest {
             assertThat(status("POST", MISS_SCENE, "Origin", origin)).as(origin).isEqualTo(403);
         }
         assertThat(status("POST", MISS_SCENE, "Sec-Fetch-Site", "same-site")).isEqualTo(403);
-        assertThat(List.of("/page/run", "/page/run?scene=FLUSHALL", FULL_CACHE_SCENE + "&read=6", MISS_SCENE + "&key=k"))
+        assertThat(List.of(
+                        "/page/run", "/page/run?scene=FLUSHALL", FULL_CACHE_SCENE + "&read=6", MISS_SCENE + "&key=k"))
                 .allMatch(target -> status("POST", target) == 400);
         assertThat(startedProcesses()).isEmpty();
         assertThat(status("POST", MISS_SCENE, "Origin", admin.url())).isEqualTo(200);

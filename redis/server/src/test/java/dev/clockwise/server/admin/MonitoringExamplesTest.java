@@ -51,7 +51,8 @@ class MonitoringExamplesTest {
 
     @Test
     void everyMetricHasASampleOnARealRouter() throws Exception {
-        List<String> referencedMetrics = distinctMatches("(clockwise_\\w+)", read("alerts.yaml") + read("dashboard.json"));
+        List<String> referencedMetrics =
+                distinctMatches("(clockwise_\\w+)", read("alerts.yaml") + read("dashboard.json"));
         assertThat(referencedMetrics).contains("clockwise_node_up", "clockwise_reply_seconds_bucket");
         // Some metrics exist only with TLS files or replication, so configure both.
         NodeCredentials tls = NodeOptions.of("test")
@@ -73,7 +74,9 @@ class MonitoringExamplesTest {
                 try (TestClient client = fleet.openClient()) {
                     assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
                 }
-                assertThat(distinctMatches("(?m)^(clockwise_\\w+)\\{", fleet.get("/metrics").body()))
+                assertThat(distinctMatches(
+                                "(?m)^(clockwise_\\w+)\\{",
+                                fleet.get("/metrics").body()))
                         .containsAll(referencedMetrics);
             });
         }
@@ -86,7 +89,8 @@ class MonitoringExamplesTest {
                 TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", serverA)))) {
             awaitMoveRunningGauge(fleet, 0);
             fleet.serve(fleet.revision()
-                    .thenCopying(Topology.of(fleet.topology().rule(), List.of(node("a", serverA), node("b", serverB)))));
+                    .thenCopying(
+                            Topology.of(fleet.topology().rule(), List.of(node("a", serverA), node("b", serverB)))));
             awaitMoveRunningGauge(fleet, 1);
             fleet.serve(fleet.revision().then(fleet.topology()));
             awaitMoveRunningGauge(fleet, 0);
@@ -106,7 +110,8 @@ class MonitoringExamplesTest {
     @Test
     void prometheusAcceptsTheRulesAndEachOneFires() throws Exception {
         List<String> alerts = distinctMatches("- alert: (\\w+)", read("alerts.yaml"));
-        assertThat(distinctMatches("- alertname: (\\w+)\\s+eval_time: \\w+\\s+exp_alerts:\\s+- ", read("alerts-test.yaml")))
+        assertThat(distinctMatches(
+                        "- alertname: (\\w+)\\s+eval_time: \\w+\\s+exp_alerts:\\s+- ", read("alerts-test.yaml")))
                 .as("alerts that must fire in a test")
                 .isEqualTo(alerts);
         assertThat(promtool("check", "rules", "alerts.yaml")).contains(alerts.size() + " rules found");

@@ -25,8 +25,8 @@ class MalformedServerDocumentTest {
     }
 
     static Stream<Malformed> malformedDocuments() throws IOException {
-        try (InputStream in =
-                Objects.requireNonNull(MalformedServerDocumentTest.class.getResourceAsStream("/malformed-servers.txt"))) {
+        try (InputStream in = Objects.requireNonNull(
+                MalformedServerDocumentTest.class.getResourceAsStream("/malformed-servers.txt"))) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return Arrays.stream(text.split("(?m)^## ", -1)).skip(1).map(MalformedServerDocumentTest::malformed);
         }

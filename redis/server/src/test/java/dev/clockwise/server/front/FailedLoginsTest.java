@@ -26,24 +26,30 @@ class FailedLoginsTest {
         recordFailures("10.0.0.1:1001", 1, START);
         assertThat(failedLogins.isThrottled("10.0.0.1:1002", START)).isTrue();
         assertThat(failedLogins.isThrottled("10.0.0.2:1000", START)).isFalse();
-        assertThat(failedLogins.isThrottled("10.0.0.1:1002", START + 2 * SECOND)).isTrue();
-        assertThat(failedLogins.isThrottled("10.0.0.1:1002", START + 3 * SECOND)).isFalse();
+        assertThat(failedLogins.isThrottled("10.0.0.1:1002", START + 2 * SECOND))
+                .isTrue();
+        assertThat(failedLogins.isThrottled("10.0.0.1:1002", START + 3 * SECOND))
+                .isFalse();
         recordFailures("10.0.0.1:1003", 1, START + 3 * SECOND);
-        assertThat(failedLogins.isThrottled("10.0.0.1:1002", START + 3 * SECOND)).isTrue();
+        assertThat(failedLogins.isThrottled("10.0.0.1:1002", START + 3 * SECOND))
+                .isTrue();
     }
 
     @Test
     void allFailuresExpireAfterAMinute() {
         recordFailures("10.0.0.1:1000", FailedLogins.MAX_FAILURES, START);
         recordFailures("10.0.0.1:1000", FailedLogins.MAX_FAILURES - 1, START + 61 * SECOND);
-        assertThat(failedLogins.isThrottled("10.0.0.1:1000", START + 61 * SECOND)).isFalse();
+        assertThat(failedLogins.isThrottled("10.0.0.1:1000", START + 61 * SECOND))
+                .isFalse();
     }
 
     @Test
     void ipv6AddressesAreGroupedByPrefix() {
         recordFailures("[2001:db8:0:1:0:0:0:1]:1000", FailedLogins.MAX_FAILURES, START);
-        assertThat(failedLogins.isThrottled("[2001:db8:0:1:9:9:9:9]:1000", START)).isTrue();
-        assertThat(failedLogins.isThrottled("[2001:db8:0:2:0:0:0:1]:1000", START)).isFalse();
+        assertThat(failedLogins.isThrottled("[2001:db8:0:1:9:9:9:9]:1000", START))
+                .isTrue();
+        assertThat(failedLogins.isThrottled("[2001:db8:0:2:0:0:0:1]:1000", START))
+                .isFalse();
     }
 
     @Test

@@ -127,7 +127,9 @@ class PasswordAuthenticatorTest {
         var rightAndWrongLogins = List.of(login("right", SHARED_ADDRESS), login("wrong", SHARED_ADDRESS));
         assertThat(rightAndWrongLogins).noneMatch(CompletableFuture::isDone);
         advanceSeconds(1);
-        assertThat(rightAndWrongLogins).map(each -> each.getNow(Result.BUSY)).containsExactly(Result.ACCEPTED, Result.REJECTED);
+        assertThat(rightAndWrongLogins)
+                .map(each -> each.getNow(Result.BUSY))
+                .containsExactly(Result.ACCEPTED, Result.REJECTED);
         advanceSeconds(2);
         assertLoginSucceedsWithin(SHARED_ADDRESS, 0);
     }

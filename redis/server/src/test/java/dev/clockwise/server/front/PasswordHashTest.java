@@ -80,7 +80,8 @@ class PasswordHashTest {
             assertThat(hash.matches(passwordWithNul.toCharArray()))
                     .as("%d", passwordWithNul.length())
                     .isFalse();
-            assertThatThrownBy(() -> PasswordHash.of(passwordWithNul.toCharArray())).hasMessageContaining("U+0000");
+            assertThatThrownBy(() -> PasswordHash.of(passwordWithNul.toCharArray()))
+                    .hasMessageContaining("U+0000");
         }
     }
 

@@ -66,13 +66,21 @@ class HotKeyDetectorTest {
         double[] cumulativeWeights = new double[1_000_000];
         Arrays.setAll(cumulativeWeights, i -> 1.0 / (i + 1));
         Arrays.parallelPrefix(cumulativeWeights, Double::sum);
-        read(500_000, 40, () -> "key:" + (-1 - Arrays.binarySearch(cumulativeWeights, random.nextDouble() * cumulativeWeights[cumulativeWeights.length - 1])));
+        read(
+                500_000,
+                40,
+                () -> "key:"
+                        + (-1
+                                - Arrays.binarySearch(
+                                        cumulativeWeights,
+                                        random.nextDouble() * cumulativeWeights[cumulativeWeights.length - 1])));
 
         List<KeyLoad> busiestKeys = detector.busiest(10);
         assertThat(busiestKeys.stream().map(HotKeyDetectorTest::name))
                 .containsExactlyInAnyOrderElementsOf(
                         IntStream.range(0, 10).mapToObj(i -> "key:" + i).toList());
-        assertThat(busiestKeys.get(0).commandsPerSecond()).isCloseTo(500_000 / cumulativeWeights[cumulativeWeights.length - 1], withinPercentage(10));
+        assertThat(busiestKeys.get(0).commandsPerSecond())
+                .isCloseTo(500_000 / cumulativeWeights[cumulativeWeights.length - 1], withinPercentage(10));
         assertThat(detector.nodeRates().get("a")).isCloseTo(500_000, withinPercentage(3));
     }
 

@@ -58,7 +58,8 @@ class SmallMemoryTest {
     void start() throws Exception {
         serverA = RedisServer.start();
         serverB = RedisServer.start();
-        topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(List.of(serverA.port(), serverB.port())));
+        topology = Topology.of(
+                RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(List.of(serverA.port(), serverB.port())));
         // The router has eight event loops.
         router = new SmallRouter(folder, topology, 8);
     }

@@ -76,7 +76,9 @@ class SoakTest {
         for (int i = 0; i < CLIENTS; i++) {
             Kind kind = i == 2
                     ? Kind.GLUTTON
-                    : i % 100 == 0 ? Kind.HOARDER : i % 100 == 1 ? Kind.SLOW_READER : COMMON_KINDS.get(i % COMMON_KINDS.size());
+                    : i % 100 == 0
+                            ? Kind.HOARDER
+                            : i % 100 == 1 ? Kind.SLOW_READER : COMMON_KINDS.get(i % COMMON_KINDS.size());
             clients.add(new SoakClient(
                     kind,
                     router.port(),
@@ -103,7 +105,8 @@ class SoakTest {
         }
         System.out.println("soak: "
                 + clients.stream().mapToLong(SoakClient::replies).sum() + " replies, at most "
-                + router.peakResidentMebibytes() + " MiB resident, MiB of heap: " + heapSamples + ", of buffers: " + bufferSamples);
+                + router.peakResidentMebibytes() + " MiB resident, MiB of heap: " + heapSamples + ", of buffers: "
+                + bufferSamples);
         assertThat(clients).allMatch(client -> client.turns() > 1);
         // A leak raises the minimum heap usage. Buffer usage depends on the clients, so it is checked after they have
         // disconnected.

@@ -49,7 +49,8 @@ class ManyRoutersTest {
             proxies.add(FaultProxy.start(port));
         }
         routers.start(
-                storeUri, ensemble.storeUri(proxies.stream().map(FaultProxy::port).toList(), "/site"));
+                storeUri,
+                ensemble.storeUri(proxies.stream().map(FaultProxy::port).toList(), "/site"));
         routers.startClients();
     }
 

@@ -171,7 +171,8 @@ class CommandTableTest {
     @Test
     void multiNodeCommandsHaveExpectedStepAndAggregation() {
         for (CommandSpec spec : TABLE.specs()) {
-            boolean usesSeveralNodes = spec.routingMode() == RoutingMode.SPLIT || spec.routingMode() == RoutingMode.EVERY;
+            boolean usesSeveralNodes =
+                    spec.routingMode() == RoutingMode.SPLIT || spec.routingMode() == RoutingMode.EVERY;
             assertThat(spec.aggregation() != ReplyAggregation.NONE)
                     .as(spec.name())
                     .isEqualTo(usesSeveralNodes);

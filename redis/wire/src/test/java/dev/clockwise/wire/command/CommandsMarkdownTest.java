@@ -91,20 +91,22 @@ class CommandsMarkdownTest {
                 continue;
             }
             if (spec.routingMode() == RoutingMode.REFUSED) {
-                namesByRefusal.computeIfAbsent(spec.note(), reason -> new ArrayList<>())
+                namesByRefusal
+                        .computeIfAbsent(spec.note(), reason -> new ArrayList<>())
                         .add(name(spec));
             } else {
                 String aggregation = spec.aggregation() == ReplyAggregation.NONE
                         ? ""
                         : spec.aggregation().description();
-                namesByColumns.computeIfAbsent(
+                namesByColumns
+                        .computeIfAbsent(
                                 List.of(kind(spec), spec.routingMode().description(), aggregation, spec.note()),
                                 columns -> new ArrayList<>())
                         .add(name(spec));
             }
         }
-        namesByColumns.forEach(
-                (columns, names) -> row(page, String.join(", ", names), columns.get(0), columns.get(1), columns.get(2), columns.get(3)));
+        namesByColumns.forEach((columns, names) ->
+                row(page, String.join(", ", names), columns.get(0), columns.get(1), columns.get(2), columns.get(3)));
         page.append(REFUSED);
         namesByRefusal.forEach((reason, names) -> row(page, String.join(", ", names), reason));
         return page.toString();

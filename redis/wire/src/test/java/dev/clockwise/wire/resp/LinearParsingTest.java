@@ -101,7 +101,8 @@ class LinearParsingTest {
         byte[] reply = bytes("+\\{65535*a}\\r\\n");
         assertThat(countReplyReads(reply)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * reply.length);
         byte[] inlineRequest = bytes("ECHO \\{65530*a}\\n");
-        assertThat(countRequestReads(inlineRequest)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * inlineRequest.length);
+        assertThat(countRequestReads(inlineRequest))
+                .isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * inlineRequest.length);
         byte[] zeros = bytes(":\\{65534*0}1\\r\\n");
         assertThat(countReplyReads(zeros)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * zeros.length);
     }
@@ -120,6 +121,7 @@ class LinearParsingTest {
         byte[] reply = bytes("$4000000\\r\\n\\{4000000*a}\\r\\n");
         assertThat(countReplyReads(reply)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * maxHeaderBytes);
         byte[] request = bytes("*1\\r\\n$4000000\\r\\n\\{4000000*a}\\r\\n");
-        assertThat(countRequestReads(request)).isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * maxHeaderBytes + request.length);
+        assertThat(countRequestReads(request))
+                .isLessThanOrEqualTo((long) MAX_READS_PER_BYTE * maxHeaderBytes + request.length);
     }
 }

@@ -110,7 +110,8 @@ class RoundTripTest {
     /** Returns the last error line, without its type byte. */
     private static String lastError(ByteBuf out) {
         String output = out.toString(StandardCharsets.UTF_8);
-        return output.substring(output.lastIndexOf("\r\n-") < 0 ? 1 : output.lastIndexOf("\r\n-") + 3, output.length() - 2);
+        return output.substring(
+                output.lastIndexOf("\r\n-") < 0 ? 1 : output.lastIndexOf("\r\n-") + 3, output.length() - 2);
     }
 
     private static String word(SplittableRandom random) {

@@ -134,7 +134,8 @@ class MetricsTest {
         try (TestClient client = fleet.openClient()) {
             assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             Map<String, Double> samplesBefore = scrape();
-            assertThat(samplesBefore.get("clockwise_clients{cluster=\"redis\"}")).isEqualTo(1);
+            assertThat(samplesBefore.get("clockwise_clients{cluster=\"redis\"}"))
+                    .isEqualTo(1);
             for (int i = 0; i < 100; i++) {
                 assertThat(client.call("SET k" + i + " value")).isEqualTo("+OK\r\n");
                 assertThat(client.call("GET k" + i)).isEqualTo("$5\r\nvalue\r\n");
@@ -143,10 +144,14 @@ class MetricsTest {
             client.call("DEL k1");
             client.call("DBSIZE");
             Map<String, Double> samplesAfter = scrape();
-            assertThat(counterIncrease(samplesBefore, samplesAfter, "overwrite", "answered")).isEqualTo(100);
-            assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "answered")).isEqualTo(100);
-            assertThat(counterIncrease(samplesBefore, samplesAfter, "modify", "error")).isEqualTo(1);
-            assertThat(counterIncrease(samplesBefore, samplesAfter, "delete", "answered")).isEqualTo(1);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "overwrite", "answered"))
+                    .isEqualTo(100);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "answered"))
+                    .isEqualTo(100);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "modify", "error"))
+                    .isEqualTo(1);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "delete", "answered"))
+                    .isEqualTo(1);
             assertThat(counterIncrease(samplesBefore, samplesAfter, "keyless", "answered"))
                     .as("DBSIZE of two")
                     .isEqualTo(2);
@@ -154,15 +159,20 @@ class MetricsTest {
                     fleet.listener().fleet().table().placement().owner("k1").id();
             assertThat(owner).isNotEmpty();
             // 100 SETs, 100 GETs, LPUSH, DEL, and DBSIZE on both nodes.
-            assertThat(sum(samplesAfter, "clockwise_reply_seconds_count") - sum(samplesBefore, "clockwise_reply_seconds_count"))
+            assertThat(sum(samplesAfter, "clockwise_reply_seconds_count")
+                            - sum(samplesBefore, "clockwise_reply_seconds_count"))
                     .isEqualTo(204);
-            assertThat(sum(samplesAfter, "clockwise_reply_seconds_sum")).isPositive().isLessThan(3600);
+            assertThat(sum(samplesAfter, "clockwise_reply_seconds_sum"))
+                    .isPositive()
+                    .isLessThan(3600);
             assertThat(samplesAfter.get("clockwise_reply_seconds_bucket{cluster=\"redis\",node=\"a\",le=\"+Inf\"}"))
                     .isEqualTo(samplesAfter.get("clockwise_reply_seconds_count{cluster=\"redis\",node=\"a\"}"));
             int minSetBytes = "*3\r\n$3\r\nSET\r\n$2\r\nk0\r\n$5\r\nvalue\r\n".length() * 100;
-            assertThat(sum(samplesAfter, "clockwise_sent_bytes_total") - sum(samplesBefore, "clockwise_sent_bytes_total"))
+            assertThat(sum(samplesAfter, "clockwise_sent_bytes_total")
+                            - sum(samplesBefore, "clockwise_sent_bytes_total"))
                     .isGreaterThan(minSetBytes);
-            assertThat(sum(samplesAfter, "clockwise_received_bytes_total") - sum(samplesBefore, "clockwise_received_bytes_total"))
+            assertThat(sum(samplesAfter, "clockwise_received_bytes_total")
+                            - sum(samplesBefore, "clockwise_received_bytes_total"))
                     .isGreaterThan(100 * ("+OK\r\n".length() + "$5\r\nvalue\r\n".length()));
         }
         await().atMost(TIMEOUT).until(() -> scrape().getOrDefault("clockwise_clients{cluster=\"redis\"}", -1.0) == 0);
@@ -181,11 +191,13 @@ class MetricsTest {
         await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 1);
         try (TestClient client = fleet.openClient()) {
             String keyOnFailedNode = key;
-            await().atMost(TIMEOUT).until(() -> client.call("GET " + keyOnFailedNode).startsWith("-NODEDOWN"));
+            await().atMost(TIMEOUT)
+                    .until(() -> client.call("GET " + keyOnFailedNode).startsWith("-NODEDOWN"));
             Map<String, Double> samplesBefore = scrape();
             assertThat(client.call("GET " + key)).startsWith("-NODEDOWN");
             Map<String, Double> samplesAfter = scrape();
-            assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "down")).isEqualTo(1);
+            assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "down"))
+                    .isEqualTo(1);
             assertThat(samplesAfter.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))
                     .isZero();
         }
