@@ -98,9 +98,7 @@ class BadInputTest {
                     plan --nodes a --add b --html no/x  | clockwise plan: could not write no/x (its directory does not exist): no file was written
                     """)
     void invalidInputPrintsOneLineAndExitsWith2(String arguments, String expected) {
-        CommandRun run = CommandRun.of(arguments
-                .replace("-t M", "-t " + ExampleFiles.path("modulo.yaml"))
-                .split(" +"));
+        CommandRun run = CommandRun.of(arguments.split(" +"));
         assertThat(run.code()).as(run.err()).isEqualTo(2);
         String names = String.join(", ", FindingName.names());
         assertThat(run.err()).isEqualTo(expected.replace("NAMES", names) + "\n");

@@ -51,11 +51,7 @@ class LessonPageTest extends InBrowser {
                     .asString());
             assertReadable();
             assertThat(text(".say").split(" ", -1)).as(scene).hasSizeLessThanOrEqualTo(40);
-            if (!scene.equals("load")) {
-                assertThat(texts(".heads + .rows"))
-                        .as("%s: column heads", scene)
-                        .hasSameSizeAs(texts(".rows"));
-            }
+            assertThat(texts(".heads + .rows")).as("%s: column heads", scene).hasSameSizeAs(texts(".rows"));
             for (int step = 0; step < 20; step++) {
                 browser.press("Shift+ArrowLeft");
                 assertNothingOverlaps();

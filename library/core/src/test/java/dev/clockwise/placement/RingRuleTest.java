@@ -172,7 +172,7 @@ class RingRuleTest {
         assertThat(ruleWith320Points.hasGivenPoints()).isFalse();
         assertThat(ruleWith320Points.keyHash()).isEqualTo(rule.keyHash());
         assertThat(RingRule.NATIVE.withMaxPoints(999).withPoints(7))
-                .isEqualTo(RingRule.NATIVE.withMaxPoints(999).withPoints(7));
+                .isEqualTo(RingRule.NATIVE.withPoints(7).withMaxPoints(999));
     }
 
     @Test

@@ -154,8 +154,12 @@ class DifferenceTest {
         Topology left = of(ketama(), servers(6, "10.0.0.%d:11311"));
         for (RingRule rule : singleChanges()) {
             Diagnosis diagnosis = Diagnosis.of(left, of(rule, left.nodes()));
-            boolean hasNoDifference =
-                    diagnosis.causes().isEmpty() && diagnosis.parts().isEmpty();
+            Placement before = Placement.of(left);
+            Placement after = Placement.of(of(rule, left.nodes()));
+            boolean hasNoDifference = diagnosis.causes().isEmpty()
+                    && diagnosis.parts().isEmpty()
+                    && IntStream.range(0, 1_000)
+                            .allMatch(i -> before.owner("k" + i).equals(after.owner("k" + i)));
             assertThat(hasNoDifference || diagnosis.isWhole()).as("%s", rule).isTrue();
         }
     }

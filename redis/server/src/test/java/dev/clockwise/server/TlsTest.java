@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.security.interfaces.EdECPublicKey;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -177,7 +178,10 @@ class TlsTest {
     void supportsEd25519Certificates() throws Exception {
         try (TestServer router =
                 TestServer.ofFields(folder, TLS_FIELDS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
-            connect(router.port(), "ed25519.crt").close();
+            try (SSLSocket socket = connect(router.port(), "ed25519.crt")) {
+                assertThat(socket.getSession().getPeerCertificates()[0].getPublicKey())
+                        .isInstanceOf(EdECPublicKey.class);
+            }
         }
     }
 

@@ -28,7 +28,7 @@ class MalformedServerDocumentTest {
         try (InputStream in = Objects.requireNonNull(
                 MalformedServerDocumentTest.class.getResourceAsStream("/malformed-servers.txt"))) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return Arrays.stream(text.split("(?m)^## ", -1)).skip(1).map(MalformedServerDocumentTest::malformed);
+            return Arrays.stream(text.split("(?m)^## ", -1)).skip(1).map(MalformedServerDocumentTest::parseSection);
         }
     }
 
