@@ -54,9 +54,9 @@ final class KeySample {
         this.total = total;
     }
 
-    /** Returns whether the server may have more keys than the default sample covers. */
-    boolean mayBePartial() {
-        return total >= DEFAULT_SAMPLE_KEYS;
+    /** Returns whether the server has more keys than the default sample covers. */
+    boolean exceedsDefaultSample() {
+        return total > DEFAULT_SAMPLE_KEYS;
     }
 
     /** Takes the sample. {@code bytes} is the server's dataset size. */

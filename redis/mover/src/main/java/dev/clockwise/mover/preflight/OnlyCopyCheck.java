@@ -1,6 +1,8 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.Participants;
@@ -13,11 +15,15 @@ import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether moving keys that already exist on the targets might be the only copies. Such keys are safe to delete
@@ -25,16 +31,26 @@ import java.util.stream.IntStream;
  */
 final class OnlyCopyCheck {
 
+    private static final String ROLLBACK_HINT = ": to serve them again, use topology rollback";
+
     private final TopologySource source;
+    private final List<Revision> history;
     private final Revision current;
+    private final Topology after;
     private final List<Node> targets;
     private final UnaryOperator<NodeOptions> options;
-    private boolean evaluated;
-    private Optional<String> suspectedLoss = Optional.empty();
+    private @Nullable Boolean needsFullScan;
 
-    OnlyCopyCheck(TopologySource source, Revision current, List<Node> targets, UnaryOperator<NodeOptions> options) {
+    OnlyCopyCheck(
+            TopologySource source,
+            Revision current,
+            Topology after,
+            List<Node> targets,
+            UnaryOperator<NodeOptions> options) {
         this.source = source;
+        this.history = source.history().stream().map(HistoryEntry::revision).toList();
         this.current = current;
+        this.after = after;
         this.targets = targets;
         this.options = options;
     }
@@ -43,31 +59,31 @@ final class OnlyCopyCheck {
      * Returns whether a sample of the targets' keys is not enough. A sample covers the start of the SCAN order, and an
      * interrupted deletion leaves keys only at its end.
      */
-    boolean needsFullScan() {
-        return current.storedReplicas() == 1 && suspectedLoss().isPresent();
+    synchronized boolean needsFullScan() {
+        if (needsFullScan == null) {
+            needsFullScan = current.storedReplicas() == 1
+                    && (ownersChangedWithoutMove()
+                            || lastUnreplicatedHold()
+                                    .filter(this::isCleanupUnfinished)
+                                    .flatMap(this::lossSince)
+                                    .isPresent());
+        }
+        return needsFullScan;
     }
 
     /** Returns the reason, if any, why the keys might be the only copies. */
     Optional<String> risk() {
-        if (suspectedLoss().isEmpty() && lastHold().isEmpty() && !wasCopiedTo()) {
+        if (ownersChangedWithoutMove()) {
+            return Optional.of("the last topology change did not move any data" + ROLLBACK_HINT);
+        }
+        if (lastHold().isEmpty() && !wasCopiedTo()) {
             return Optional.of("no earlier move is known to have left them there: check that the routers follow "
                     + source.name() + ", and the order of BEFORE and AFTER");
         }
-        return suspectedLoss().map(loss -> loss + ": to serve them again, use topology rollback");
-    }
-
-    /** Returns why the current owners may lack keys. The result is cached, because it takes requests to the servers. */
-    private synchronized Optional<String> suspectedLoss() {
-        if (!evaluated) {
-            suspectedLoss = changedWithoutMove()
-                    ? Optional.of("the last topology change did not move any data")
-                    : lastHold()
-                            .filter(last -> last.nextStoredReplicas() == 1
-                                    && !ClusterReference.isCluster(last.next().orElseThrow()))
-                            .flatMap(this::lossSince);
-            evaluated = true;
-        }
-        return suspectedLoss;
+        return lastUnreplicatedHold()
+                .filter(hold -> current.version() == hold.version() + 1 || isCleanupUnfinished(hold))
+                .flatMap(this::lossSince)
+                .map(loss -> loss + ROLLBACK_HINT);
     }
 
     /**
@@ -95,57 +111,82 @@ final class OnlyCopyCheck {
      * ignored.
      */
     private Optional<Revision> lastHold() {
-        List<Revision> all =
-                source.history().stream().map(HistoryEntry::revision).toList();
-        return IntStream.range(1, all.size())
-                .filter(i -> all.get(i).completes(all.get(i - 1)))
-                .mapToObj(i -> all.get(i - 1))
+        return IntStream.range(1, history.size())
+                .filter(i -> history.get(i).completes(history.get(i - 1)))
+                .mapToObj(i -> history.get(i - 1))
                 .reduce((earlier, later) -> later);
     }
 
-    /**
-     * Describes a target of the last move that may have lost data, because it no longer has the fence set at that
-     * move's cutover. Returns empty unless a target of this move may still have that move's original keys.
-     */
-    private Optional<String> lossSince(Revision last) {
+    /** Like {@link #lastHold}, but empty unless that move left each key on one standalone server. */
+    private Optional<Revision> lastUnreplicatedHold() {
+        return lastHold()
+                .filter(hold -> hold.nextStoredReplicas() == 1
+                        && !ClusterReference.isCluster(hold.next().orElseThrow()));
+    }
+
+    /** Returns whether a target of this move may still have the originals of an earlier one. Cleanup raises the fence. */
+    private boolean isCleanupUnfinished(Revision hold) {
         Set<String> targetServers = targets.stream().map(MovingKeys::server).collect(Collectors.toSet());
-        long holdVersion = last.version();
-        Participants participants = Participants.of(
-                        MovingKeys.of(last.topology(), last.next().orElseThrow())
-                                .withCopies(last.storedReplicas(), 1))
-                .excludingOutOfSync(last);
-        try (NodeClientFactory clientFactory = NodeClientFactory.open(participants.all(), current.version(), options)) {
-            boolean originalsLeft = current.version() == holdVersion + 1
-                    || participants.sources().stream()
-                            .filter(node -> targetServers.contains(MovingKeys.server(node)))
-                            .anyMatch(node -> clientFactory
-                                            .newClient(node)
-                                            .readFence()
-                                            .exceptionally(unreachable -> holdVersion)
-                                            .join()
-                                    <= holdVersion);
-            if (!originalsLeft) {
-                return Optional.empty();
-            }
-            return participants.targets().stream()
-                    .filter(node -> !clientFactory
-                            .newClient(node)
-                            .hasFenceSinceRestart(holdVersion)
-                            .exceptionally(unreachable -> false)
-                            .join())
-                    .findFirst()
-                    .map(node -> "node " + node.quotedId() + " may have been restarted or flushed since the last move");
+        List<Node> formerOwners = participantsOf(hold).sources().stream()
+                .filter(node -> targetServers.contains(MovingKeys.server(node)))
+                .toList();
+        return findFailing(formerOwners, client -> client.readFence().thenApply(fence -> fence > hold.version()))
+                .isPresent();
+    }
+
+    /** Describes a target of an earlier move that may have lost data, because it lacks the fence of that cutover. */
+    private Optional<String> lossSince(Revision hold) {
+        return findFailing(participantsOf(hold).targets(), client -> client.hasFenceSinceRestart(hold.version()))
+                .map(node -> "node " + node.quotedId() + " may have been restarted or flushed since the last move");
+    }
+
+    private static Participants participantsOf(Revision hold) {
+        return Participants.of(MovingKeys.of(hold.topology(), hold.next().orElseThrow())
+                        .withCopies(hold.storedReplicas(), 1))
+                .excludingOutOfSync(hold);
+    }
+
+    /** Checks all nodes concurrently, and returns the first one that fails the check or is unreachable. */
+    private Optional<Node> findFailing(List<Node> nodes, Function<AsyncNodeClient, CompletableFuture<Boolean>> check) {
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(nodes, current.version(), options)) {
+            List<CompletableFuture<Boolean>> passed = nodes.stream()
+                    .map(node -> check.apply(clientFactory.newClient(node)).exceptionally(unreachable -> false))
+                    .toList();
+            return IntStream.range(0, nodes.size())
+                    .filter(i -> !passed.get(i).join())
+                    .mapToObj(nodes::get)
+                    .findFirst();
         }
     }
 
-    /** Returns whether the topology has changed since the last move, or since the start of the history. */
-    private boolean changedWithoutMove() {
-        List<HistoryEntry> history = new ArrayList<>(source.history());
-        Collections.reverse(history);
-        return history.stream()
-                .map(HistoryEntry::revision)
-                .takeWhile(revision -> revision.state() == Revision.State.PLAIN)
-                .anyMatch(
-                        revision -> !revision.topology().equals(source.current().topology()));
+    /**
+     * Returns whether keys have changed their owners since the last completed move, or since the start of the history.
+     * An earlier run of this move also ends the search, because its preflight has already checked the targets.
+     */
+    private boolean ownersChangedWithoutMove() {
+        long lastHoldVersion = lastHold().map(Revision::version).orElse(-1L);
+        List<Revision> newestFirst = new ArrayList<>(history);
+        Collections.reverse(newestFirst);
+        return newestFirst.stream()
+                .takeWhile(revision -> revision.version() > lastHoldVersion && !isRunOfThisMove(revision))
+                .anyMatch(revision -> !haveSameOwners(revision.topology(), current.topology()));
+    }
+
+    private boolean isRunOfThisMove(Revision revision) {
+        return revision.next().filter(next -> haveSameOwners(next, after)).isPresent()
+                && haveSameOwners(revision.topology(), current.topology());
+    }
+
+    private static boolean haveSameOwners(Topology first, Topology second) {
+        try {
+            return first.placementFingerprint().equals(second.placementFingerprint())
+                    && serversById(first).equals(serversById(second));
+        } catch (IllegalArgumentException noRedisAddress) {
+            return false;
+        }
+    }
+
+    private static Map<String, String> serversById(Topology topology) {
+        return topology.nodes().stream().filter(Node::isActive).collect(Collectors.toMap(Node::id, MovingKeys::server));
     }
 }

@@ -122,7 +122,7 @@ public record Preflight(
         Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
         Set<String> unknownServers = new HashSet<>();
-        OnlyCopyCheck onlyCopies = new OnlyCopyCheck(source, current, participants.targets(), options);
+        OnlyCopyCheck onlyCopies = new OnlyCopyCheck(source, current, after, participants.targets(), options);
         boolean claimed = false;
         try (NodeClientFactory clientFactory = NodeClientFactory.open(
                 participants.all(),

@@ -297,7 +297,7 @@ final class ServerChecks {
                 + Formatting.plural(conflicting, "key") + " at " + target;
         String id = target.node().id();
         // The risks are never merged, so that the operator sees how many keys each server would lose.
-        if ((conflicting > 0 || !target.keys().isComplete()) && !wasInFleet.test(target.node())) {
+        if ((conflicting > 0 || target.keys().exceedsDefaultSample()) && !wasInFleet.test(target.node())) {
             String problem = ", which is new to this fleet and not empty: check its address, or empty it";
             findings.add(PreflightFinding.ofNode(RISK, "not-empty", id, "", deletes + problem));
         } else if (conflicting > 0) {

@@ -75,7 +75,7 @@ record ServerSurvey(
             clients = connection.await("CLIENT", clientList);
             keys.scan(
                     info.number("used_memory_dataset"),
-                    allKeys || (isTarget && keys.mayBePartial() && onlyCopies.needsFullScan()));
+                    allKeys || (isTarget && keys.exceedsDefaultSample() && onlyCopies.needsFullScan()));
         }
         return new ServerSurvey(
                 connection.node(),

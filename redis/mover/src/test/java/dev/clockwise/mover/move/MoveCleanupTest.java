@@ -9,6 +9,7 @@ import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.FaultProxy;
@@ -148,6 +149,39 @@ class MoveCleanupTest extends MoveFixture {
     }
 
     @Test
+    void preflightOnlySamplesIfNoKeysWereLeftBehind() {
+        call(a, "EVAL for\ti=1,10000\tdo\tredis.call('SET',i,i)end 0");
+        Topology modulo = twoNodes.withRule(ModuloRule.NATIVE);
+        assertOutcome(Status.MOVED, move(modulo));
+        assertThat(preflightOfMoveTo(twoNodes).exact())
+                .as("after a finished cleanup")
+                .isFalse();
+
+        publish(modulo.withEpoch(99), "apply");
+        assertThat(preflightOfMoveTo(twoNodes).exact())
+                .as("after a change that keeps all owners")
+                .isFalse();
+    }
+
+    @Test
+    void unrelatedCanceledMoveDoesNotHideAChangeWithoutAMove() {
+        assertOutcome(Status.MOVED, move(threeNodes));
+        publish(twoNodes, "apply");
+        crashMoveAt(Step.CLEAN, twoNodes.minus("b"));
+        publish(twoNodes, "cancel");
+        assertThat(findingsOfMoveTo(threeNodes)).contains("only copies");
+    }
+
+    @Test
+    void copiesOfAKilledMoveAreNotARiskAfterAChangeWithoutAMove() {
+        publish(twoNodes.minus("b"), "apply");
+        crashMoveAt(Step.HOLD, threeNodes.minus("b"));
+        assertThat(findingsOfMoveTo(threeNodes.minus("b")))
+                .contains("not-empty")
+                .doesNotContain("only copies");
+    }
+
+    @Test
     void copiesOfAKilledReverseMoveAreNotReportedAsARisk() {
         assertOutcome(Status.MOVED, move(threeNodes));
         crashMoveAt(Step.HOLD, twoNodes);
@@ -163,9 +197,11 @@ class MoveCleanupTest extends MoveFixture {
     }
 
     private String findingsOfMoveTo(Topology after) {
-        return Preflight.of(source, source.current(), after, false, MoveFixture::withLongTimeouts)
-                .findings()
-                .toString();
+        return preflightOfMoveTo(after).findings().toString();
+    }
+
+    private Preflight preflightOfMoveTo(Topology after) {
+        return Preflight.of(source, source.current(), after, false, MoveFixture::withLongTimeouts);
     }
 
     @Test
