@@ -1,6 +1,7 @@
 package dev.clockwise.router.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +71,13 @@ class RerouteTest {
 
     private void resumeOwner() throws Exception {
         servers.get(0).signal("CONT");
-        fleet.await("a", NodeState.UP);
+        awaitRecovery("a");
+    }
+
+    /** With these short health checks, a node can be up before the reconnect delay of another event loop has passed. */
+    private void awaitRecovery(String id) throws InterruptedException {
+        fleet.await(id, NodeState.UP);
+        await().ignoreException(CompletionException.class).untilAsserted(() -> fleet.awaitRepliesFrom(id));
     }
 
     private String keyOnNodeA() {
@@ -182,7 +190,7 @@ class RerouteTest {
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
         fallback.signal("CONT");
-        fleet.await(fallbackId, NodeState.UP);
+        awaitRecovery(fallbackId);
         stopOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         resumeOwner();
@@ -206,7 +214,7 @@ class RerouteTest {
                     .isEqualTo(NULL);
             assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
             fallback.signal("CONT");
-            fleet.await(fallbackId, NodeState.UP);
+            awaitRecovery(fallbackId);
             assertThat(client.call("GET " + key))
                     .as("the first stands in again, turn %s", turn)
                     .isEqualTo(NULL);
