@@ -36,7 +36,7 @@ final class EvictionDetector {
             long before = previousInfo.get(i).number("evicted_keys");
             long now = currentInfo.get(i).number("evicted_keys");
             long evicted = now < before ? now : now - before; // CONFIG RESETSTAT resets the counter
-            if (evicted > 0 && !sources.contains(target) && exceedsASourceScope(EvictionScope.of(currentInfo.get(i)))) {
+            if (evicted > 0 && !sources.contains(target) && hasStricterSource(EvictionScope.of(currentInfo.get(i)))) {
                 throw new MoveException(AsyncNodeClient.describe(target.node()) + " is full and has evicted "
                         + Formatting.plural(evicted, "key") + ": raise its maxmemory, or give it a smaller weight");
             }
@@ -50,7 +50,7 @@ final class EvictionDetector {
         }
     }
 
-    private boolean exceedsASourceScope(EvictionScope targetScope) {
+    private boolean hasStricterSource(EvictionScope targetScope) {
         // If eviction has been turned off since the target evicted, any key may have been affected.
         EvictionScope affected = targetScope == EvictionScope.NONE ? EvictionScope.ALL_KEYS : targetScope;
         return readInfo(sources).stream().anyMatch(info -> affected.compareTo(EvictionScope.of(info)) > 0);
