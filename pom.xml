@@ -217,6 +217,12 @@
         <artifactId>clockwise-server</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
 
       <dependency>
         <groupId>com.dynatrace.hash4j</groupId>

@@ -95,7 +95,19 @@
 
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-router</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-mover</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-server</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -128,8 +128,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Enables BufferLeakCheck. -->
+          <!-- Enables Warnings and BufferLeakCheck. -->
           <systemPropertyVariables>
+            <slf4j.provider>dev.clockwise.router.testing.Warnings</slf4j.provider>
+            <slf4j.internal.verbosity>WARN</slf4j.internal.verbosity>
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
             <io.netty.customResourceLeakDetector>dev.clockwise.router.testing.BufferLeakCheck$Detector</io.netty.customResourceLeakDetector>
           </systemPropertyVariables>

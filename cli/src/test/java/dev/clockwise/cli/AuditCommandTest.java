@@ -10,12 +10,9 @@ import dev.clockwise.cli.log.LogFormat;
 import dev.clockwise.cli.log.Logs;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.server.RedisListener;
-import dev.clockwise.server.RouterServer;
-import dev.clockwise.server.admin.AdminContext;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.server.admin.AdminServer;
-import dev.clockwise.server.admin.http.AdminOptions;
-import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.StoreSource;
@@ -33,17 +30,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -52,33 +45,32 @@ import tools.jackson.databind.json.JsonMapper;
  * "old".
  */
 class AuditCommandTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> MOVED_KEYS = keys(true, 3200);
     private static final List<String> UNMOVED_KEYS = keys(false, 800);
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
     private final List<RedisServer> servers = new ArrayList<>();
     private final Path file;
-    private final RouterServer router;
+    private final ServedRouter router;
     private final AdminServer admin;
     private final TestClient client;
 
-    AuditCommandTest(@TempDir Path folder) throws IOException, InterruptedException {
+    AuditCommandTest() throws IOException, InterruptedException {
         for (int i = 0; i < 3; i++) {
-            servers.add(open(RedisServer.start()));
+            servers.add(fleet.startServer());
         }
-        file = folder.resolve("topology.yaml");
+        file = fleet.folder().resolve("topology.yaml");
         write(
                 file,
                 Topology.of(Node.of("a").withAddress(address(0)), Node.of("b").withAddress(address(1))));
-        open(Logs.start(new PrintStream(log, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime));
-        router = open(RouterServer.start(ServerDocument.parse(
-                "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: topology.yaml }]\n",
-                folder.resolve("server.yaml"))));
-        RedisListener listener = router.clusters().get(0).listener();
-        admin = open(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
-        client = open(new TestClient(listener.address().getPort()));
+        fleet.add(Logs.start(new PrintStream(log, true, StandardCharsets.UTF_8), LogFormat.TEXT, System::nanoTime));
+        router = ServedRouter.startDocument(
+                fleet, "clockwise: 1\nclusters: [{ name: cache, listen: '127.0.0.1:0', topology: topology.yaml }]\n");
+        admin = router.admin();
+        client = router.openClient();
     }
 
     @BeforeEach
@@ -86,13 +78,6 @@ class AuditCommandTest {
         set(MOVED_KEYS, "old");
         set(UNMOVED_KEYS, "kept");
         assertThat(apply("--add c --address c=" + address(2)).err()).doesNotContain("warning");
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        for (AutoCloseable each : opened) {
-            each.close();
-        }
     }
 
     @Test
@@ -106,7 +91,7 @@ class AuditCommandTest {
 
         assertThat(apply("--remove c").err()).contains("warning: node \"a\" already stores", "node \"b\"");
         assertThat(count(MOVED_KEYS, "old")).isEqualTo(3200);
-        await().atMost(TIMEOUT).until(() -> staleValueCount(servedTopology()) > 0);
+        await().until(() -> staleValueCount(servedTopology()) > 0);
         assertThat(log.toString(StandardCharsets.UTF_8)).containsPattern("epoch 3: node .* already stores");
     }
 
@@ -184,7 +169,7 @@ class AuditCommandTest {
 
     @Test
     void routersAreDiscoveredThroughTheNodes() throws IOException {
-        Revision now = router.clusters().get(0).source().current();
+        Revision now = router.server().clusters().get(0).source().current();
         JsonNode seen = routers(now, 0).get("routers");
         assertThat(seen).hasSize(1);
         assertThat(seen.get(0).get("host").asString()).isEqualTo("127.0.0.1");
@@ -198,10 +183,9 @@ class AuditCommandTest {
                 .isEqualTo("different");
 
         run("plan", "--address c=127.0.0.1:" + servers.get(2).port() + " --apply"); // the epoch stays
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(CommandRun.of("topology", "routers", "-t", file.toString())
-                                .text())
-                        .contains("At version 3: 1 of 1 router."));
+        await().untilAsserted(() -> assertThat(CommandRun.of("topology", "routers", "-t", file.toString())
+                        .text())
+                .contains("At version 3: 1 of 1 router."));
         servers.get(2).close();
         assertThat(routers(now, 2).get("problems")).hasSize(1);
     }
@@ -247,14 +231,14 @@ class AuditCommandTest {
     private CommandRun apply(String change) {
         CommandRun run = run("plan", change + " --apply");
         assertThat(run.code()).as(run.err()).isZero();
-        ((StoreSource) router.clusters().get(0).source()).refresh();
+        ((StoreSource) router.server().clusters().get(0).source()).refresh();
         awaitVersionInClientNames();
         return run;
     }
 
     private void awaitVersionInClientNames() {
         Revision now = TopologyDocument.readRevision(file);
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             for (Node node : now.topology().nodes()) {
                 try (TestClient connection = new TestClient(NodeAddress.of(node).port())) {
                     assertThat(connection.call("CLIENT LIST"))
@@ -262,7 +246,8 @@ class AuditCommandTest {
                             .contains(
                                     node.isActive()
                                             ? ",version:"
-                                                    + router.clusters()
+                                                    + router.server()
+                                                            .clusters()
                                                             .get(0)
                                                             .source()
                                                             .current()
@@ -313,10 +298,5 @@ class AuditCommandTest {
 
     private String address(int server) {
         return "redis://127.0.0.1:" + servers.get(server).port();
-    }
-
-    private <T extends AutoCloseable> T open(T resource) {
-        opened.push(resource);
-        return resource;
     }
 }

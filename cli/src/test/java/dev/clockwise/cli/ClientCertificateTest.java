@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.server.RouterServer;
-import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Servers with TLS and default settings demand a client certificate. */
 @Tag("long")
@@ -27,6 +27,9 @@ class ClientCertificateTest {
             Path.of("../redis/server/src/test/resources/tls").toAbsolutePath();
     private static final String CERTIFICATE = TLS_FILES.resolve("server.crt").toString();
     private static final String KEY = TLS_FILES.resolve("server.key").toString();
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private static RedisServer startTlsServer(int tlsPort, String... extraOptions) throws Exception {
         Stream<String> options = Stream.of(
@@ -43,15 +46,8 @@ class ClientCertificateTest {
         return RedisServer.start(Stream.concat(options, Stream.of(extraOptions)).toArray(String[]::new));
     }
 
-    private static RouterServer startRouter(Path folder, String topology, String fields) throws Exception {
-        return RouterServer.start(ServerDocument.parse(
-                "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '"
-                        + topology + "', nodes: { tls: { ca: " + CERTIFICATE + fields + " } } }]\n",
-                folder.resolve("server.yaml")));
-    }
-
-    private static TestClient connectToRouter(RouterServer router) throws Exception {
-        return new TestClient(router.clusters().get(0).listener().address().getPort());
+    private ServedRouter startRouter(String topology, String fields) throws Exception {
+        return ServedRouter.start(fleet, topology, ", nodes: { tls: { ca: " + CERTIFICATE + fields + " } }");
     }
 
     private static CommandRun run(String line) {
@@ -64,7 +60,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void aRedisClusterIsServedAndMoved(@TempDir Path folder) throws Exception {
+    void aRedisClusterIsServedAndMoved() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-port");
         List<Integer> ports = FreePorts.take(4);
         String clusterUri = "cluster://127.0.0.1:" + ports.get(0) + "?tls=true";
@@ -74,9 +70,8 @@ class ClientCertificateTest {
                 TestClient joiner = targetServer.connect()) {
             directClient.call("CLUSTER ADDSLOTSRANGE 0 16383");
             await().until(() -> directClient.call("CLUSTER INFO").contains("cluster_state:ok"));
-            try (RouterServer router =
-                            startRouter(folder, clusterUri, ", certificate: " + CERTIFICATE + ", key: " + KEY);
-                    TestClient client = connectToRouter(router)) {
+            try (ServedRouter router = startRouter(clusterUri, ", certificate: " + CERTIFICATE + ", key: " + KEY);
+                    TestClient client = router.openClient()) {
                 // The first key is in slot 0, and the second in slot 16383.
                 assertThat(client.call("MSET {06S} a {6ZJ} b")).isEqualTo("+OK\r\n");
                 CommandRun move =
@@ -94,15 +89,15 @@ class ClientCertificateTest {
     }
 
     @Test
-    void routerMoveAndAuditPresentClientCertificate(@TempDir Path folder) throws Exception {
+    void routerMoveAndAuditPresentClientCertificate() throws Exception {
         List<Integer> ports = FreePorts.take(2);
         Path file = Files.writeString(
-                folder.resolve("t.yaml"),
+                fleet.folder().resolve("t.yaml"),
                 "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + ports.get(0) + "' }]\n");
         try (RedisServer sourceServer = startTlsServer(ports.get(0));
                 RedisServer targetServer = startTlsServer(ports.get(1))) {
-            try (RouterServer router = startRouter(folder, "t.yaml", "");
-                    TestClient client = connectToRouter(router)) {
+            try (ServedRouter router = startRouter("t.yaml", "");
+                    TestClient client = router.openClient()) {
                 await().untilAsserted(() ->
                         assertThat(client.call("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
             }
@@ -113,9 +108,8 @@ class ClientCertificateTest {
                             .err())
                     .contains("the private key does not match the certificate");
             tlsOptions += " --nodes-key " + KEY;
-            try (RouterServer router =
-                            startRouter(folder, "t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
-                    TestClient client = connectToRouter(router)) {
+            try (ServedRouter router = startRouter("t.yaml", ", certificate: " + CERTIFICATE + ", key: " + KEY);
+                    TestClient client = router.openClient()) {
                 assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
                 CommandRun move = run("move --yes --replace a=rediss://127.0.0.1:" + ports.get(1) + tlsOptions);
                 assertThat(move.code()).as(move.text() + move.err()).isZero();
@@ -132,29 +126,28 @@ class ClientCertificateTest {
     }
 
     @Test
-    void aFleetMovesIntoAClusterWithTheTlsSettingsOfItsUri(@TempDir Path folder) throws Exception {
+    void aFleetMovesIntoAClusterWithTheTlsSettingsOfItsUri() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-port");
         List<Integer> ports = FreePorts.take(2);
         Path identity = Files.writeString(
-                folder.resolve("identity.pem"),
+                fleet.folder().resolve("identity.pem"),
                 Files.readString(Path.of(CERTIFICATE)) + Files.readString(Path.of(KEY)));
-        try (RedisServer source = RedisServer.start();
-                RedisServer primary = startClusterMember(ports.get(0), ports.get(1));
-                TestClient directClient = primary.connect()) {
-            Path file = Files.writeString(
-                    folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: '127.0.0.1:" + source.port() + "' }]\n");
-            directClient.call("CLUSTER ADDSLOTSRANGE 0 16383");
-            try (RouterServer router = startRouter(folder, "t.yaml", "");
-                    TestClient client = connectToRouter(router)) {
-                await().until(() -> directClient.call("CLUSTER INFO").contains("cluster_state:ok"));
-                client.call("SET k 1");
-                CommandRun.expecting(
-                        0,
-                        "move --yes --patience 10 " + file + " cluster://127.0.0.1:" + ports.get(0) + "?ca="
-                                + CERTIFICATE + "&identity=" + identity);
-                assertThat(client.call("INCR k")).isEqualTo(":2\r\n");
-                assertThat(directClient.call("GET k")).isEqualTo("$1\r\n2\r\n");
-            }
+        RedisServer source = fleet.startServer();
+        RedisServer primary = fleet.add(startClusterMember(ports.get(0), ports.get(1)));
+        TestClient directClient = fleet.add(primary.connect());
+        Path file = Files.writeString(
+                fleet.folder().resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: '127.0.0.1:" + source.port() + "' }]\n");
+        directClient.call("CLUSTER ADDSLOTSRANGE 0 16383");
+        try (ServedRouter router = startRouter("t.yaml", "");
+                TestClient client = router.openClient()) {
+            await().until(() -> directClient.call("CLUSTER INFO").contains("cluster_state:ok"));
+            client.call("SET k 1");
+            CommandRun.expecting(
+                    0,
+                    "move --yes --patience 10 " + file + " cluster://127.0.0.1:" + ports.get(0) + "?ca=" + CERTIFICATE
+                            + "&identity=" + identity);
+            assertThat(client.call("INCR k")).isEqualTo(":2\r\n");
+            assertThat(directClient.call("GET k")).isEqualTo("$1\r\n2\r\n");
         }
     }
 }

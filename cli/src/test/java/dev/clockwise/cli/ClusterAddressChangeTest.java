@@ -10,8 +10,8 @@ import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster member gets a new IP address, or a seed leaves the cluster. */
 @Tag("long")
@@ -31,10 +30,7 @@ class ClusterAddressChangeTest {
     private static final String NEW_IP = "127.0.0.2";
 
     @RegisterExtension
-    private final Resources resources = new Resources();
-
-    @TempDir
-    private Path folder = Path.of("");
+    private final TestFleet fleet = new TestFleet();
 
     private static String ask(String host, LocalRedis server, String command) throws IOException {
         try (TestClient client = new TestClient(new Socket(host, server.port()))) {
@@ -57,23 +53,25 @@ class ClusterAddressChangeTest {
     @Test
     void memberThatStillReportsItsOldIpIsUsedAtItsNewOne() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs bind-source-addr");
-        LocalCluster cluster = resources.add(LocalCluster.start(2, 0));
+        LocalCluster cluster = fleet.startCluster(2, 0);
         LocalRedis movedMember = cluster.primaries().get(0);
         LocalRedis peer = cluster.primaries().get(1);
         String newAddress = NEW_IP + ":" + movedMember.port();
-        ClusterSource runningSource = resources.add(ClusterSource.open(cluster.name()));
+        ClusterSource runningSource = fleet.add(ClusterSource.open(cluster.name()));
         // Restart the member at the new IP with its old nodes.conf, so that it keeps its identity.
-        Files.copy(Path.of(setting(movedMember, "dir"), "nodes.conf"), folder.resolve("nodes.conf"));
+        Files.copy(
+                Path.of(setting(movedMember, "dir"), "nodes.conf"),
+                fleet.folder().resolve("nodes.conf"));
         String busPort = setting(movedMember, "cluster-port");
         movedMember.close();
-        resources.add(LocalRedis.start(
+        fleet.add(LocalRedis.start(
                 movedMember.port(),
                 "--cluster-enabled",
                 "yes",
                 "--cluster-port",
                 busPort,
                 "--dir",
-                folder.toString(),
+                fleet.folder().toString(),
                 "--bind",
                 NEW_IP,
                 "--bind-source-addr",
@@ -85,7 +83,7 @@ class ClusterAddressChangeTest {
                         .server())
                 .isEqualTo(newAddress);
         String uri = "cluster://" + newAddress;
-        assertThat(resources.add(ClusterSource.open(uri)).current().topology().nodes())
+        assertThat(fleet.add(ClusterSource.open(uri)).current().topology().nodes())
                 .map(Node::id)
                 .containsExactlyInAnyOrder(newAddress, address(peer));
         assertThat(CommandRun.expecting(1, "check -t " + uri).text()).doesNotContain(address(movedMember));
@@ -94,15 +92,17 @@ class ClusterAddressChangeTest {
 
     @Test
     void removingTheOnlySeedUpdatesTheStoredUri() throws Exception {
-        LocalCluster cluster = resources.add(LocalCluster.start(1, 0));
+        LocalCluster cluster = fleet.startCluster(1, 0);
         String seed = address(cluster.startSpare());
         String remainingMember = address(cluster.primaries().get(0));
         CommandRun.expecting(0, "move --yes --force -t " + cluster.name() + " --add " + seed + "=0.001");
         Path file = Files.writeString(
-                folder.resolve("t.yaml"),
+                fleet.folder().resolve("t.yaml"),
                 "clockwise: 1\nnodes: [{ id: c, address: 'cluster://" + seed + "?wait=5s' }]\n");
-        Router routerFromFile = resources.add(Router.connect(resources.add(TopologySource.open(file))));
-        Router routerFromUri = resources.add(Router.connect(resources.add(ClusterSource.open("cluster://" + seed))));
+        Router routerFromFile =
+                fleet.add(Router.connect(fleet.add(TopologySource.open(file)), TestFleet.routerOptions("test")));
+        Router routerFromUri = fleet.add(
+                Router.connect(fleet.add(ClusterSource.open("cluster://" + seed)), TestFleet.routerOptions("test")));
         routerFromFile.set("b", "kept").join();
         assertThat(hasStaleSeeds(routerFromUri)).isFalse();
         assertThat(CommandRun.expecting(1, "move -t cluster://" + seed + " --remove " + seed)
@@ -116,7 +116,8 @@ class ClusterAddressChangeTest {
                 .as("%s", routerFromUri.health())
                 .isTrue());
         await().until(() -> !hasStaleSeeds(routerFromFile));
-        Router restartedRouter = resources.add(Router.connect(resources.add(TopologySource.open(file))));
+        Router restartedRouter =
+                fleet.add(Router.connect(fleet.add(TopologySource.open(file)), TestFleet.routerOptions("test")));
         assertThat(restartedRouter.get("b").join()).asString().contains("kept");
         assertThat(routerFromFile.get("b").join()).asString().contains("kept");
         assertThat(CommandRun.expecting(1, "move --reverse -t " + file).text()).contains(seed);

@@ -13,20 +13,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.testing.TestFleet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,6 +39,9 @@ class ClusterMoveTest {
     /** The slot of the tag {@code {b}}, which the first primary owns. */
     private static final int SLOT = 3300;
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private LocalCluster cluster;
     private LocalRedis firstPrimary;
     private LocalRedis secondPrimary;
@@ -47,8 +50,7 @@ class ClusterMoveTest {
 
     @BeforeAll
     void start() throws Exception {
-        cluster = LocalCluster.start(
-                2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "15000");
+        cluster = fleet.startCluster(2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD);
         firstPrimary = cluster.primaries().get(0);
         secondPrimary = cluster.primaries().get(1);
         clusterUri = cluster.name().replace("//", "//:" + PASSWORD + "@");
@@ -60,11 +62,6 @@ class ClusterMoveTest {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
         assertThat(slotRanges()).isEqualTo(initialSlotRanges);
         assertAgree(cluster.primaries());
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     private List<List<ClusterMember.Range>> slotRanges() {
@@ -89,9 +86,9 @@ class ClusterMoveTest {
     }
 
     @Test
-    void planShowsSlotRangesFirstAndHidesCredentials(@TempDir Path folder) throws IOException {
-        Path savedFile = folder.resolve("next.yaml");
-        Path page = folder.resolve("plan.html");
+    void planShowsSlotRangesFirstAndHidesCredentials() throws IOException {
+        Path savedFile = fleet.folder().resolve("next.yaml");
+        Path page = fleet.folder().resolve("plan.html");
         // The new node has 2 of the total weight of 4, so it gets half of the 16,384 slots.
         String change = "--add 127.0.0.1:1=2";
         assertThat(run(0, "plan", change + " --save " + savedFile + " --html " + page)

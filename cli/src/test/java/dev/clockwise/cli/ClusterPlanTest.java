@@ -13,6 +13,7 @@ import dev.clockwise.local.LocalRedis;
 import dev.clockwise.mover.cluster.ClusterNodes;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.Peer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +23,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Compares plans for random real clusters with those of {@code redis-cli --cluster rebalance}. */
 @Tag("long")
 class ClusterPlanTest {
     private static final Pattern MOVING_SLOTS_LINE = Pattern.compile("Moving (\\d+) slots");
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @Test
     void aPlanMovesNoMoreSlotsThanRedisCli() throws Exception {
@@ -40,9 +45,9 @@ class ClusterPlanTest {
         compareWithRedisCli(50);
     }
 
-    private static void compareWithRedisCli(int clusterCount) throws Exception {
+    private void compareWithRedisCli(int clusterCount) throws Exception {
         String cli = Peer.named("redis-cli").require().toString();
-        try (LocalCluster servers = LocalCluster.start(1, 0)) {
+        try (LocalCluster servers = fleet.startCluster(1, 0)) {
             for (int seed = 0; seed < clusterCount; seed++) {
                 Random random = new Random(seed);
                 List<LocalRedis> nodes = new ArrayList<>();

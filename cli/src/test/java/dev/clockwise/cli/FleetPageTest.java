@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.server.RouterServer;
-import dev.clockwise.server.admin.AdminContext;
-import dev.clockwise.server.admin.AdminServer;
-import dev.clockwise.server.admin.http.AdminOptions;
-import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.NetworkFault;
@@ -18,10 +15,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -46,7 +42,9 @@ class FleetPageTest extends InBrowser {
 
     private static final String SCREENSHOTS = System.getProperty("clockwise.screenshots", "");
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private String url = "";
 
     @Override
@@ -58,34 +56,20 @@ class FleetPageTest extends InBrowser {
     @AfterEach
     void stop() throws Exception {
         browser.open("about:blank");
-        while (!resources.isEmpty()) {
-            resources.pop().close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        resources.push(resource);
-        return resource;
     }
 
     private ServedPage servePage() throws Exception {
-        ServedPage page = closeLater(new ServedPage(folder));
+        ServedPage page = fleet.add(new ServedPage(fleet.folder()));
         url = page.url();
         return page;
     }
 
     /** Serves one cluster with these fields, and returns its port. */
     private int serve(String fields) throws IOException {
-        Path file = Files.writeString(
-                folder.resolve("server.yaml"),
-                "clockwise: 1\nthreads: 1\nclusters: [{ name: shop, listen: 127.0.0.1:0, " + fields + " }]");
-        RouterServer server = closeLater(RouterServer.start(ServerDocument.read(file)));
-        url = closeLater(AdminServer.start(
-                        AdminOptions.loopback(0),
-                        AdminContext.of(List.of(server.clusters().get(0).listener()), "1"),
-                        false))
-                .pageUrl();
-        return server.clusters().get(0).listener().address().getPort();
+        ServedRouter router = ServedRouter.startDocument(
+                fleet, "clockwise: 1\nthreads: 1\nclusters: [{ name: shop, listen: 127.0.0.1:0, " + fields + " }]");
+        url = router.admin().pageUrl();
+        return router.port();
     }
 
     private void open(String path) {
@@ -124,7 +108,7 @@ class FleetPageTest extends InBrowser {
                     }
                 },
                 task -> new Thread(task).start());
-        closeLater(() -> {
+        fleet.add(() -> {
             done.set(true);
             trafficTask.join();
         });
@@ -240,7 +224,7 @@ class FleetPageTest extends InBrowser {
     @Test
     void aMoveIsShownWithItsProgressAndCausesNoAlarm() throws Exception {
         ServedPage page = servePage();
-        LocalRedis joiner = closeLater(LocalRedis.start());
+        LocalRedis joiner = fleet.add(LocalRedis.start());
         fill(page.port(), 15_000);
         startTraffic(page.port(), "");
         open("fleet");
@@ -279,15 +263,15 @@ class FleetPageTest extends InBrowser {
 
     @Test
     void showsFailoverAndResync() throws Exception {
-        LocalRedis proxiedServer = closeLater(LocalRedis.start());
-        FaultProxy proxy = closeLater(FaultProxy.start(proxiedServer.port()));
+        LocalRedis proxiedServer = fleet.add(LocalRedis.start());
+        FaultProxy proxy = fleet.add(FaultProxy.start(proxiedServer.port()));
         Path file = Files.writeString(
-                folder.resolve("shop.yaml"),
+                fleet.folder().resolve("shop.yaml"),
                 "clockwise: 1\nplacement: { type: slots }\nnodes: [{ id: shop-1, address: '127.0.0.1:" + proxy.port()
                         + "' }, { id: shop-2, address: '127.0.0.1:"
-                        + closeLater(LocalRedis.start()).port()
+                        + fleet.add(LocalRedis.start()).port()
                         + "' }, { id: shop-3, address: '127.0.0.1:"
-                        + closeLater(LocalRedis.start()).port() + "' }]");
+                        + fleet.add(LocalRedis.start()).port() + "' }]");
         run("move", "-t", file.toString(), "--replicas", "2", "--yes", "--patience", "10");
         int port = serve("topology: shop.yaml");
         fill(port, 30_000);
@@ -300,7 +284,7 @@ class FleetPageTest extends InBrowser {
         proxy.setFault(NetworkFault.REFUSING);
         await(".state h1", "shop-1 is down. Replicas are serving.");
         checkLayoutAndCapture("failover");
-        proxy.setTarget(closeLater(LocalRedis.start()).port());
+        proxy.setTarget(fleet.add(LocalRedis.start()).port());
         proxy.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 20));
         await(".state h1", "shop-1 is resyncing.");
         await(".amount", " of about ");
@@ -313,10 +297,10 @@ class FleetPageTest extends InBrowser {
     @ValueSource(booleans = {false, true})
     void aHotKeyIsNamedOnlyIfThatIsAllowed(boolean namesShown) throws Exception {
         Files.writeString(
-                folder.resolve("shop.yaml"),
+                fleet.folder().resolve("shop.yaml"),
                 "clockwise: 1\nnodes: [{ id: shop-1, address: '127.0.0.1:"
-                        + closeLater(LocalRedis.start()).port() + "' }, { id: shop-2, address: '127.0.0.1:"
-                        + closeLater(LocalRedis.start()).port() + "' }]");
+                        + fleet.add(LocalRedis.start()).port() + "' }, { id: shop-2, address: '127.0.0.1:"
+                        + fleet.add(LocalRedis.start()).port() + "' }]");
         startTraffic(
                 serve("topology: shop.yaml" + (namesShown ? ", hotKeys: { names: shown }" : "")),
                 "<img src onerror>\u202esecret");
@@ -402,7 +386,7 @@ class FleetPageTest extends InBrowser {
     void bothViewsWorkBelowAPathOfAProxy() throws Exception {
         String admin = servePage().url();
         int port = FreePorts.take();
-        RunningPeer nginx = closeLater(new RunningPeer("nginx"));
+        RunningPeer nginx = fleet.add(new RunningPeer("nginx"));
         Path file = Files.writeString(nginx.directory().resolve("nginx.conf"), """
                 daemon off; master_process off; pid pid; error_log stderr; events {}
                 http {
@@ -439,7 +423,7 @@ class FleetPageTest extends InBrowser {
     @Test
     @Tag("exhaustive")
     void aRedisClusterIsPlannedAndMoved() throws Exception {
-        LocalCluster cluster = closeLater(LocalCluster.start(3, 0, "--cluster-node-timeout", "60000"));
+        LocalCluster cluster = fleet.startCluster(3, 0);
         String joiner = "127.0.0.1:" + cluster.startSpare().port();
         fill(serve("topology: '" + cluster.name() + "'"), 3000);
         open("");

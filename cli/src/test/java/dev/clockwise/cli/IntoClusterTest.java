@@ -17,15 +17,16 @@ import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
-import dev.clockwise.server.RouterServer;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.admin.http.AdminOptions;
-import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
@@ -33,10 +34,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +42,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowingConsumer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,7 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The checks before and during a move into a Redis Cluster, and the commands after it. The cluster has a password. The
@@ -65,69 +62,57 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class IntoClusterTest {
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private LocalCluster cluster;
     private String uri;
     private Path file;
     private RedisServer source;
     private RedisListener router;
     private TestClient client;
+    private int routerCount;
 
     @BeforeAll
     void startCluster() throws Exception {
-        cluster = LocalCluster.start(
-                2, 1, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "60000");
+        cluster = fleet.startCluster(2, 1, "--requirepass", PASSWORD, "--masterauth", PASSWORD);
         uri = cluster.name().replace("//", "//:" + PASSWORD + "@");
     }
 
-    @AfterAll
-    void stopCluster() {
-        cluster.close();
-    }
-
     @BeforeEach
-    void startFleet(@TempDir Path folder) throws Exception {
-        source = closeLater(RedisServer.start());
+    void startFleet() throws Exception {
+        source = fleet.startServer();
         file = Files.writeString(
-                folder.resolve("t.yaml"),
+                fleet.folder().resolve("t.yaml"),
                 "clockwise: 1\nplacement: { type: slots, tag: '{}' }\nnodes: [{ id: a, zone: x, address: '127.0.0.1:"
                         + source.port() + "' }, { id: b, zone: z, address: '127.0.0.1:"
-                        + closeLater(RedisServer.start()).port() + "' }]\n");
+                        + fleet.startServer().port() + "' }]\n");
         router = startRouter(file);
         client = connect(router);
         for (int i = 0; i < 100; i++) {
             client.call("SET k" + i + " v");
         }
-        TestClient directClient = closeLater(source.connect());
+        TestClient directClient = fleet.add(source.connect());
         // Wait until the router announces in its client name that it supports a move into a cluster.
         await().until(() -> directClient.call("CLIENT LIST").contains("can:cluster"));
     }
 
     @AfterEach
-    void stopFleet() throws Exception {
-        while (!resources.isEmpty()) {
-            resources.pop().close();
-        }
+    void emptyCluster() {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
     }
 
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
     private RedisListener startRouter(Object topology) throws IOException {
-        return closeLater(RouterServer.start(ServerDocument.parse(
-                        "clockwise: 1\nadmin: off\nthreads: 2\nclusters: [{ name: r" + resources.size()
-                                + ", listen: '127.0.0.1:0', topology: '" + topology + "' }]\n",
-                        file.resolveSibling("server.yaml"))))
-                .clusters()
-                .get(0)
+        return ServedRouter.startDocument(
+                        fleet,
+                        "clockwise: 1\nadmin: off\nthreads: 2\nclusters: [{ name: r" + ++routerCount
+                                + ", listen: '127.0.0.1:0', topology: '" + topology + "' }]\n")
                 .listener();
     }
 
     private TestClient connect(RedisListener listener) throws IOException {
-        return closeLater(new TestClient(listener.address().getPort()));
+        return fleet.add(new TestClient(listener.address().getPort()));
     }
 
     private static String run(int code, String line) {
@@ -158,9 +143,7 @@ class IntoClusterTest {
         try (TopologySource store = TopologySource.open(file);
                 Mover mover = Mover.open(
                         store,
-                        MoveOptions.of("test")
-                                .withRouterTimeout(Duration.ofSeconds(10))
-                                .withListener(listener))) {
+                        MoveOptions.of("test").withRouterTimeout(Waits.TIMEOUT).withListener(listener))) {
             return mover.move(store.current().topology(), ClusterReference.topology(uri));
         }
     }
@@ -223,7 +206,7 @@ class IntoClusterTest {
                 "clockwise: 1\nnodes: [{ id: c, address: 'cluster://127.0.0.1:" + FreePorts.take() + "' }]\n");
         RedisListener listener = startRouter(unreachableClusterFile);
         assertThat(connect(listener).call("GET k")).startsWith("-NODEDOWN");
-        AdminServer admin = closeLater(
+        AdminServer admin = fleet.add(
                 AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
         assertThat(get(admin, "/status"))
                 .contains("The cluster topology cannot be read")
@@ -232,7 +215,7 @@ class IntoClusterTest {
 
     @Test
     void clusterWithoutTheSourcesNotificationsIsOneRisk() throws IOException {
-        closeLater(source.connect()).call("CONFIG SET notify-keyspace-events Egx");
+        fleet.add(source.connect()).call("CONFIG SET notify-keyspace-events Egx");
         assertThat(move(1, " --yes")).containsOnlyOnce("risk (notifications)");
     }
 
@@ -258,7 +241,7 @@ class IntoClusterTest {
                 .filter(key ->
                         router.fleet().table().placement().owner(key).id().equals("a"))
                 .toList();
-        TestClient directClient = closeLater(source.connect());
+        TestClient directClient = fleet.add(source.connect());
         MoveOutcome outcome = moveWithOnce(Step.COMPARE, step -> {
             for (String command : List.of("MULTI", "GET " + keys.get(0), "GET " + keys.get(1), "EXEC")) {
                 client.call(command);
@@ -365,7 +348,7 @@ class IntoClusterTest {
     @Test
     void copiesOfAnEndedMoveAreDeletedOnlyByForce() {
         abandonCopy();
-        TopologySource store = closeLater(TopologySource.open(file));
+        TopologySource store = fleet.add(TopologySource.open(file));
         Revision copyingRevision = store.current();
         store.propose(copyingRevision.version(), copyingRevision.then(copyingRevision.topology()), "test")
                 .toCompletableFuture()
@@ -452,7 +435,7 @@ class IntoClusterTest {
         Path draft = file.resolveSibling("draft.yaml");
         String document = Files.readString(file);
         String apply = "topology apply " + draft + " -t " + file + " --over "
-                + closeLater(TopologySource.open(file)).current().version();
+                + fleet.add(TopologySource.open(file)).current().version();
         Files.writeString(draft, document.replace(uri, "cluster://127.0.0.1:" + FreePorts.take()));
         assertThat(run(2, apply)).contains("no seed in common");
         Files.writeString(draft, document.replace(uri, uri + "?wait=soon"));
@@ -467,7 +450,7 @@ class IntoClusterTest {
 
     @Test
     void unreachableClusterBlocksNeitherStartupNorCancellation() throws IOException {
-        TopologySource store = closeLater(TopologySource.open(file));
+        TopologySource store = fleet.add(TopologySource.open(file));
         Revision copyingRevision =
                 store.current().thenCopying(ClusterReference.topology("cluster://127.0.0.1:" + FreePorts.take()));
         store.propose(copyingRevision.version() - 1, copyingRevision, "test")
@@ -495,8 +478,8 @@ class IntoClusterTest {
         assertThat(run(2, "topology rollback " + versionBefore + " --yes" + topology))
                 .contains("would leave their Redis Cluster");
 
-        AdminServer admin = closeLater(
-                AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(router), "test"), false));
+        AdminServer admin =
+                fleet.add(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(router), "test"), false));
         assertThat(run(0, "status --admin " + admin.url())).contains(primary);
         assertThat(get(admin, "/topology")).contains(cluster.name()).doesNotContain(PASSWORD);
         for (int i = 0; i < 2000; i++) {

@@ -28,13 +28,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code clockwise move} on two servers without routers. Node "a" starts on the first server with 100 keys. */
-@Timeout(120)
 class MoveCommandTest {
 
     private final RedisServer firstServer = RedisServer.start();

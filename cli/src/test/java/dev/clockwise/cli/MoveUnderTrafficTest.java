@@ -26,11 +26,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the manual's resharding examples as real processes, with no Redis on the PATH. */
-@Timeout(240)
 @Tag("long")
 class MoveUnderTrafficTest {
 

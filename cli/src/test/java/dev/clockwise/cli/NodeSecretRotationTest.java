@@ -11,9 +11,9 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
-import dev.clockwise.server.RouterServer;
-import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SentinelServer;
@@ -26,18 +26,15 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Changes the passwords and certificates of real servers under a running router. */
 @Tag("long")
@@ -47,24 +44,20 @@ class NodeSecretRotationTest {
             Path.of("../redis/server/src/test/resources/tls").toAbsolutePath();
     private static final String OK = "+OK\r\n";
 
-    @TempDir
-    private Path folder;
-
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private record RunningRouter(HealthMonitor monitor, TestClient client) {
         void awaitProblem(String text) {
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(monitor.health().problems(HealthCause.CREDENTIALS))
-                            .anyMatch(problem -> problem.detail().contains(text)));
+            await().untilAsserted(() -> assertThat(monitor.health().problems(HealthCause.CREDENTIALS))
+                    .anyMatch(problem -> problem.detail().contains(text)));
             assertThat(monitor.health().problems())
                     .allMatch(problem -> problem.cause() == HealthCause.CREDENTIALS
                             && !problem.detail().contains("s3cret"));
         }
 
         void awaitHealthy() {
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(monitor.health().problems()).isEmpty());
+            await().untilAsserted(() -> assertThat(monitor.health().problems()).isEmpty());
         }
 
         /** Closes the router's connections to a server, and expects the next read to succeed. */
@@ -82,20 +75,8 @@ class NodeSecretRotationTest {
         }
     }
 
-    @AfterEach
-    void closeResources() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
     private Path write(String name, String content) throws IOException {
-        return Files.writeString(folder.resolve(name), content);
+        return Files.writeString(fleet.folder().resolve(name), content);
     }
 
     private String writeTopology(String... addresses) throws IOException {
@@ -109,25 +90,19 @@ class NodeSecretRotationTest {
     }
 
     private RunningRouter serve(String topology, String nodes) throws IOException {
-        Path document = write(
-                "server.yaml",
-                "clockwise: 1\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '" + topology
-                        + "', nodes: {" + nodes + "} }]");
-        RedisListener listener = closeLater(RouterServer.start(ServerDocument.read(document)))
-                .clusters()
-                .get(0)
-                .listener();
+        RedisListener listener =
+                ServedRouter.start(fleet, topology, ", nodes: {" + nodes + "}").listener();
         HealthMonitor monitor = HealthMonitor.startFor(listener.router(), listener.source());
-        resources.push(monitor::stop);
+        fleet.add(monitor::stop);
         RunningRouter router = new RunningRouter(
-                monitor, closeLater(new TestClient(listener.address().getPort())));
+                monitor, fleet.add(new TestClient(listener.address().getPort())));
         await().untilAsserted(() -> assertThat(router.client.call("SET k v")).isEqualTo(OK));
         return router;
     }
 
     /** Sets a server's first password, and returns a connection that stays logged in. */
     private TestClient requirePassword(int port) throws IOException {
-        TestClient admin = closeLater(new TestClient(port));
+        TestClient admin = fleet.add(new TestClient(port));
         setPassword(admin, "s3cret-1");
         return admin;
     }
@@ -137,12 +112,12 @@ class NodeSecretRotationTest {
     }
 
     private int startServer() throws Exception {
-        return closeLater(RedisServer.start("--maxmemory", "100mb")).port();
+        return fleet.startServer("--maxmemory", "100mb").port();
     }
 
     @Test
     void clusterPasswordFileMayChangeBeforeTheServers() throws Exception {
-        List<LocalRedis> primaries = closeLater(LocalCluster.start(2, 0)).primaries();
+        List<LocalRedis> primaries = fleet.startCluster(2, 0).primaries();
         List<TestClient> admins = List.of(
                 requirePassword(primaries.get(0).port()),
                 requirePassword(primaries.get(1).port()));
@@ -187,10 +162,11 @@ class NodeSecretRotationTest {
     @Test
     @Tag("exhaustive")
     void sentinelsHaveTheirOwnPasswordFile() throws Exception {
-        RedisServer primary = closeLater(RedisServer.start());
-        int port = closeLater(new SentinelServer(FreePorts.take(), primary, 1)).port();
+        RedisServer primary = fleet.startServer();
+        int port = fleet.startSentinel(FreePorts.take(), primary, "sentinel config-epoch shop " + 1)
+                .port();
         TestClient sentinel = requirePassword(port);
-        TestClient server = closeLater(primary.connect());
+        TestClient server = fleet.add(primary.connect());
         server.call("ACL SETUSER router on >s3cret-node ~* &* +@all");
         write("node", "s3cret-node");
         write("sentinel", "s3cret-1");
@@ -209,7 +185,7 @@ class NodeSecretRotationTest {
     @Test
     @Tag("exhaustive")
     void clusterReplicaThatRejectsThePasswordDegradesHealth() throws Exception {
-        LocalCluster cluster = closeLater(LocalCluster.start(1, 1));
+        LocalCluster cluster = fleet.startCluster(1, 1);
         RunningRouter router = serve(cluster.name(), "");
         router.awaitHealthy();
         requirePassword(cluster.replicas().get(0).port());
@@ -224,7 +200,7 @@ class NodeSecretRotationTest {
     void clientCertificateAndCaMayChangeBeforeTheServer() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it sets a certificate and its key in one command");
         int port = FreePorts.take();
-        TestClient admin = closeLater(closeLater(RedisServer.start()).connect());
+        TestClient admin = fleet.add(fleet.startServer().connect());
         assertThat(admin.call("CONFIG SET tls-port " + port + " tls-ca-cert-file " + TLS.resolve("server.crt")
                         + certificateSettings("server")))
                 .isEqualTo(OK);
@@ -256,22 +232,21 @@ class NodeSecretRotationTest {
     void expiredServerCertificateDegradesHealthAlthoughSessionsCanBeResumed() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it sets a certificate and its key in one command");
         int port = FreePorts.take();
-        TestClient admin = closeLater(closeLater(RedisServer.start()).connect());
+        TestClient admin = fleet.add(fleet.startServer().connect());
         assertThat(admin.call("CONFIG SET tls-auth-clients no tls-port " + port + certificateSettings("server")))
                 .isEqualTo(OK);
         ExpiringTrust trust = new ExpiringTrust();
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {trust}, null);
-        Router router = closeLater(Router.connect(
-                closeLater(TopologySource.open(writeTopology("rediss://127.0.0.1:" + port))),
+        Router router = fleet.add(Router.connect(
+                fleet.add(TopologySource.open(writeTopology("rediss://127.0.0.1:" + port))),
                 FleetOptions.of(NodeOptions.of("test").withSslContext(context))));
         await().until(() -> admin.call("CLIENT LIST").contains("cmd=setrange"));
 
         trust.expired = true;
 
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(router.health().problems(HealthCause.CREDENTIALS))
-                        .anyMatch(problem -> problem.detail().contains("certificate has expired")));
+        await().untilAsserted(() -> assertThat(router.health().problems(HealthCause.CREDENTIALS))
+                .anyMatch(problem -> problem.detail().contains("certificate has expired")));
         router.set("k", "v").join();
     }
 

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.ReplicationBootstrap;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.AdminContext;
@@ -37,7 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -45,6 +44,11 @@ import tools.jackson.databind.json.JsonMapper;
 class OfferedNamesTest {
 
     private static final Path SNAPSHOT = Path.of("src/test/resources/offered-names.txt");
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private final FleetOperator operator = new FleetOperator(fleet);
 
     private final Set<String> names = new TreeSet<>();
 
@@ -65,9 +69,9 @@ class OfferedNamesTest {
 
     @Test
     @Tag("long")
-    void publicNamesMatchTheRecordedList(@TempDir Path folder) throws Exception {
+    void publicNamesMatchTheRecordedList() throws Exception {
         collectHelpNames("");
-        String keys = ExampleFiles.keys(folder);
+        String keys = ExampleFiles.keys(fleet.folder());
         for (String command : List.of(
                 "owner -t three-zones.yaml user:42",
                 "explain -t four-caches.yaml user:42",
@@ -84,10 +88,10 @@ class OfferedNamesTest {
             collectJsonNames(
                     command.replaceAll("[a-z-]+\\.yaml", ExampleFiles.root().resolve("examples") + "/$0"));
         }
-        try (RedisServer sourceServer = RedisServer.start();
-                RedisServer targetServer = RedisServer.start()) {
+        try (RedisServer sourceServer = fleet.startServer();
+                RedisServer targetServer = fleet.startServer()) {
             Path file = Files.writeString(
-                    folder.resolve("t.yaml"),
+                    fleet.folder().resolve("t.yaml"),
                     "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + sourceServer.port() + "' }]\n");
             collectJsonNames("move -t " + file + " --yes --replace a=redis://127.0.0.1:" + targetServer.port());
             for (String verb : List.of(
@@ -101,8 +105,8 @@ class OfferedNamesTest {
             }
             collectAdminNames(file);
         }
-        collectReplicatedCommandNames(Files.createDirectory(folder.resolve("replicated")));
-        collectReplicatedAdminNames(folder.resolve("replicated.yaml"));
+        collectReplicatedCommandNames();
+        collectReplicatedAdminNames(fleet.folder().resolve("replicated.yaml"));
         Path currentNamesFile = Files.write(Path.of("target", "offered-names.txt"), names);
         List<String> recordedNames = Files.readAllLines(SNAPSHOT);
         assertThat(names).as("an offered name must stay").containsAll(recordedNames);
@@ -111,17 +115,16 @@ class OfferedNamesTest {
                 .containsAll(names);
     }
 
-    private void collectReplicatedCommandNames(Path folder) throws Exception {
-        try (ReplicatedSite site = new ReplicatedSite(folder, 2, 1)) {
-            for (String command : List.of(
-                    "move -t %s --yes --replicas 2",
-                    "audit -t %s", "explain -t %s k", "topology show -t %s", "topology history -t %s")) {
-                collectJsonNames(command.replace("%s", site.file.toString()));
-            }
-            site.callNode("a", "FLUSHALL");
-            collectJsonNames("recover -t " + site.file + " --yes");
-            collectJsonNames("accept a -t " + site.file + " --yes");
+    private void collectReplicatedCommandNames() throws Exception {
+        operator.startNodes(2, 1);
+        for (String command : List.of(
+                "move -t %s --yes --replicas 2",
+                "audit -t %s", "explain -t %s k", "topology show -t %s", "topology history -t %s")) {
+            collectJsonNames(command.replace("%s", fleet.topologyFile().toString()));
         }
+        fleet.callNode("a", "FLUSHALL");
+        collectJsonNames("recover -t " + fleet.topologyFile() + " --yes");
+        collectJsonNames("accept a -t " + fleet.topologyFile() + " --yes");
     }
 
     private void collectHelpNames(String verb) {
@@ -157,8 +160,8 @@ class OfferedNamesTest {
     }
 
     private void collectReplicatedAdminNames(Path file) throws IOException, InterruptedException {
-        try (RedisServer a = RedisServer.start();
-                RedisServer b = RedisServer.start()) {
+        try (RedisServer a = fleet.startServer();
+                RedisServer b = fleet.startServer()) {
             Topology topology = Topology.of(
                             Node.of("a").withAddress("127.0.0.1:" + a.port()),
                             Node.of("b").withAddress("127.0.0.1:" + b.port()))
@@ -170,9 +173,7 @@ class OfferedNamesTest {
 
     private void collectAdminNames(Path file) throws IOException, InterruptedException {
         RedisListenerOptions options = new RedisListenerOptions(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        1,
-                        FleetOptions.of(NodeOptions.of("names")))
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, TestFleet.routerOptions("names"))
                 .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown());
         try (TopologySource source = TopologySource.open(file);
                 RedisListener listener = RedisListener.start(source, options);

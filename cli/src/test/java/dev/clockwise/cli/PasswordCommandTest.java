@@ -15,7 +15,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +64,6 @@ class PasswordCommandTest {
 
     /** Runs without the launcher script, which normally tells the JVM which streams are terminals. */
     @Test
-    @Timeout(60)
     @EnabledOnOs(OS.LINUX)
     @Tag("long")
     void promptHidesTypedPassword() throws Exception {
@@ -88,7 +86,6 @@ class PasswordCommandTest {
     }
 
     @Test
-    @Timeout(60)
     @EnabledOnOs(OS.LINUX)
     void failsIfTypedInputCannotBeHidden() throws Exception {
         assumeThat(Path.of("/usr/bin/script")).isExecutable();

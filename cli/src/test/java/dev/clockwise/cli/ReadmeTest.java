@@ -21,6 +21,7 @@ import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.router.LocalRouter;
 import dev.clockwise.router.Router;
 import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.wire.resp.Value;
@@ -82,11 +83,11 @@ class ReadmeTest {
             Object[] values = run(java, "source, router, written, read, length");
             try (TopologySource source = (TopologySource) values[0];
                     Router router = (Router) values[1]) {
-                assertThat(((CompletableFuture<?>) values[2]).get(30, TimeUnit.SECONDS))
+                assertThat(((CompletableFuture<?>) values[2]).get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                         .isNull();
-                assertThat(((CompletableFuture<?>) values[3]).get(30, TimeUnit.SECONDS))
+                assertThat(((CompletableFuture<?>) values[3]).get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                         .isEqualTo(Optional.of("Ada"));
-                assertThat(((CompletableFuture<?>) values[4]).get(30, TimeUnit.SECONDS))
+                assertThat(((CompletableFuture<?>) values[4]).get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                         .isEqualTo(new Value.Number(3));
                 assertThat(router.fleet().table().topology())
                         .isEqualTo(source.current().topology());

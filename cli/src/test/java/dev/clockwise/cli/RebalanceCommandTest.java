@@ -7,8 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.AdminContext;
@@ -82,7 +81,7 @@ class RebalanceCommandTest {
                 new RedisListenerOptions(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 1,
-                                FleetOptions.of(NodeOptions.of("test")))
+                                TestFleet.routerOptions("test"))
                         .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown())));
         AdminServer admin =
                 closeLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "1"), false));

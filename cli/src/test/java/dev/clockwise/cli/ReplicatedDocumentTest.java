@@ -174,7 +174,7 @@ class ReplicatedDocumentTest {
     @Test
     void explainShowsThePrimaryAndTheStateOfEachReplica() {
         Placement placement = Placement.of(TOPOLOGY);
-        String key = ReplicatedSite.keys()
+        String key = FleetOperator.keys()
                 .filter(each -> placement.owner(each).id().equals("b"))
                 .findFirst()
                 .orElseThrow();

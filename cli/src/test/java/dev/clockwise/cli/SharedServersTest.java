@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.Node;
-import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
@@ -23,7 +23,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** An imported twemproxy pool with 16 names on 4 servers, and 1,000 keys. Nodes a0 to a3 share the first server. */
@@ -34,27 +33,28 @@ class SharedServersTest {
     private static final String WRITE_ALL = KEYS.stream().collect(Collectors.joining(" v ", "MSET ", " v"));
 
     @RegisterExtension
-    private final Resources resources = new Resources();
+    private final TestFleet fleet = new TestFleet();
 
     private final List<RedisServer> servers = new ArrayList<>();
-    private final RoutedFile fleet;
+    private final FleetOperator operator = new FleetOperator(fleet);
+    private final ServedRouter router;
     private final TestClient client;
 
-    SharedServersTest(@TempDir Path folder) throws Exception {
+    SharedServersTest() throws Exception {
         StringBuilder pool = new StringBuilder(
                 "pool:\n  listen: 127.0.0.1:22121\n  redis: true\n  hash: md5\n  distribution: ketama\n  servers:\n");
         for (char name = 'a'; name <= 'd'; name++) {
-            RedisServer server = resources.add(RedisServer.start(FreePorts.take()));
+            RedisServer server = fleet.startServer();
             servers.add(server);
             for (int i = 0; i < 4; i++) {
                 pool.append("    - 127.0.0.1:" + server.port() + ":1 " + name + i + "\n");
             }
         }
-        Path source = Files.writeString(folder.resolve("nutcracker.yml"), pool);
+        Path source = Files.writeString(fleet.folder().resolve("nutcracker.yml"), pool);
         CommandRun importRun = CommandRun.of("import", source.toString());
         assertThat(importRun.text()).as(importRun.err()).isNotEmpty();
-        fleet = RoutedFile.start(Files.write(folder.resolve("t.yaml"), importRun.out()), resources);
-        client = resources.add(fleet.connect());
+        router = ServedRouter.start(fleet, Files.write(fleet.topologyFile(), importRun.out()), "");
+        client = router.openClient();
         assertThat(client.call(WRITE_ALL)).startsWith("+OK");
     }
 
@@ -92,13 +92,13 @@ class SharedServersTest {
     }
 
     @Test
-    void aPipelinedFlushKeepsLaterWritesIfAServerHasTwoAddresses(@TempDir Path folder) throws Exception {
-        int port = resources.add(RedisServer.start(FreePorts.take())).port();
+    void aPipelinedFlushKeepsLaterWritesIfAServerHasTwoAddresses() throws Exception {
+        int port = fleet.startServer().port();
         Path file = Files.writeString(
-                folder.resolve("aliases.yaml"),
+                fleet.folder().resolve("aliases.yaml"),
                 "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + port
                         + "' }, { id: b, address: 'redis://localhost:" + port + "' }]\n");
-        TestClient aliasClient = resources.add(RoutedFile.start(file, resources).connect());
+        TestClient aliasClient = ServedRouter.start(fleet, file, "").openClient();
         for (int round = 0; round < 20; round++) {
             String flush = round % 2 == 0 ? "FLUSHALL" : "FLUSHDB";
             aliasClient.send((flush + "\r\n" + WRITE_ALL + "\r\n").getBytes(UTF_8));
@@ -125,11 +125,11 @@ class SharedServersTest {
 
     @Test
     void functionsAreLoadedOnceWhileANodeJoinsOnAServerInUse() throws IOException {
-        Revision currentRevision = TopologyDocument.readRevision(fleet.file());
+        Revision currentRevision = TopologyDocument.readRevision(fleet.topologyFile());
         Revision copyingRevision = currentRevision.thenCopying(
                 currentRevision.topology().plus(Node.of("new").withAddress(address(0))));
-        Files.writeString(fleet.file(), TopologyDocument.write(copyingRevision, DocumentFormat.YAML));
-        await().until(() -> fleet.json("/page/fleet").get("version").asLong() == copyingRevision.version());
+        Files.writeString(fleet.topologyFile(), TopologyDocument.write(copyingRevision, DocumentFormat.YAML));
+        await().until(() -> router.json("/page/fleet").get("version").asLong() == copyingRevision.version());
         assertThat(loadLibrary("")).isEqualTo("$3\r\nlib\r\n");
         assertThat(client.call("FUNCTION DELETE lib")).startsWith("+OK");
         assertThat(callFirstServer("INFO commandstats")).contains("cmdstat_function|delete:calls=1,");
@@ -139,13 +139,13 @@ class SharedServersTest {
     void aRestartedServerGetsItsFunctionsFromAnotherServer() throws Exception {
         loadLibrary("REPLACE");
         servers.get(0).close();
-        servers.set(0, resources.add(RedisServer.start(servers.get(0).port())));
+        servers.set(0, fleet.add(RedisServer.start(servers.get(0).port())));
         await().until(() -> callFirstServer("FUNCTION LIST").contains("library_name"));
     }
 
     @Test
     void aPatternSubscriberIsCountedOnceAndGetsEachMessageOnce() throws IOException {
-        TestClient publisher = resources.add(fleet.connect());
+        TestClient publisher = router.openClient();
         client.call("PSUBSCRIBE news*");
         assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":1\r\n");
         for (String message : List.of("first", "second")) {
@@ -157,13 +157,13 @@ class SharedServersTest {
     @Test
     void statusAndThePageCountEachServerOnce() {
         for (String path : List.of("/status", "/page/fleet")) {
-            await().untilAsserted(() -> assertThat(fleet.json(path).findValues("keys").stream()
+            await().untilAsserted(() -> assertThat(router.json(path).findValues("keys").stream()
                             .filter(JsonNode::isNumber)
                             .mapToLong(JsonNode::asLong)
                             .sum())
                     .isEqualTo(1000));
         }
-        assertThat(CommandRun.expecting(0, "status --admin " + fleet.admin().url())
+        assertThat(CommandRun.expecting(0, "status --admin " + router.admin().url())
                         .text())
                 .containsPattern("\na1 .* see a0");
     }
@@ -171,7 +171,7 @@ class SharedServersTest {
     @Test
     void theRouterIsReportedAsCurrent() {
         awaitAnnouncements();
-        assertThat(fleet.run(0, "topology routers --json").text())
+        assertThat(operator.run(0, "topology routers --json").text())
                 .contains("current")
                 .doesNotContain("different");
     }
@@ -180,8 +180,8 @@ class SharedServersTest {
     void moveDetectsThatTheRouterServesAnotherTopology() throws IOException {
         awaitAnnouncements();
         Path otherTopologyFile = Files.writeString(
-                fleet.file().resolveSibling("other.yaml"),
-                Files.readString(fleet.file()).replace("d3", "d4"));
+                fleet.topologyFile().resolveSibling("other.yaml"),
+                Files.readString(fleet.topologyFile()).replace("d3", "d4"));
         assertThat(CommandRun.expecting(1, "move --remove a0 -t " + otherTopologyFile)
                         .text())
                 .contains("another topology is served");
@@ -190,11 +190,11 @@ class SharedServersTest {
     @Test
     void auditRemovesOnlyKeysOfOtherServers() throws IOException {
         awaitAnnouncements();
-        assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
+        assertThat(operator.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
         // Write every key directly to the first server, so that it has stray copies of the other servers' keys.
         callFirstServer(WRITE_ALL);
-        fleet.run(0, "audit --remove --yes");
-        assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
+        operator.run(0, "audit --remove --yes");
+        assertThat(operator.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
         assertAllKeysExist();
     }
 
@@ -207,9 +207,9 @@ class SharedServersTest {
                 "--replace c0=" + address(3),
                 "--reverse",
                 "--weight b0=0")) {
-            fleet.run(0, "move --yes " + change);
+            operator.run(0, "move --yes " + change);
             assertAllKeysExist();
-            assertThat(fleet.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
+            assertThat(operator.run(0, "audit").text()).contains("0 stray keys among 1,000 keys");
         }
     }
 
@@ -218,7 +218,12 @@ class SharedServersTest {
         for (String change :
                 List.of("--replicas=2", "--replace=a0=" + address(0).replace("127.0.0.1", "localhost"))) {
             CommandRun move = CommandRun.of(
-                    "move", change, "--yes", "--force", "-t", fleet.file().toString());
+                    "move",
+                    change,
+                    "--yes",
+                    "--force",
+                    "-t",
+                    fleet.topologyFile().toString());
             assertThat(move.code()).isNotZero();
             assertThat(move.text() + move.err()).containsPattern("the same (server|address)");
         }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalCluster;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
@@ -18,23 +18,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** {@code clockwise status}, and how verbs find a local {@code up}, against real processes. */
 @Tag("long")
-@Timeout(120)
 @ExtendWith(OwnTemporaryFolder.class)
 class StatusCommandTest {
 
     @RegisterExtension
-    private final Resources resources = new Resources();
-
-    @TempDir
-    private Path folder = Path.of("");
+    private final TestFleet fleet = new TestFleet();
 
     /** Starts a verb in the test's folder, which is not the working directory of {@link CommandRun}. */
     private Process start(String line) throws IOException {
@@ -42,10 +36,10 @@ class StatusCommandTest {
                 ClockwiseJvm.command("-Djava.io.tmpdir=" + System.getProperty(OwnTemporaryFolder.PROPERTY));
         command.addAll(List.of(line.split(" ", -1)));
         Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(fleet.folder().toFile())
                 .redirectErrorStream(true)
                 .start();
-        resources.add((AutoCloseable) () -> {
+        fleet.add((AutoCloseable) () -> {
             process.toHandle().destroy();
             process.waitFor();
         });
@@ -67,7 +61,7 @@ class StatusCommandTest {
     }
 
     private Path writeTopology(RedisServer a, RedisServer b) throws IOException {
-        return Files.writeString(folder.resolve("shop.yaml"), """
+        return Files.writeString(fleet.folder().resolve("shop.yaml"), """
                 clockwise: 1
                 nodes:
                   - { id: a, zone: east, address: "127.0.0.1:%d" }
@@ -77,9 +71,9 @@ class StatusCommandTest {
 
     @Test
     void statusShowsNodesAMoveAndTheRemedyForACrash() throws Exception {
-        RedisServer a = resources.add(RedisServer.start("--maxmemory", "64mb"));
-        RedisServer b = resources.add(RedisServer.start());
-        resources.add(a.connect()).call("MSET x 1 y 2 z 3");
+        RedisServer a = fleet.startServer("--maxmemory", "64mb");
+        RedisServer b = fleet.startServer();
+        fleet.add(a.connect()).call("MSET x 1 y 2 z 3");
         Path file = writeTopology(a, b);
         Process up = up("shop.yaml");
         await().untilAsserted(() -> assertThat(CommandRun.expecting(0, "status").text())
@@ -114,7 +108,7 @@ class StatusCommandTest {
 
     @Test
     void worstClusterIsPrintedFirst() throws Exception {
-        String admin = resources.add(new ServedPage(folder)).url();
+        String admin = fleet.add(new ServedPage(fleet.folder())).url();
         await().untilAsserted(() -> assertThat(
                         CommandRun.expecting(1, "status --admin " + admin).text())
                 .startsWith("UNAVAILABLE: lost is down.")
@@ -124,7 +118,7 @@ class StatusCommandTest {
 
     @Test
     void verbsUseTheOnlyLocalTopologyAndRefuseToGuess() throws Exception {
-        writeTopology(resources.add(RedisServer.start()), resources.add(RedisServer.start()));
+        writeTopology(fleet.startServer(), fleet.startServer());
         Process standaloneRouter = up("shop.yaml");
         for (String verb : List.of(
                 "owner k",
@@ -146,8 +140,8 @@ class StatusCommandTest {
         assertThat(CommandRun.expecting(2, "rebalance --seconds 1").err()).contains("the routers sent only 0 commands");
         assertThat(CommandRun.of("recover").err()).contains("shop.yaml", "replicated");
 
-        LocalCluster cluster = resources.add(LocalCluster.start(1, 0, "--requirepass", "s3cret"));
-        Files.writeString(folder.resolve("password"), "s3cret");
+        LocalCluster cluster = fleet.startCluster(1, 0, "--requirepass", "s3cret");
+        Files.writeString(fleet.folder().resolve("password"), "s3cret");
         up(cluster.name() + "?password-file=password");
         assertThat(CommandRun.expecting(2, "check").err()).contains("several topologies", "shop.yaml", cluster.name());
         assertThat(CommandRun.expecting(2, "hot").err()).contains("select one with --admin");
@@ -159,8 +153,7 @@ class StatusCommandTest {
         await().untilAsserted(
                         () -> assertThat(CommandRun.expecting(0, "owner k").text())
                                 .contains(":" + cluster.primaries().get(0).port()));
-        TestClient node =
-                resources.add(new TestClient(cluster.primaries().get(0).port()));
+        TestClient node = fleet.add(new TestClient(cluster.primaries().get(0).port()));
         node.call("AUTH s3cret");
         node.call("CLUSTER DELSLOTS "
                 + node.call("CLUSTER KEYSLOT k").substring(1).strip());

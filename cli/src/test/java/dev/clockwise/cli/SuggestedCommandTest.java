@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalCluster;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Replication;
@@ -18,21 +18,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that {@code status} and {@code recover} print in a shell, against real servers. */
 @Tag("long")
-@Timeout(240)
 @ExtendWith({OwnTemporaryFolder.class, StateFolder.class})
 class SuggestedCommandTest {
 
@@ -40,27 +36,27 @@ class SuggestedCommandTest {
     private static final int KEYS = 100;
 
     @RegisterExtension
-    private final Resources resources = new Resources();
+    private final TestFleet fleet = new TestFleet();
 
-    @TempDir
-    private Path folder = Path.of("");
+    private final FleetOperator operator = new FleetOperator(fleet);
 
     @Test
     void replicatedFleetWithClientCertificatesIsRepairedByThePrintedCommands() throws Exception {
-        Path certificate = Files.copy(TLS_FILES.resolve("server.crt"), folder.resolve("node's.crt"));
-        Path key = Files.copy(TLS_FILES.resolve("server.key"), folder.resolve("node key"));
+        Path certificate =
+                Files.copy(TLS_FILES.resolve("server.crt"), fleet.folder().resolve("node's.crt"));
+        Path key = Files.copy(TLS_FILES.resolve("server.key"), fleet.folder().resolve("node key"));
         List<Integer> ports = FreePorts.take(4);
         List<RedisServer> servers = new ArrayList<>();
         for (int port : ports.subList(0, 3)) {
             servers.add(startTlsServer(port));
         }
-        Path topology = Files.writeString(folder.resolve("t.yaml"), """
+        Path topology = Files.writeString(fleet.folder().resolve("t.yaml"), """
                 clockwise: 1
                 nodes:
                   - { id: "-a $b", address: "rediss://127.0.0.1:%d" }
                   - { id: c, address: "rediss://127.0.0.1:%d" }
                 """.formatted(ports.get(0), ports.get(1)));
-        Files.writeString(folder.resolve("server.yaml"), """
+        Files.writeString(fleet.folder().resolve("server.yaml"), """
                 clockwise: 1
                 threads: 1
                 admin: { address: "127.0.0.1:0" }
@@ -71,7 +67,7 @@ class SuggestedCommandTest {
                     nodes: { tls: { ca: "node's.crt", certificate: "node's.crt", key: node key } }
                 """.formatted(ports.get(3)));
         up("-c", "server.yaml");
-        TestClient client = resources.add(new TestClient(ports.get(3)));
+        TestClient client = fleet.add(new TestClient(ports.get(3)));
         for (int i = 0; i < KEYS; i++) {
             assertThat(client.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
         }
@@ -90,7 +86,7 @@ class SuggestedCommandTest {
 
         // Suspend both servers before killing either, so that they fail together.
         for (int i : List.of(1, 2)) {
-            resources.add(servers.get(i).connect()).call("SAVE");
+            fleet.add(servers.get(i).connect()).call("SAVE");
             servers.get(i).signal("STOP");
         }
         for (int i : List.of(1, 2)) {
@@ -103,7 +99,7 @@ class SuggestedCommandTest {
         assertThat(CommandRun.of("status").text()).doesNotContain("lost their data", "lost its data", "Restart");
         runInShell(0, recoverCommand + " --yes");
 
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             CommandRun.expecting(0, "status");
             for (int i = 0; i < KEYS; i++) {
                 assertThat(client.call("GET k" + i)).isEqualTo("$1\r\nv\r\n");
@@ -113,7 +109,7 @@ class SuggestedCommandTest {
 
     @Test
     void passwordInTheUriIsNotPrintedButIsFoundOnTheMachineOfTheRouter() throws Exception {
-        LocalCluster cluster = resources.add(LocalCluster.start(3, 0, "--requirepass", "s3cret"));
+        LocalCluster cluster = fleet.startCluster(3, 0, "--requirepass", "s3cret");
         String seed = "127.0.0.1:" + cluster.primaries().get(0).port();
         up("--port=0", "--admin-port=0", "--threads=1", "-t", "cluster://:s3cret@" + seed + "?wait=1s");
         cluster.primaries().get(1).close();
@@ -127,56 +123,55 @@ class SuggestedCommandTest {
 
     @Test
     void abandonedMoveAndServersThatStoppedOneByOneAreRepairedWithoutLoss() throws Exception {
-        ReplicatedSite site = resources.add(new ReplicatedSite(folder, 3, 1));
-        site.run(0, "move --replicas 2 --yes");
+        operator.startNodes(3, 1);
+        operator.run(0, "move --replicas 2 --yes");
         up("--port=0", "--admin-port=0", "--threads=1", "-t", "t.yaml");
 
-        Revision currentRevision = site.revision();
+        Revision currentRevision = operator.revision();
         Replication replication = currentRevision.replication().orElseThrow();
         Revision copyingRevision = currentRevision
                 .thenCopying(currentRevision.topology().minus("c"))
                 .withReplication(
                         Optional.of(replication.movingTo(replication.members().subList(0, 2))));
-        Files.writeString(site.file, TopologyDocument.write(copyingRevision, DocumentFormat.YAML));
+        Files.writeString(fleet.topologyFile(), TopologyDocument.write(copyingRevision, DocumentFormat.YAML));
         runInShell(0, awaitCommand("move"));
 
         for (String id : List.of("a", "b", "c")) {
-            site.stopWithSnapshot(id, Files.createDirectory(folder.resolve(id)));
-            await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(CommandRun.of("status").text())
-                            .containsPattern("\n" + id + " +down, " + (id.equals("c") ? "" : "out-of-sync")));
+            fleet.snapshot(id, Files.createDirectory(fleet.folder().resolve(id)));
+            fleet.kill(id);
+            await().untilAsserted(() -> assertThat(CommandRun.of("status").text())
+                    .containsPattern("\n" + id + " +down, " + (id.equals("c") ? "" : "out-of-sync")));
         }
         assertThat(CommandRun.of("status").text()).doesNotContain("next:", "Restart");
         for (String id : List.of("a", "b", "c")) {
-            site.restart(id, "--dir", folder.resolve(id).toString());
+            fleet.restart(id, "--dir", fleet.folder().resolve(id).toString());
         }
         runInShell(0, awaitCommand("recover") + " --yes");
 
-        site.assertCopies(2);
+        operator.assertCopies(2);
     }
 
     @Test
     void replacementIsWithdrawnWhileEtcdIsDown() throws Exception {
-        EtcdEnsemble etcd = resources.add(EtcdEnsemble.start(1));
+        EtcdEnsemble etcd = fleet.add(EtcdEnsemble.start(1));
         String store = "etcd://127.0.0.1:" + etcd.ports().get(0) + "/cache";
-        ReplicatedSite site = resources.add(new ReplicatedSite(folder, 3, 1));
-        CommandRun.expecting(0, "topology apply -t " + store + " " + site.file);
+        operator.startNodes(3, 1);
+        CommandRun.expecting(0, "topology apply -t " + store + " " + fleet.topologyFile());
         CommandRun.expecting(0, "move --replicas 2 --yes -t " + store);
         up("--port=0", "--admin-port=0", "--threads=1", "-t", store);
-        site.kill("a");
+        fleet.kill("a");
         assertThat(awaitCommand("move")).isEqualTo("clockwise move -t " + store + " --replace a=redis://HOST:PORT");
 
         etcd.kill(0);
 
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(CommandRun.of("status").text())
-                        .contains("The store is unreachable.")
-                        .doesNotContain("next:"));
+        await().untilAsserted(() -> assertThat(CommandRun.of("status").text())
+                .contains("The store is unreachable.")
+                .doesNotContain("next:"));
     }
 
     private RedisServer startTlsServer(int port) throws Exception {
         String certificate = TLS_FILES.resolve("server.crt").toAbsolutePath().toString();
-        return resources.add(RedisServer.start(
+        return fleet.startServer(
                 "--tls-port",
                 "" + port,
                 "--tls-cert-file",
@@ -186,7 +181,7 @@ class SuggestedCommandTest {
                 "--tls-ca-cert-file",
                 certificate,
                 "--dir",
-                Files.createDirectories(folder.resolve("data-" + port)).toString()));
+                Files.createDirectories(fleet.folder().resolve("data-" + port)).toString());
     }
 
     private static List<String> clockwise() {
@@ -197,26 +192,25 @@ class SuggestedCommandTest {
         List<String> command = clockwise();
         command.add("up");
         command.addAll(List.of(arguments));
-        Path log = folder.resolve("up.log");
+        Path log = fleet.folder().resolve("up.log");
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put("CLOCKWISE_STATE", folder.resolve("state").toString());
-        Process process = builder.directory(folder.toFile())
+        builder.environment()
+                .put("CLOCKWISE_STATE", fleet.folder().resolve("state").toString());
+        Process process = builder.directory(fleet.folder().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        resources.add((AutoCloseable) () -> {
+        fleet.add((AutoCloseable) () -> {
             process.destroy();
             process.waitFor();
         });
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(log).content().contains("admin on"));
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> CommandRun.expecting(0, "status"));
+        await().untilAsserted(() -> assertThat(log).content().contains("admin on"));
+        await().untilAsserted(() -> CommandRun.expecting(0, "status"));
     }
 
     private static String awaitCommand(String verb) {
         String prefix = "next: clockwise " + verb;
-        return await().atMost(Duration.ofSeconds(60))
-                .until(() -> CommandRun.of("status").text(), text -> text.contains(prefix))
+        return await().until(() -> CommandRun.of("status").text(), text -> text.contains(prefix))
                 .lines()
                 .filter(line -> line.startsWith(prefix))
                 .findFirst()

@@ -6,22 +6,20 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code up} under {@code ulimit -n 256} while clients open as many connections as possible. */
 @Tag("long")
-@Timeout(120)
 class UpDescriptorsTest {
 
     private final List<AutoCloseable> resources = new ArrayList<>();
@@ -56,16 +54,14 @@ class UpDescriptorsTest {
             assertThat(health(adminPort)).startsWith("HTTP/1.1 200");
             assertThat(secondServerClient.call("SET where second")).isEqualTo("+OK\r\n");
             writeTopology(2, secondServer);
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> ordinaryClient.call("GET where").contains("second"));
+            await().until(() -> ordinaryClient.call("GET where").contains("second"));
 
             for (TestClient client : saturatingClients) {
                 client.close();
             }
             List<TestClient> laterClients = new ArrayList<>();
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> laterClients.addAll(connectUntilRejected(port))
-                            && laterClients.size() >= saturatingClients.size());
+            await().until(() ->
+                    laterClients.addAll(connectUntilRejected(port)) && laterClients.size() >= saturatingClients.size());
             assertThat(ordinaryClient.call("WATCH k")).isEqualTo("+OK\r\n");
             assertThat(folder.resolve("log"))
                     .content(UTF_8)
@@ -126,7 +122,7 @@ class UpDescriptorsTest {
 
     private static String health(int adminPort) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), adminPort)) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
             socket.getOutputStream().write("GET /health HTTP/1.0\r\n\r\n".getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,7 +72,7 @@ class UpDocumentTest {
 
     private static Socket connect(int port) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
         return socket;
     }
 
@@ -84,7 +85,7 @@ class UpDocumentTest {
     }
 
     private static void awaitRefused(int port) throws IOException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        long end = System.nanoTime() + Waits.TIMEOUT.toNanos();
         while (System.nanoTime() < end) {
             try {
                 connect(port).close();
@@ -121,7 +122,8 @@ class UpDocumentTest {
                 awaitRefused(port);
                 send(directClient, "RPUSH list v");
                 assertThat(read(servedClient, 22)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
-                assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(process.waitFor(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                        .isTrue();
                 // 143 is 128 + SIGTERM.
                 assertThat(process.exitValue()).isEqualTo(143);
                 assertThat(Files.readAllLines(folder.resolve("errors.txt")))
@@ -137,7 +139,7 @@ class UpDocumentTest {
         InputStream in = directClient.getInputStream();
         byte[] buffer = new byte[1 << 16];
         String clientInfo = "";
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        long end = System.nanoTime() + Waits.TIMEOUT.toNanos();
         while (!clientInfo.contains("blocked_clients:2\r\n") && System.nanoTime() < end) {
             send(directClient, "INFO clients");
             clientInfo = "";

@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code up} starts real servers, with and without an installed Redis, and leaves nothing behind. The expected exit
  * codes are 128 plus the signal number: 130 for SIGINT, 137 for SIGKILL and 143 for SIGTERM.
  */
-@Timeout(120)
 @Tag("long")
 class UpEmbeddedTest {
 

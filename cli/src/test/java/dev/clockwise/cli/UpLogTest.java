@@ -1,8 +1,8 @@
 package dev.clockwise.cli;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.testkit.EtcdEnsemble;
@@ -17,25 +17,21 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a real {@code up} process logs, and that a blocked log does not block clients. */
 @Tag("long")
-@Timeout(180)
 class UpLogTest {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -238,9 +234,5 @@ class UpLogTest {
     private void awaitWarning(String text) {
         eventually(() -> assertThat(Files.readAllLines(log(), UTF_8))
                 .anyMatch(line -> line.contains("WARN") && line.contains(text)));
-    }
-
-    private static void eventually(ThrowingRunnable assertion) {
-        await().pollInSameThread().atMost(Duration.ofSeconds(60)).untilAsserted(assertion);
     }
 }

@@ -14,11 +14,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code up --replicas}, as a real process on a machine without Redis. */
-@Timeout(240)
 @Tag("long")
 class UpReplicatedTest {
 

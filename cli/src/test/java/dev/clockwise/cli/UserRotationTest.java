@@ -14,7 +14,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,8 +72,7 @@ class UserRotationTest {
                     .redirectOutput(log.toFile())
                     .start();
             try {
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> Files.readString(log).contains("serving cluster"));
+                await().until(() -> Files.readString(log).contains("serving cluster"));
                 assertThat(status(OLD_TOKEN).body())
                         .contains("--nodes-password-file")
                         .doesNotContain("s3cret");

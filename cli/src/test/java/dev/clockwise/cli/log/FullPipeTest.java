@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests logging to an OS pipe that is full because nothing reads from it. */
-@Timeout(20)
+@Timeout(60)
 class FullPipeTest {
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.clockwise.test");

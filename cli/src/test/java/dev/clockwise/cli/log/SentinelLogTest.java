@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.mover.cluster.ClusterNodes;
 import dev.clockwise.router.Router;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FreePorts;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.RunningPeer;
-import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.topology.TopologySource;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -16,9 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a router logs a warning if it could miss the start of a Sentinel failover. */
 class SentinelLogTest {
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @Test
     void warnsIfASentinelIsDownOrNotConfigured() throws Exception {
@@ -26,29 +29,18 @@ class SentinelLogTest {
         int livePort = ports.get(0);
         int deadPort = ports.get(1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (RedisServer primary = RedisServer.start();
-                RunningPeer sentinel = new RunningPeer("redis-server");
-                Logs logs = Logs.start(new PrintStream(out, true, UTF_8), LogFormat.TEXT, System::nanoTime)) {
-            Path file = Files.writeString(sentinel.directory().resolve("sentinel.conf"), """
-                    port %d
-                    bind 127.0.0.1
-                    sentinel monitor shop 127.0.0.1 %d 2
-                    sentinel known-sentinel shop 127.0.0.1 %d %s
-                    sentinel known-sentinel shop 127.0.0.1 %d %s
-                    """.formatted(
-                            livePort, primary.port(), deadPort, "a".repeat(40), ports.get(2), "b".repeat(40)));
-            sentinel.start(
-                    () -> {
-                        new TestClient(livePort).close();
-                        return true;
-                    },
-                    List.of(file.toString(), "--sentinel"));
+        fleet.startSentinel(
+                livePort,
+                fleet.startServer(),
+                SentinelServer.knownSentinel(deadPort),
+                SentinelServer.knownSentinel(ports.get(2)));
+        try (Logs logs = Logs.start(new PrintStream(out, true, UTF_8), LogFormat.TEXT, System::nanoTime)) {
             Path topology = Files.writeString(
-                    sentinel.directory().resolve("shop.yaml"),
+                    fleet.topologyFile(),
                     "clockwise: 1\nnodes: [{ id: a, address: 'redis-sentinel://127.0.0.1:" + livePort + ",127.0.0.1:"
                             + deadPort + "/shop' }]");
             try (TopologySource source = TopologySource.open(topology);
-                    Router router = Router.connect(source)) {
+                    Router router = Router.connect(source, TestFleet.routerOptions("test"))) {
                 assertThat(router.send("INCR", "n").join()).hasToString("1");
                 for (String warning : List.of(
                         "3 Sentinels monitor shop, but its address lists 2",

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.LocalRouter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -127,7 +126,7 @@ class SpringTrialTest {
                         },
                         "KEYS spring:session:*");
 
-                await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                await().untilAsserted(() -> {
                     assertThat(destroyedIds).containsExactlyInAnyOrderElementsOf(loggedOutIds);
                     assertThat(createdIds).doesNotHaveDuplicates().hasSize(idleIds.size() + loggedOutIds.size());
                 });

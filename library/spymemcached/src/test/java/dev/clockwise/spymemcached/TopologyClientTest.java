@@ -1,9 +1,9 @@
 package dev.clockwise.spymemcached;
 
+import static dev.clockwise.testkit.Waits.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -24,14 +24,12 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -115,13 +113,13 @@ class TopologyClientTest {
             KEYS.forEach(key ->
                     assertThat(directClient(placement.owner(key)).get(key)).isEqualTo(value));
         }
-        eventually(() -> connections(a) + connections(b) == 0 && connections(c) == 1);
+        until(() -> connections(a) + connections(b) == 0 && connections(c) == 1);
         done.set(true);
         assertThat(traffic.get()).isPositive();
 
         publishAndAwait(source, client, Topology.of(c));
         client.shutdown();
-        eventually(() -> connections(movedB) + connections(c) == 0);
+        until(() -> connections(movedB) + connections(c) == 0);
     }
 
     @ParameterizedTest
@@ -205,7 +203,7 @@ class TopologyClientTest {
 
     private MemcachedClient awaitConnected(MemcachedClient client) {
         resources.push(client::shutdown);
-        eventually(() -> client.getUnavailableServers().isEmpty());
+        until(() -> client.getUnavailableServers().isEmpty());
         return client;
     }
 
@@ -231,7 +229,7 @@ class TopologyClientTest {
     private static void publishAndAwait(TopologySource source, MemcachedClient client, Topology next) {
         publish(source, next);
         Placement placement = Placement.of(next);
-        eventually(() -> {
+        until(() -> {
             NodeLocator locator = client.getNodeLocator();
             return KEYS.stream()
                     .allMatch(key -> locator.getPrimary(key)
@@ -248,11 +246,5 @@ class TopologyClientTest {
             assertThat(write.get()).isTrue();
         }
         return value;
-    }
-
-    private static void eventually(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(20))
-                .until(condition);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
@@ -328,7 +329,7 @@ class StoreSourceTest {
             await().until(() -> store.writeChecks.get() == 1);
             CompletionStage<Boolean> secondCheck = source.mayPublish();
             try {
-                assertThat(source.propose(1, at(2), "test")).succeedsWithin(Duration.ofSeconds(10));
+                assertThat(source.propose(1, at(2), "test")).succeedsWithin(Waits.TIMEOUT);
             } finally {
                 store.writable.complete(false);
             }

@@ -43,7 +43,7 @@ class TopologyMismatchDetectorTest {
                 firstAnnouncer.start();
                 await().until(() -> direct.call("CLIENT LIST").contains(",serves:"));
                 secondAnnouncer.start(Duration.ofMillis(10));
-                await().atMost(Duration.ofSeconds(30)).until(() -> !log.isEmpty());
+                await().until(() -> !log.isEmpty());
                 assertThat(log.get(0))
                         .contains(
                                 firstRouter.fleet().options().nodes().name(),
@@ -67,7 +67,7 @@ class TopologyMismatchDetectorTest {
                             new PresenceAnnouncer(aheadRouter.fleet(), Duration.ZERO, log::add)) {
                 lateAnnouncer.start(Duration.ofMillis(10));
                 aheadAnnouncer.start(Duration.ofMillis(10));
-                await().atMost(Duration.ofSeconds(60)).until(() -> log.size() >= 2);
+                await().until(() -> log.size() >= 2);
                 assertThat(log)
                         .satisfiesExactlyInAnyOrder(
                                 line -> assertThat(line)

@@ -6,11 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
 import dev.clockwise.topology.FixedTopologySource;
@@ -44,8 +43,8 @@ class EmbeddedHealthTest {
             nodes.add(Node.of(id).withAddress("redis://127.0.0.1:" + server.port()));
         }
         FixedTopologySource source = resources.add(new FixedTopologySource(Topology.of(nodes.toArray(Node[]::new))));
-        router = resources.add(Router.connect(source));
-        localRouter = resources.add(LocalRouter.start(source, FleetOptions.of(NodeOptions.of("local"))));
+        router = resources.add(Router.connect(source, TestFleet.routerOptions("test")));
+        localRouter = resources.add(LocalRouter.start(source, TestFleet.routerOptions("local")));
         await().until(() -> shareServed(key -> router.set(key, "v")) == 1);
         await().untilAsserted(() -> assertThat(List.of(router.health(), localRouter.health()))
                 .allMatch(health -> health.state().equals("healthy") && health.writableShare() == 1));

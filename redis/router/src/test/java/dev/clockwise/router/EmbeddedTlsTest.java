@@ -11,11 +11,11 @@ import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.tls.PemPair;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -34,8 +34,6 @@ class EmbeddedTlsTest {
 
     /** Valid for localhost and 127.0.0.1. */
     private static final Path CERTIFICATE = TLS_DIRECTORY.resolve("server.crt");
-
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @RegisterExtension
     private final Resources resources = new Resources();
@@ -58,7 +56,7 @@ class EmbeddedTlsTest {
     void hostNameIsVerifiedInsteadOfItsIpAddress() throws Exception {
         startServer();
         resources
-                .add(new MockDns(folder, TIMEOUT))
+                .add(new MockDns(folder, Waits.TIMEOUT))
                 .writeHostsFile("127.0.0.10 localhost\n127.0.0.2 localhost\n127.0.0.1 other.test\n");
         assertThat(connect(topologyWith("localhost"), CERTIFICATE).set("k", "v"))
                 .isEqualTo("OK");
@@ -116,10 +114,10 @@ class EmbeddedTlsTest {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trustManagerFactory.getTrustManagers(), null);
         FleetOptions options = FleetOptions.of(NodeOptions.of("test")
-                .withConnectTimeout(TIMEOUT)
-                .withReplyTimeout(TIMEOUT)
+                .withConnectTimeout(Waits.TIMEOUT)
+                .withReplyTimeout(Waits.TIMEOUT)
                 .withSslContext(context));
         return resources.add(
-                new Jedis(resources.add(LocalRouter.start(topology, options)).uri(), (int) TIMEOUT.toMillis()));
+                new Jedis(resources.add(LocalRouter.start(topology, options)).uri(), (int) Waits.TIMEOUT.toMillis()));
     }
 }

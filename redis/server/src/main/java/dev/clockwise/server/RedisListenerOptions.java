@@ -32,11 +32,6 @@ public record RedisListenerOptions(
         this("redis", address, threads, fleet, FailurePolicy.STAND_IN_LIFE, ClientOptions.OPEN, HotKeyOptions.DEFAULT);
     }
 
-    /** Returns a copy with a different TTL for rerouted writes. */
-    public RedisListenerOptions withRerouteTtl(Duration ttl) {
-        return new RedisListenerOptions(clusterName, address, threads, fleet, ttl, clients, hotKeys);
-    }
-
     /** Returns a copy with different hot key options. */
     public RedisListenerOptions withHotKeys(HotKeyOptions options) {
         return new RedisListenerOptions(clusterName, address, threads, fleet, rerouteTtl, clients, options);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.router.Router;
 import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
@@ -57,7 +58,7 @@ class ClusterTlsTest {
 
     private String countKeys(String clusterUri) {
         try (ClusterSource source = ClusterSource.open(clusterUri);
-                Router router = Router.connect(source)) {
+                Router router = Router.connect(source, TestFleet.routerOptions("test"))) {
             return router.send("DBSIZE").join().toString();
         }
     }

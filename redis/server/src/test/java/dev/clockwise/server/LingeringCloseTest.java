@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,15 +38,15 @@ class LingeringCloseTest {
     private static final int JOB_BYTES = 5000;
     private static final int REPLY_BYTES = ("$" + JOB_BYTES + "\r\n\r\n").length() + JOB_BYTES;
 
-    @TempDir
-    private Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @AutoClose
     private RedisServer redis;
 
     @BeforeEach
     void startRedis() throws Exception {
-        redis = RedisServer.start();
+        redis = fleet.startServer();
     }
 
     @ParameterizedTest
@@ -62,7 +64,7 @@ class LingeringCloseTest {
 
     private void assertReceivesEveryJob(String protocol, String lastRequest, Duration firstJobDuration)
             throws Exception {
-        try (TestServer router = startRouter(protocol);
+        try (ServedRouter router = startRouter(protocol);
                 TestClient direct = redis.connect()) {
             direct.call("RPUSH jobs" + (" " + "j".repeat(JOB_BYTES)).repeat(IN_FLIGHT));
             CompletableFuture<Void> drainCompletion;
@@ -91,39 +93,38 @@ class LingeringCloseTest {
 
     @Test
     void drainEndsAlthoughAnIdleClientStaysConnected() throws Exception {
-        try (TestServer router = startRouter("TLSv1.3");
-                TestClient idleClient = new TestClient(connect(router, "TLSv1.3"))) {
-            idleClient.send("CLIENT SETNAME pool\r\nSELECT 0\r\n".getBytes(US_ASCII));
-            idleClient.read();
-            idleClient.read();
-            assertThat(idleClient.call("SET k v")).isEqualTo("+OK\r\n");
-            assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
+        ServedRouter router = startRouter("TLSv1.3");
+        TestClient idleClient = fleet.add(new TestClient(connect(router, "TLSv1.3")));
+        idleClient.send("CLIENT SETNAME pool\r\nSELECT 0\r\n".getBytes(US_ASCII));
+        idleClient.read();
+        idleClient.read();
+        assertThat(idleClient.call("SET k v")).isEqualTo("+OK\r\n");
+        assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
 
-            drain(router).get(1, TimeUnit.MINUTES);
+        drain(router).get(1, TimeUnit.MINUTES);
 
-            assertThat(idleClient.isClosed()).isTrue();
-        }
+        assertThat(idleClient.isClosed()).isTrue();
     }
 
-    private static CompletableFuture<Void> drain(TestServer router) {
+    private static CompletableFuture<Void> drain(ServedRouter router) {
         return CompletableFuture.runAsync(() -> router.server().drain(Duration.ofHours(1)));
     }
 
-    private TestServer startRouter(String protocol) throws IOException {
+    private ServedRouter startRouter(String protocol) throws IOException {
         String tls = protocol.equals(PLAINTEXT)
                 ? ""
                 : ", tls: { certificate: %s, key: %s }"
                         .formatted(TLS_DIRECTORY.resolve("server.crt"), TLS_DIRECTORY.resolve("server.key"));
-        return TestServer.ofDocument(folder, """
+        return ServedRouter.startDocument(fleet, """
                 clockwise: 1
                 admin: off
                 clusters: [{ name: site, listen: "127.0.0.1:0", topology: topology.yaml%s }]
-                """.formatted(tls), List.of(redis.port()));
+                """.formatted(tls), TestFleet.nodes(List.of(redis.port())));
     }
 
-    private static Socket connect(TestServer router, String protocol) throws IOException {
+    private static Socket connect(ServedRouter router, String protocol) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
-        socket.setSoTimeout(30_000);
+        socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         if (protocol.equals(PLAINTEXT)) {
             return socket;

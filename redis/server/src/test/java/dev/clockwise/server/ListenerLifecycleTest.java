@@ -1,5 +1,6 @@
 package dev.clockwise.server;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.FleetOptions;
@@ -37,20 +38,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the listener and its admin server during a move that adds node b to node a, and during shutdown. */
 class ListenerLifecycleTest extends OnTwoServers {
 
-    private TestServer server;
+    private ServedRouter server;
     private TestClient client;
     private String movingKey;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        server = closedLater(TestServer.of(directory, List.of(firstPort)));
-        fleet = server;
+        server = ServedRouter.start(fleet.newRouter(firstPort));
+        router = server;
         client = client();
         movingKey = keyOf("b");
     }
 
     private Revision copyingRevision() {
-        return fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort)));
+        return router.revision().thenCopying(router.topology().plus(TestFleet.node("b", secondPort)));
     }
 
     private Revision expiredHold() {
@@ -58,14 +59,14 @@ class ListenerLifecycleTest extends OnTwoServers {
     }
 
     private void cutOver() throws Exception {
-        fleet.serve(fleet.revision().then(fleet.revision().next().orElseThrow()));
+        router.serve(router.revision().then(router.revision().next().orElseThrow()));
     }
 
     @Test
     void aHeldCommandIsCounted() throws Exception {
-        fleet.serve(copyingRevision().thenHolding(Instant.MAX));
+        router.serve(copyingRevision().thenHolding(Instant.MAX));
         send(client, "INCR " + movingKey);
-        eventually(() -> assertThat(fleet.requests()).isOne());
+        eventually(() -> assertThat(router.requests()).isOne());
         cutOver();
         assertThat(reply(client)).isEqualTo(":1\r\n");
         assertThat(server.get("/metrics").body()).contains("clockwise_move_waits_total{cluster=\"redis\"} 1.0");
@@ -75,25 +76,24 @@ class ListenerLifecycleTest extends OnTwoServers {
     void routerStartedDuringHoldItCannotEndRepliesTryAgain(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("t.yaml"), TopologyDocument.write(expiredHold(), DocumentFormat.YAML));
-        StoreSource readOnlySource = closedLater(StoreSource.builder(new FileStore(file))
+        StoreSource readOnlySource = fleet.add(StoreSource.builder(new FileStore(file))
                 .check(revision -> {
                     if (revision.next().isEmpty()) {
                         throw new IllegalArgumentException("no right to write");
                     }
                 })
                 .open());
-        RedisListener lateListener = closedLater(RedisListener.start(
+        RedisListener lateListener = fleet.add(RedisListener.start(
                 readOnlySource,
                 new RedisListenerOptions(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         1,
                         FleetOptions.of(NodeOptions.of("late").withReplyTimeout(Duration.ofMillis(200))))));
-        TestClient connection =
-                closedLater(new TestClient(lateListener.address().getPort()));
+        TestClient connection = fleet.add(new TestClient(lateListener.address().getPort()));
 
         assertThat(connection.call("INCR " + movingKey)).startsWith("-TRYAGAIN");
         assertThat(connection.call("FLUSHALL")).startsWith("-TRYAGAIN");
-        AdminServer admin = closedLater(
+        AdminServer admin = fleet.add(
                 AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(lateListener), "1"), false));
         HttpResponse<String> readyResponse = HttpClient.newHttpClient()
                 .send(
@@ -110,9 +110,9 @@ class ListenerLifecycleTest extends OnTwoServers {
     void keysCopiedByAMoveAreNotReportedAsStale(boolean skipsCopyPhase) throws Exception {
         second.call("SET " + movingKey + " copy");
         if (skipsCopyPhase) {
-            fleet.serve(expiredHold().then(expiredHold().next().orElseThrow()));
+            router.serve(expiredHold().then(expiredHold().next().orElseThrow()));
         } else {
-            fleet.serve(copyingRevision());
+            router.serve(copyingRevision());
             cutOver();
         }
         assertThat(count(second, "cmdstat_scan")).isZero();

@@ -6,99 +6,73 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
+import dev.clockwise.Topology;
 import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * SLOWLOG, ROLE, ACL WHOAMI, MODULE LIST and CONFIG GET on each backend, in RESP2 and RESP3. Tests that close a {@link
- * TestServer} immediately use it only to write {@code topology.yaml}.
+ * SLOWLOG, ROLE, ACL WHOAMI, MODULE LIST and CONFIG GET on each backend, in RESP2 and RESP3.
  */
 @Tag("long")
 class OperatorCommandsTest {
 
     private static final String OK = "+OK\r\n";
-    private static final String USERS = ", users: [ { name: default, password: '" + TestServer.PASSWORD_HASH
-            + "' }, { name: ops, password: '" + TestServer.PASSWORD_HASH + "' } ]";
+    private static final String USERS = ", users: [ { name: default, password: '" + ServedRouter.PASSWORD_HASH
+            + "' }, { name: ops, password: '" + ServedRouter.PASSWORD_HASH + "' } ]";
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-
-    @TempDir
-    private Path folder;
-
-    private <T extends AutoCloseable> T closeAfterTest(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
-    }
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @Test
     @Tag("every-redis")
     void standaloneNodesServeAllCommands() throws Exception {
         List<Integer> ports = startServers();
-        TestServer.of(folder, ports).close();
+        fleet.writeTopology(Revision.of(TestFleet.ring(TestFleet.nodes(ports))));
         assertCommands("topology.yaml", ports);
     }
 
     @Test
     void replicatedNodesServeAllCommands() throws Exception {
         List<Integer> ports = startServers();
-        try (TestServer fleet = TestServer.of(folder, ports)) {
-            fleet.serve(ReplicationBootstrap.initialize(
-                    fleet.revision().then(fleet.topology().withReplicas(2))));
-        }
+        fleet.writeTopology(ReplicationBootstrap.initialize(
+                Revision.of(TestFleet.ring(TestFleet.nodes(ports)).withReplicas(2))));
         assertCommands("topology.yaml", ports);
     }
 
     @Test
     void nodesBehindSentinelServeAllCommands() throws Exception {
-        List<Integer> ports = startServers();
-        int port = FreePorts.take();
-        Path config = Files.writeString(
-                folder.resolve("sentinel.conf"),
-                "bind 127.0.0.1\nport " + port + "\nsentinel monitor a 127.0.0.1 " + ports.get(0)
-                        + " 1\nsentinel monitor b 127.0.0.1 " + ports.get(1) + " 1\n");
-        Process sentinel = new ProcessBuilder(RedisServer.version().path().toString(), config.toString(), "--sentinel")
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        resources.push(() -> sentinel.destroyForcibly().waitFor());
-        String address = "redis-sentinel://127.0.0.1:" + port;
-        TestServer.ofNodes(
-                        folder,
-                        List.of(
-                                Node.of("a").withAddress(address + "/a"),
-                                Node.of("b").withAddress(address + "/b")))
-                .close();
-        assertCommands("topology.yaml", ports);
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        String address = "redis-sentinel://127.0.0.1:"
+                + fleet.startSentinel(
+                                FreePorts.take(), serverA, "sentinel monitor b 127.0.0.1 " + serverB.port() + " 1")
+                        .port();
+        fleet.writeTopology(Revision.of(Topology.of(
+                Node.of("a").withAddress(address + "/" + SentinelServer.PRIMARY_NAME),
+                Node.of("b").withAddress(address + "/b"))));
+        assertCommands("topology.yaml", List.of(serverA.port(), serverB.port()));
     }
 
     @Test
     void redisClusterServesAllCommands() throws Exception {
-        LocalCluster cluster = closeAfterTest(LocalCluster.start(RedisServer.version(), 3, 0));
+        LocalCluster cluster = fleet.startCluster(3, 0);
         assertCommands(
                 cluster.name(),
                 cluster.primaries().stream().map(LocalRedis::port).toList());
@@ -106,8 +80,7 @@ class OperatorCommandsTest {
 
     @Test
     void slowlogIsDeniedByDefaultAndTheErrorNamesTheRemedy() throws Exception {
-        TestClient client =
-                closeAfterTest(closeAfterTest(TestServer.ofFields(folder, "")).openClient());
+        TestClient client = ServedRouter.startOnNewNodes(fleet, "").openClient();
         for (String command : List.of("SLOWLOG GET", "slowlog len", "SLOWLOG RESET")) {
             assertThat(client.call(command)).startsWith("-NOPERM ").contains("slowlogUsers", "--allow-slowlog");
         }
@@ -116,8 +89,8 @@ class OperatorCommandsTest {
 
     @Test
     void slowlogPermissionFollowsTheLastSuccessfulLogin() throws Exception {
-        TestClient client = closeAfterTest(closeAfterTest(TestServer.ofFields(folder, USERS + ", slowlogUsers: [ops]"))
-                .openClient());
+        TestClient client = ServedRouter.startOnNewNodes(fleet, USERS + ", slowlogUsers: [ops]")
+                .openClient();
         assertThat(client.call("ACL WHOAMI")).startsWith("-NOAUTH");
         client.call("HELLO 3 AUTH ops right");
         assertThat(value(client, "ACL WHOAMI")).hasToString("ops");
@@ -142,7 +115,7 @@ class OperatorCommandsTest {
 
     @Test
     void aDeadNodeFailsSlowlogButNotTheRoutersOwnAnswers() throws Exception {
-        TestServer.of(folder, List.of(closeAfterTest(RedisServer.start()).port(), FreePorts.take()))
+        ServedRouter.start(fleet.newRouter(fleet.startServer().port(), FreePorts.take()))
                 .close();
         TestClient client = connect("topology.yaml");
         assertThat(client.call("SLOWLOG GET")).startsWith("-NODEDOWN node \"b\"");
@@ -153,42 +126,38 @@ class OperatorCommandsTest {
 
     @Test
     void moduleListHasTheModulesCommonToAllNodesAndNeedsNoAdminPermission() throws Exception {
-        RedisServer serverA = closeAfterTest(RedisServer.start(OtherServers.redis8()));
-        RedisServer serverB = closeAfterTest(RedisServer.start(OtherServers.redis8()));
-        RedisServer valkey = closeAfterTest(RedisServer.start(OtherServers.valkey()));
-        assertThat(closeAfterTest(serverA.connect()).call("ACL SETUSER default -module"))
+        RedisServer serverA = fleet.add(RedisServer.start(OtherServers.redis8()));
+        RedisServer serverB = fleet.add(RedisServer.start(OtherServers.redis8()));
+        RedisServer valkey = fleet.add(RedisServer.start(OtherServers.valkey()));
+        assertThat(fleet.add(serverA.connect()).call("ACL SETUSER default -module"))
                 .isEqualTo(OK);
-        try (TestServer fleet = TestServer.of(folder, List.of(serverA.port(), serverB.port()));
-                TestClient client = fleet.openClient();
-                TestClient direct = serverB.connect()) {
-            for (String hello : List.of("HELLO 2", "HELLO 3")) {
-                client.call(hello);
-                direct.call(hello);
-                assertThat(client.call("MODULE LIST")).contains("vectorset").isEqualTo(direct.call("MODULE LIST"));
-            }
-            fleet.change(
-                    fleet.topology().with(TestServer.node('b', valkey.port())).withEpoch(2));
-            await().untilAsserted(() -> assertThat(client.call("MODULE LIST")).isEqualTo("*0\r\n"));
+        ServedRouter router = ServedRouter.start(fleet.newRouter(serverA.port(), serverB.port()));
+        TestClient client = router.openClient();
+        TestClient direct = fleet.add(serverB.connect());
+        for (String hello : List.of("HELLO 2", "HELLO 3")) {
+            client.call(hello);
+            direct.call(hello);
+            assertThat(client.call("MODULE LIST")).contains("vectorset").isEqualTo(direct.call("MODULE LIST"));
         }
+        router.serve(router.topology().with(TestFleet.node("b", valkey.port())).withEpoch(2));
+        await().untilAsserted(() -> assertThat(client.call("MODULE LIST")).isEqualTo("*0\r\n"));
     }
 
     private List<Integer> startServers() throws Exception {
         return List.of(
-                closeAfterTest(RedisServer.start()).port(),
-                closeAfterTest(RedisServer.start("--databases", "4")).port());
+                fleet.startServer().port(),
+                fleet.startServer("--databases", "4").port());
     }
 
     private ServerDocument document(String topology, String fields) {
         return ServerDocument.parse(
                 "clockwise: 1\nthreads: 1\nclusters: [ { name: c, listen: '127.0.0.1:0', topology: '" + topology + "'"
                         + fields + " } ]",
-                folder.resolve("server.yaml"));
+                fleet.folder().resolve("server.yaml"));
     }
 
     private TestClient connect(String topology) throws IOException {
-        RouterServer server = closeAfterTest(RouterServer.start(document(topology, ", slowlogUsers: [default]")));
-        return closeAfterTest(
-                new TestClient(server.clusters().get(0).listener().address().getPort()));
+        return ServedRouter.start(fleet, topology, ", slowlogUsers: [default]").openClient();
     }
 
     private void assertCommands(String topology, List<Integer> ports) throws IOException {
@@ -215,7 +184,7 @@ class OperatorCommandsTest {
     private void assertSlowlog(TestClient client, List<Integer> ports) throws IOException {
         long entryCount = 0;
         for (int port : ports) {
-            TestClient node = closeAfterTest(new TestClient(port));
+            TestClient node = fleet.add(new TestClient(port));
             assertThat(node.call("CONFIG SET slowlog-log-slower-than 0")).isEqualTo(OK);
             for (int i = 0; i < 8; i++) {
                 node.call("ECHO at-" + port);
@@ -246,9 +215,9 @@ class OperatorCommandsTest {
     @Test
     void slowlogGetReturnsTheNewestEntryFirst() throws Exception {
         List<Integer> ports = startServers();
-        TestServer.of(folder, ports).close();
+        fleet.writeTopology(Revision.of(TestFleet.ring(TestFleet.nodes(ports))));
         for (int port : ports) {
-            TestClient node = closeAfterTest(new TestClient(port));
+            TestClient node = fleet.add(new TestClient(port));
             node.call("CONFIG SET slowlog-log-slower-than 0");
             // Timestamps are in seconds. Wait for the next one, so that node b ends up with the newest entries.
             Value initialTimestamp = newestTimestamp(node);

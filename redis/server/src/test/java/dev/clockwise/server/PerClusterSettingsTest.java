@@ -10,6 +10,7 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -22,18 +23,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the per-cluster settings in the server document take effect. */
 class PerClusterSettingsTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Path TLS_DIRECTORY =
             Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final String FAST_CHECKS = ", checks: { period: 100ms, good: 2, bad: 2 }";
 
-    @TempDir
-    private Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private static String document(String... clusters) {
         StringBuilder text = new StringBuilder("clockwise: 1\nadmin: off\nthreads: 1\nclusters:\n");
@@ -47,15 +47,15 @@ class PerClusterSettingsTest {
         return text.toString();
     }
 
-    private static int port(TestServer router, int cluster) {
+    private static int port(ServedRouter router, int cluster) {
         return router.server().clusters().get(cluster).listener().address().getPort();
     }
 
-    private static FleetOptions options(TestServer router, int cluster) {
+    private static FleetOptions options(ServedRouter router, int cluster) {
         return router.server().clusters().get(cluster).listener().fleet().options();
     }
 
-    private static String keyOf(TestServer router, String node) {
+    private static String keyOf(ServedRouter router, String node) {
         for (int i = 0; ; i++) {
             Node owner = router.listener().fleet().table().placement().owner("k" + i);
             if (owner.id().equals(node)) {
@@ -64,51 +64,45 @@ class PerClusterSettingsTest {
         }
     }
 
-    private static void awaitDown(TestServer router) {
-        await().atMost(TIMEOUT)
-                .until(() -> router.server().clusters().stream()
-                        .allMatch(each ->
-                                each.listener().fleet().statuses().get(0).state() == NodeState.DOWN));
+    private static void awaitDown(ServedRouter router) {
+        await().until(() -> router.server().clusters().stream()
+                .allMatch(each -> each.listener().fleet().statuses().get(0).state() == NodeState.DOWN));
     }
 
     @Test
     void replicationSettingsReachTheRouter() throws Exception {
-        try (TestServer router =
-                TestServer.ofFields(folder, ", replication: { minInSync: 2, largestKey: 4KB, lostKeys: miss }")) {
-            assertThat(options(router, 0).replication())
-                    .returns(2, ReplicationOptions::minInSync)
-                    .returns(ReplicationOptions.LostKeys.MISS, ReplicationOptions::lostKeys)
-                    .returns(4096, ReplicationOptions::largestKey);
-        }
+        ServedRouter router =
+                ServedRouter.startOnNewNodes(fleet, ", replication: { minInSync: 2, largestKey: 4KB, lostKeys: miss }");
+        assertThat(options(router, 0).replication())
+                .returns(2, ReplicationOptions::minInSync)
+                .returns(ReplicationOptions.LostKeys.MISS, ReplicationOptions::lostKeys)
+                .returns(4096, ReplicationOptions::largestKey);
     }
 
     @Test
     void policyAndTtlControlKeysOfADownNode() throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                TestServer router = TestServer.ofDocument(
-                        folder,
-                        document(
-                                "topology.yaml, policy: reroute, reroute: { ttl: 2s }" + FAST_CHECKS,
-                                "topology.yaml, policy: fail-fast" + FAST_CHECKS,
-                                "topology.yaml, policy: reroute" + FAST_CHECKS),
-                        List.of(serverA.port(), serverB.port()));
-                TestClient shortTtlClient = new TestClient(port(router, 0));
-                TestClient failFastClient = new TestClient(port(router, 1));
-                TestClient defaultTtlClient = new TestClient(port(router, 2))) {
-            String key = keyOf(router, "a");
-            assertThat(failFastClient.call("SET " + key + " before")).isEqualTo("+OK\r\n");
-            assertThat(serverA.process().destroyForcibly()).isTrue();
-            awaitDown(router);
-            assertThat(failFastClient.call("GET " + key))
-                    .startsWith("-NODEDOWN ")
-                    .contains("\"a\"");
-            assertThat(defaultTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
-            assertThat(ttlMillis(defaultTtlClient, key)).as("the default").isBetween(2_001L, 30_000L);
-            assertThat(shortTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
-            assertThat(ttlMillis(shortTtlClient, key)).isBetween(0L, 2_000L);
-            assertThat(options(router, 1).policy()).isEqualTo(FailurePolicy.FAIL_FAST);
-        }
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        ServedRouter router = ServedRouter.startDocument(
+                fleet,
+                document(
+                        "topology.yaml, policy: reroute, reroute: { ttl: 2s }" + FAST_CHECKS,
+                        "topology.yaml, policy: fail-fast" + FAST_CHECKS,
+                        "topology.yaml, policy: reroute" + FAST_CHECKS),
+                TestFleet.nodes(List.of(serverA.port(), serverB.port())));
+        TestClient shortTtlClient = fleet.add(new TestClient(port(router, 0)));
+        TestClient failFastClient = fleet.add(new TestClient(port(router, 1)));
+        TestClient defaultTtlClient = fleet.add(new TestClient(port(router, 2)));
+        String key = keyOf(router, "a");
+        assertThat(failFastClient.call("SET " + key + " before")).isEqualTo("+OK\r\n");
+        assertThat(serverA.process().destroyForcibly()).isTrue();
+        awaitDown(router);
+        assertThat(failFastClient.call("GET " + key)).startsWith("-NODEDOWN ").contains("\"a\"");
+        assertThat(defaultTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
+        assertThat(ttlMillis(defaultTtlClient, key)).as("the default").isBetween(2_001L, 30_000L);
+        assertThat(shortTtlClient.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
+        assertThat(ttlMillis(shortTtlClient, key)).isBetween(0L, 2_000L);
+        assertThat(options(router, 1).policy()).isEqualTo(FailurePolicy.FAIL_FAST);
     }
 
     private static long ttlMillis(TestClient connection, String key) throws IOException {
@@ -119,20 +113,20 @@ class PerClusterSettingsTest {
     @Test
     @Tag("long")
     void healthChecksUseConfiguredPeriodOrAreDisabled() throws Exception {
-        try (RedisServer checkedServer = RedisServer.start();
-                RedisServer uncheckedServer = RedisServer.start()) {
+        try (RedisServer checkedServer = fleet.startServer();
+                RedisServer uncheckedServer = fleet.startServer()) {
             writeTopology("second.yaml", "redis://127.0.0.1:" + uncheckedServer.port());
-            try (TestServer router = TestServer.ofDocument(
-                            folder,
+            try (ServedRouter router = ServedRouter.startDocument(
+                            fleet,
                             document(
                                     "topology.yaml, checks: { period: 100ms, good: 4, bad: 5 }",
                                     "second.yaml, checks: { period: off }"),
-                            List.of(checkedServer.port()));
+                            TestFleet.nodes(List.of(checkedServer.port())));
                     TestClient checkedClient = new TestClient(port(router, 0));
                     TestClient uncheckedClient = new TestClient(port(router, 1))) {
                 assertThat(checkedClient.call("SET k v") + uncheckedClient.call("SET k v"))
                         .isEqualTo("+OK\r\n+OK\r\n");
-                await().atMost(TIMEOUT).until(() -> healthCheckCount(checkedServer) >= 25);
+                await().until(() -> healthCheckCount(checkedServer) >= 25);
                 assertThat(healthCheckCount(uncheckedServer)).isZero();
                 assertThat(options(router, 0).checks()).isEqualTo(new Checks(Duration.ofMillis(100), 5, 4));
                 assertThat(options(router, 1).checks().period()).isNull();
@@ -150,13 +144,13 @@ class PerClusterSettingsTest {
     /** Two clusters share a hung node. Only the client of the cluster with the short reply timeout gets an error. */
     @Test
     void nodeTimeoutsAreConfigurable() throws Exception {
-        try (RedisServer redis = RedisServer.start();
-                TestServer router = TestServer.ofDocument(
-                        folder,
+        try (RedisServer redis = fleet.startServer();
+                ServedRouter router = ServedRouter.startDocument(
+                        fleet,
                         document(
                                 "topology.yaml, checks: { period: off }, timeouts: { connect: 400ms, reply: 300ms }",
                                 "topology.yaml, checks: { period: off }, timeouts: { reply: 10m }"),
-                        List.of(redis.port()));
+                        TestFleet.nodes(List.of(redis.port())));
                 TestClient shortTimeoutClient = new TestClient(port(router, 0));
                 TestClient longTimeoutClient = new TestClient(port(router, 1))) {
             assertThat(shortTimeoutClient.call("SET k v") + longTimeoutClient.call("SET k v"))
@@ -187,7 +181,7 @@ class PerClusterSettingsTest {
     void tlsNodesAreVerifiedWithConfiguredCa() throws Exception {
         int port = FreePorts.take();
         String certificate = TLS_DIRECTORY.resolve("server.crt").toString();
-        try (RedisServer redis = RedisServer.start(
+        RedisServer redis = fleet.startServer(
                 "--bind",
                 "127.0.0.1",
                 "127.0.0.2",
@@ -200,53 +194,52 @@ class PerClusterSettingsTest {
                 "--tls-ca-cert-file",
                 certificate,
                 "--tls-auth-clients",
-                "no")) {
-            // The certificate names 127.0.0.1 and localhost, but not 127.0.0.2.
-            writeTopology("tls.yaml", "rediss://127.0.0.1:" + port);
-            writeTopology("named.yaml", "rediss://localhost:" + port);
-            writeTopology("misnamed.yaml", "rediss://127.0.0.2:" + port);
-            String correctCa = ", nodes: { tls: { ca: " + certificate + " } }";
-            String wrongCa = ", nodes: { tls: { ca: " + TLS_DIRECTORY.resolve("other.crt") + " } }";
-            try (TestServer router = TestServer.ofDocument(
-                    folder,
-                    document(
-                            "tls.yaml" + correctCa,
-                            "named.yaml" + correctCa,
-                            "misnamed.yaml" + correctCa,
-                            "tls.yaml" + wrongCa,
-                            "tls.yaml"),
-                    List.of(redis.port()))) {
-                for (int i = 0; i < 2; i++) {
-                    try (TestClient connection = new TestClient(port(router, i))) {
-                        assertThat(connection.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
-                    }
+                "no");
+        // The certificate names 127.0.0.1 and localhost, but not 127.0.0.2.
+        writeTopology("tls.yaml", "rediss://127.0.0.1:" + port);
+        writeTopology("named.yaml", "rediss://localhost:" + port);
+        writeTopology("misnamed.yaml", "rediss://127.0.0.2:" + port);
+        String correctCa = ", nodes: { tls: { ca: " + certificate + " } }";
+        String wrongCa = ", nodes: { tls: { ca: " + TLS_DIRECTORY.resolve("other.crt") + " } }";
+        try (ServedRouter router = ServedRouter.startDocument(
+                fleet,
+                document(
+                        "tls.yaml" + correctCa,
+                        "named.yaml" + correctCa,
+                        "misnamed.yaml" + correctCa,
+                        "tls.yaml" + wrongCa,
+                        "tls.yaml"),
+                TestFleet.nodes(List.of(redis.port())))) {
+            for (int i = 0; i < 2; i++) {
+                try (TestClient connection = new TestClient(port(router, i))) {
+                    assertThat(connection.call("SET k" + i + " v")).isEqualTo("+OK\r\n");
                 }
-                assertRefused(router, 2, "127.0.0.2");
-                assertRefused(router, 3, "unable to find valid certification path");
-                assertRefused(router, 4, "unable to find valid certification path");
-                assertRefused(router, 4, "set nodes.tls.ca");
             }
+            assertRefused(router, 2, "127.0.0.2");
+            assertRefused(router, 3, "unable to find valid certification path");
+            assertRefused(router, 4, "unable to find valid certification path");
+            assertRefused(router, 4, "set nodes.tls.ca");
         }
     }
 
-    private static void assertRefused(TestServer router, int cluster, String reason) throws IOException {
+    private static void assertRefused(ServedRouter router, int cluster, String reason) throws IOException {
         try (TestClient connection = new TestClient(port(router, cluster))) {
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(connection.call("GET k"))
-                            .startsWith("-NODEDOWN node \"a\" ")
-                            .contains("TLS connection failed", reason));
+            await().untilAsserted(() -> assertThat(connection.call("GET k"))
+                    .startsWith("-NODEDOWN node \"a\" ")
+                    .contains("TLS connection failed", reason));
         }
     }
 
     @Test
     void unreadableNodeCaFailsStartup() throws IOException {
-        Files.writeString(folder.resolve("none.crt"), "nothing");
-        assertThatThrownBy(() -> TestServer.ofFields(folder, ", nodes: { tls: { ca: none.crt } }"))
+        Files.writeString(fleet.folder().resolve("none.crt"), "nothing");
+        assertThatThrownBy(() -> ServedRouter.startOnNewNodes(fleet, ", nodes: { tls: { ca: none.crt } }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.crt contains no certificate, or an invalid one: specify a PEM file");
     }
 
     private void writeTopology(String file, String address) throws IOException {
-        Files.writeString(folder.resolve(file), "clockwise: 1\nnodes:\n  - { id: a, address: \"" + address + "\" }\n");
+        Files.writeString(
+                fleet.folder().resolve(file), "clockwise: 1\nnodes:\n  - { id: a, address: \"" + address + "\" }\n");
     }
 }

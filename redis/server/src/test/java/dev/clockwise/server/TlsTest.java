@@ -1,14 +1,13 @@
 package dev.clockwise.server;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.ClientOptions;
 import dev.clockwise.server.front.RejectionReason;
@@ -34,7 +33,7 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a TLS listener, including certificate reloading and clients that do not use TLS. */
 class TlsTest {
@@ -44,8 +43,8 @@ class TlsTest {
     private static final String TLS_FIELDS = ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: "
             + TLS_DIRECTORY.resolve("server.key") + " }";
 
-    @TempDir
-    private Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     /** Connects and completes the handshake, trusting only the given certificate. */
     private static SSLSocket connect(int port, String certificate, String... protocols) throws Exception {
@@ -71,38 +70,35 @@ class TlsTest {
 
     @Test
     void supportsTls12And13() throws Exception {
-        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS)) {
-            for (String protocol : new String[] {"TLSv1.2", "TLSv1.3"}) {
-                try (TestClient client = new TestClient(connect(router.port(), "server.crt", protocol))) {
-                    assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
-                    byte[] largeValue = new byte[3 << 20];
-                    assertThat(client.call(bytes("SET"), bytes("large"), largeValue))
-                            .isEqualTo(bytes("+OK\r\n"));
-                    // The framing adds 12 bytes: "$3145728" and two CRLFs.
-                    assertThat(client.call("GET large")).hasSize(largeValue.length + 12);
-                    assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
-                    assertThat(client.isClosed()).isTrue();
-                }
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS);
+        for (String protocol : new String[] {"TLSv1.2", "TLSv1.3"}) {
+            try (TestClient client = new TestClient(connect(router.port(), "server.crt", protocol))) {
+                assertThat(client.call("SET k v")).isEqualTo("+OK\r\n");
+                byte[] largeValue = new byte[3 << 20];
+                assertThat(client.call(bytes("SET"), bytes("large"), largeValue))
+                        .isEqualTo(bytes("+OK\r\n"));
+                // The framing adds 12 bytes: "$3145728" and two CRLFs.
+                assertThat(client.call("GET large")).hasSize(largeValue.length + 12);
+                assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
+                assertThat(client.isClosed()).isTrue();
             }
         }
     }
 
     @Test
     void allCommandsRunIfClientClosesWithoutReading() throws Exception {
-        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS)) {
-            try (SSLSocket socket = connect(router.port(), "server.crt")) {
-                // The reply proves that the router has finished the handshake. An earlier reset would abort it, as in
-                // Redis.
-                assertThat(new TestClient(socket).call("PING")).isEqualTo("+PONG\r\n");
-                socket.setSoLinger(true, 0);
-                socket.getOutputStream().write(bytes("INCR n\r\n".repeat(1000)));
-            }
-            try (TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
-                OnTwoServers.eventually(() -> assertThat(client.call("GET n")).contains("1000"));
-            }
-            OnTwoServers.eventually(
-                    () -> assertThat(router.listener().clients().all()).isEmpty());
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS);
+        try (SSLSocket socket = connect(router.port(), "server.crt")) {
+            // The reply proves that the router has finished the handshake. An earlier reset would abort it, as in
+            // Redis.
+            assertThat(new TestClient(socket).call("PING")).isEqualTo("+PONG\r\n");
+            socket.setSoLinger(true, 0);
+            socket.getOutputStream().write(bytes("INCR n\r\n".repeat(1000)));
         }
+        try (TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
+            eventually(() -> assertThat(client.call("GET n")).contains("1000"));
+        }
+        eventually(() -> assertThat(router.listener().clients().all()).isEmpty());
     }
 
     private static byte[] bytes(String text) {
@@ -111,63 +107,59 @@ class TlsTest {
 
     @Test
     void loginWorksOverTls() throws Exception {
-        try (TestServer router = TestServer.ofFields(
-                        folder,
-                        TLS_FIELDS + ", users: [ { name: ada, password: \"" + TestServer.PASSWORD_HASH + "\" } ]");
-                TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
-            assertThat(client.call("GET k")).startsWith("-NOAUTH");
-            assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
-            assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
-        }
+        ServedRouter router = ServedRouter.startOnNewNodes(
+                fleet, TLS_FIELDS + ", users: [ { name: ada, password: \"" + ServedRouter.PASSWORD_HASH + "\" } ]");
+        TestClient client = fleet.add(new TestClient(connect(router.port(), "server.crt")));
+        assertThat(client.call("GET k")).startsWith("-NOAUTH");
+        assertThat(client.call("AUTH ada right")).isEqualTo("+OK\r\n");
+        assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
     }
 
     @Test
     void plaintextClientIsDisconnected() throws Exception {
-        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS);
-                Socket plaintextSocket = new Socket(InetAddress.getLoopbackAddress(), router.port())) {
-            plaintextSocket.getOutputStream().write(TestClient.request(bytes("PING")));
-            while (plaintextSocket.getInputStream().read() >= 0) {
-                // An alert may come first.
-            }
-            await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
-            try (TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
-                assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
-            }
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS);
+        Socket plaintextSocket = fleet.add(new Socket(InetAddress.getLoopbackAddress(), router.port()));
+        plaintextSocket.getOutputStream().write(TestClient.request(bytes("PING")));
+        while (plaintextSocket.getInputStream().read() >= 0) {
+            // An alert may come first.
+        }
+        await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
+        try (TestClient client = new TestClient(connect(router.port(), "server.crt"))) {
+            assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
         }
     }
 
     @Test
     void clientWithoutHandshakeIsDisconnected() throws Exception {
-        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS + ", limits: { handshake: 200ms }");
-                Socket silentSocket = new Socket(InetAddress.getLoopbackAddress(), router.port())) {
-            while (silentSocket.getInputStream().read() >= 0) {
-                // An alert may come first.
-            }
-            await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS + ", limits: { handshake: 200ms }");
+        Socket silentSocket = fleet.add(new Socket(InetAddress.getLoopbackAddress(), router.port()));
+        while (silentSocket.getInputStream().read() >= 0) {
+            // An alert may come first.
         }
+        await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
     }
 
     @Test
     void oversizedCertificateFileIsRejectedWithTheLimit() throws IOException {
-        Files.write(folder.resolve("huge.crt"), new byte[2 << 20]);
-        assertThatThrownBy(() -> TestServer.ofFields(folder, ", tls: { certificate: huge.crt, key: huge.crt }"))
+        Files.write(fleet.folder().resolve("huge.crt"), new byte[2 << 20]);
+        assertThatThrownBy(() -> ServedRouter.startOnNewNodes(fleet, ", tls: { certificate: huge.crt, key: huge.crt }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("huge.crt must be at most");
     }
 
     @Test
     void mismatchedCertificateAndKeyFailStartup() {
-        assertThatThrownBy(() -> TestServer.ofFields(
-                        folder,
+        assertThatThrownBy(() -> ServedRouter.startOnNewNodes(
+                        fleet,
                         ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: "
                                 + TLS_DIRECTORY.resolve("other.key") + " }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("the private key does not match the certificate");
-        assertThatThrownBy(() -> TestServer.ofFields(folder, ", tls: { certificate: none.crt, key: none.key }"))
+        assertThatThrownBy(() -> ServedRouter.startOnNewNodes(fleet, ", tls: { certificate: none.crt, key: none.key }"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.crt cannot be read");
-        assertThatThrownBy(() -> TestServer.ofFields(
-                        folder,
+        assertThatThrownBy(() -> ServedRouter.startOnNewNodes(
+                        fleet,
                         ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: "
                                 + TLS_DIRECTORY.resolve("server.crt") + " }"))
                 .isInstanceOf(IOException.class)
@@ -176,31 +168,29 @@ class TlsTest {
 
     @Test
     void supportsEd25519Certificates() throws Exception {
-        try (TestServer router =
-                TestServer.ofFields(folder, TLS_FIELDS.replaceAll("server[.](crt|key)", "ed25519.$1"))) {
-            try (SSLSocket socket = connect(router.port(), "ed25519.crt")) {
-                assertThat(socket.getSession().getPeerCertificates()[0].getPublicKey())
-                        .isInstanceOf(EdECPublicKey.class);
-            }
+        ServedRouter router =
+                ServedRouter.startOnNewNodes(fleet, TLS_FIELDS.replaceAll("server[.](crt|key)", "ed25519.$1"));
+        try (SSLSocket socket = connect(router.port(), "ed25519.crt")) {
+            assertThat(socket.getSession().getPeerCertificates()[0].getPublicKey())
+                    .isInstanceOf(EdECPublicKey.class);
         }
     }
 
     @Test
     void handshakeFailsIfTheClientTrustsAnotherCertificate() throws Exception {
-        try (TestServer router = TestServer.ofFields(folder, TLS_FIELDS)) {
-            assertThatThrownBy(() -> connect(router.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);
-            await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
-        }
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS);
+        assertThatThrownBy(() -> connect(router.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);
+        await().until(() -> router.count(RejectionReason.HANDSHAKE) == 1);
     }
 
     @Test
     void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
-        Path certificate = folder.resolve("tls.crt");
-        Path key = folder.resolve("tls.key");
+        Path certificate = fleet.folder().resolve("tls.crt");
+        Path key = fleet.folder().resolve("tls.key");
         Files.copy(TLS_DIRECTORY.resolve("server.crt"), certificate);
         Files.copy(TLS_DIRECTORY.resolve("server.key"), key);
         TlsFiles tls = TlsFiles.open(certificate, key);
-        Path topology = folder.resolve("topology.yaml");
+        Path topology = fleet.folder().resolve("topology.yaml");
         Files.writeString(topology, "clockwise: 1\nnodes: []\n");
         try (TopologySource source = TopologySource.open(topology);
                 RedisListener listener = RedisListener.start(
@@ -209,7 +199,7 @@ class TlsTest {
                                 "tls",
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 1,
-                                FleetOptions.of(NodeOptions.of("test")),
+                                TestFleet.routerOptions("test"),
                                 FailurePolicy.STAND_IN_LIFE,
                                 new ClientOptions(
                                         ClientLimits.DEFAULT,

@@ -7,6 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -14,10 +15,8 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that a router applies new topology versions even if the epoch does not change. The router's connections appear
@@ -25,75 +24,71 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TopologyVersionsTest {
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private static void serve(TestServer fleet, Revision revision) throws IOException {
-        fleet.replace(TopologyDocument.write(revision, DocumentFormat.YAML));
-        await().until(() -> fleet.listener().fleet().table().version() == revision.version());
+    private void serve(ServedRouter router, Revision revision) throws IOException {
+        Files.writeString(fleet.topologyFile(), TopologyDocument.write(revision, DocumentFormat.YAML));
+        await().until(() -> router.listener().fleet().table().version() == revision.version());
     }
 
     @Test
     void addressesFencesAndNamesFollowTheVersion() throws Exception {
-        try (RedisServer oldServer = RedisServer.start();
-                RedisServer newServer = RedisServer.start();
-                TestServer fleet = TestServer.of(folder, List.of(oldServer.port()));
-                TestClient client = fleet.openClient();
-                TestClient direct = newServer.connect()) {
-            fleet.listener().startAnnouncingPresence();
-            OnTwoServers.setFence(direct, 2);
-            Revision revisionWithNewAddress =
-                    Revision.of(fleet.topology()).then(fleet.topology().with(TestServer.node('a', newServer.port())));
-            serve(fleet, revisionWithNewAddress);
-            assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
-            assertThat(direct.call("INCR k")).isEqualTo(":2\r\n");
-            serve(fleet, revisionWithNewAddress.withVersion(30));
-            await().untilAsserted(() -> {
-                client.call("BLPOP none 0.01");
-                assertThat(direct.call("CLIENT LIST").lines())
-                        .filteredOn(line -> line.contains(" name=test/"))
-                        .anyMatch(line -> line.contains(",serves:"))
-                        .allMatch(line -> line.contains(",version:30"));
-            });
-        }
+        RedisServer oldServer = fleet.startServer();
+        RedisServer newServer = fleet.startServer();
+        ServedRouter router = ServedRouter.start(fleet.newRouter(oldServer.port()));
+        TestClient client = router.openClient();
+        TestClient direct = fleet.add(newServer.connect());
+        router.listener().startAnnouncingPresence();
+        OnTwoServers.setFence(direct, 2);
+        Revision revisionWithNewAddress =
+                Revision.of(router.topology()).then(router.topology().with(TestFleet.node("a", newServer.port())));
+        serve(router, revisionWithNewAddress);
+        assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
+        assertThat(direct.call("INCR k")).isEqualTo(":2\r\n");
+        serve(router, revisionWithNewAddress.withVersion(30));
+        await().untilAsserted(() -> {
+            client.call("BLPOP none 0.01");
+            assertThat(direct.call("CLIENT LIST").lines())
+                    .filteredOn(line -> line.contains(" name=test/"))
+                    .anyMatch(line -> line.contains(",serves:"))
+                    .allMatch(line -> line.contains(",version:30"));
+        });
     }
 
     @Test
     void moveToInvalidAddressStaysRejectedAfterStoreOutage() throws Exception {
-        try (TestServer fleet = TestServer.ofServers(folder, 1);
-                TestClient client = fleet.openClient()) {
-            Revision copyingRevision = Revision.of(fleet.topology())
-                    .thenCopying(Topology.of(Node.of("z").withAddress("redis://:s3cret@h:1")));
-            serve(fleet, copyingRevision);
-            assertThat(fleet.get("/topology").body())
-                    .contains("copying", "redis://h:1")
-                    .doesNotContain("s3cret");
-            String invalidDocument = TopologyDocument.write(
-                    copyingRevision.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))),
-                    DocumentFormat.YAML);
-            fleet.replace(invalidDocument);
-            await().until(() -> fleet.listener().fleet().refusal() != null);
+        ServedRouter router = ServedRouter.start(fleet.newRouter(fleet.startNodes(1)));
+        TestClient client = router.openClient();
+        Revision copyingRevision = Revision.of(router.topology())
+                .thenCopying(Topology.of(Node.of("z").withAddress("redis://:s3cret@h:1")));
+        serve(router, copyingRevision);
+        assertThat(router.get("/topology").body())
+                .contains("copying", "redis://h:1")
+                .doesNotContain("s3cret");
+        String invalidDocument = TopologyDocument.write(
+                copyingRevision.thenCopying(Topology.of(Node.of("z").withAddress("http://h:1"))), DocumentFormat.YAML);
+        Files.writeString(fleet.topologyFile(), invalidDocument);
+        await().until(() -> router.listener().fleet().refusal() != null);
 
-            Files.delete(folder.resolve("topology.yaml"));
-            await().until(() -> !fleet.json("/topology").get("storeAway").isNull());
-            assertThat(fleet.get("/metrics").body())
-                    .contains("topology_store_away{cluster=\"redis\"} 1.0", "topology_version{cluster=\"redis\"} 2.0");
-            assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
-            fleet.replace(invalidDocument);
-            await().until(() -> fleet.json("/topology").get("storeAway").isNull());
-            assertThat(fleet.json("/topology").get("refused").asString()).contains("must be redis://");
-        }
+        Files.delete(fleet.folder().resolve("topology.yaml"));
+        await().until(() -> !router.json("/topology").get("storeAway").isNull());
+        assertThat(router.get("/metrics").body())
+                .contains("topology_store_away{cluster=\"redis\"} 1.0", "topology_version{cluster=\"redis\"} 2.0");
+        assertThat(client.call("INCR k")).isEqualTo(":1\r\n");
+        Files.writeString(fleet.topologyFile(), invalidDocument);
+        await().until(() -> router.json("/topology").get("storeAway").isNull());
+        assertThat(router.json("/topology").get("refused").asString()).contains("must be redis://");
     }
 
     @Test
     void routerWithoutPresenceRecordIsListedWithItsVersion() throws Exception {
-        try (TestServer fleet = TestServer.ofServers(folder, 1)) {
-            Revision servedRevision = Revision.of(30, fleet.topology());
-            serve(fleet, servedRevision);
-            await().untilAsserted(() -> assertThat(ConnectedRouters.query(servedRevision, options -> options)
-                            .entries())
-                    .extracting(ConnectedRouters.RouterEntry::state)
-                    .containsExactly(ConnectedRouters.State.CURRENT));
-        }
+        ServedRouter router = ServedRouter.start(fleet.newRouter(fleet.startNodes(1)));
+        Revision servedRevision = Revision.of(30, router.topology());
+        serve(router, servedRevision);
+        await().untilAsserted(() -> assertThat(ConnectedRouters.query(servedRevision, options -> options)
+                        .entries())
+                .extracting(ConnectedRouters.RouterEntry::state)
+                .containsExactly(ConnectedRouters.State.CURRENT));
     }
 }

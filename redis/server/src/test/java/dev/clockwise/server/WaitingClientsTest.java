@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,15 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class WaitingClientsTest {
 
-    @TempDir
-    private Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private TestServer startRouter(RedisServer redis, String fields) throws Exception {
-        return TestServer.ofDocument(
-                folder,
+    private ServedRouter startRouter(RedisServer redis, String fields) throws Exception {
+        return ServedRouter.startDocument(
+                fleet,
                 "clockwise: 1\nadmin: off\nthreads: 1\nclusters:\n"
                         + "  - { name: site, listen: 127.0.0.1:0, topology: topology.yaml" + fields + " }\n",
-                List.of(redis.port()));
+                TestFleet.nodes(List.of(redis.port())));
     }
 
     private static String readReply(TestClient client) throws Exception {
@@ -44,19 +44,18 @@ class WaitingClientsTest {
 
     @Test
     void blockedClientIsNotIdle() throws Exception {
-        try (RedisServer redis = RedisServer.start();
-                TestServer router = startRouter(redis, ", limits: { idle: 200ms }");
-                TestClient direct = new TestClient(redis.port());
-                TestClient blockedClient = router.openClient();
-                TestClient idleClient = router.openClient()) {
-            blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
-            awaitBlocked(direct, 1);
-            assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
-            assertThat(idleClient.isClosed()).isTrue();
-            assertThat(router.count(RejectionReason.IDLE)).isEqualTo(1);
-            assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
-            assertThat(readReply(blockedClient)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
-        }
+        RedisServer redis = fleet.startServer();
+        ServedRouter router = startRouter(redis, ", limits: { idle: 200ms }");
+        TestClient direct = fleet.add(new TestClient(redis.port()));
+        TestClient blockedClient = router.openClient();
+        TestClient idleClient = router.openClient();
+        blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
+        awaitBlocked(direct, 1);
+        assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
+        assertThat(idleClient.isClosed()).isTrue();
+        assertThat(router.count(RejectionReason.IDLE)).isEqualTo(1);
+        assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
+        assertThat(readReply(blockedClient)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
     }
 
     /** A subscriber to channels, patterns or shard channels may receive a message at any time. */
@@ -69,8 +68,8 @@ class WaitingClientsTest {
     void subscribedClientIsNotIdle(String subscribe, String unsubscribe, String publish) throws Exception {
         assumeTrue(
                 !subscribe.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
-        try (RedisServer redis = RedisServer.start();
-                TestServer router = startRouter(redis, ", limits: { idle: 200ms }");
+        try (RedisServer redis = fleet.startServer();
+                ServedRouter router = startRouter(redis, ", limits: { idle: 200ms }");
                 TestClient direct = new TestClient(redis.port());
                 TestClient subscriber = router.openClient()) {
             assertThat(subscriber.call(subscribe + " news")).contains("news");
@@ -95,24 +94,23 @@ class WaitingClientsTest {
 
     @Test
     void drainWaitsOnlyForPendingReplies() throws Exception {
-        try (RedisServer redis = RedisServer.start();
-                TestServer router = startRouter(redis, "");
-                TestClient direct = new TestClient(redis.port());
-                TestClient servedClient = router.openClient();
-                TestClient blockedClient = router.openClient();
-                TestClient idleClient = router.openClient()) {
-            assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
-            servedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
-            blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP none 0")));
-            awaitBlocked(direct, 2);
-            CompletableFuture<Void> drainCompletion =
-                    CompletableFuture.runAsync(() -> router.server().drain(Duration.ofSeconds(2)));
-            assertThat(idleClient.isClosed()).isTrue();
-            assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
-            assertThat(readReply(servedClient)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
-            assertThat(servedClient.isClosed()).isTrue();
-            drainCompletion.get();
-            awaitBlocked(direct, 0);
-        }
+        RedisServer redis = fleet.startServer();
+        ServedRouter router = startRouter(redis, "");
+        TestClient direct = fleet.add(new TestClient(redis.port()));
+        TestClient servedClient = router.openClient();
+        TestClient blockedClient = router.openClient();
+        TestClient idleClient = router.openClient();
+        assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
+        servedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
+        blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP none 0")));
+        awaitBlocked(direct, 2);
+        CompletableFuture<Void> drainCompletion =
+                CompletableFuture.runAsync(() -> router.server().drain(Duration.ofSeconds(2)));
+        assertThat(idleClient.isClosed()).isTrue();
+        assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
+        assertThat(readReply(servedClient)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
+        assertThat(servedClient.isClosed()).isTrue();
+        drainCompletion.get();
+        awaitBlocked(direct, 0);
     }
 }

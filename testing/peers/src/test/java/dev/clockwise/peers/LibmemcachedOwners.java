@@ -1,6 +1,7 @@
 package dev.clockwise.peers;
 
 import dev.clockwise.testkit.Peer;
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -53,7 +54,7 @@ final class LibmemcachedOwners {
                 .redirectError(errors.toFile())
                 .start();
         try {
-            if (!process.waitFor(30, TimeUnit.SECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS) || process.exitValue() != 0) {
                 throw new AssertionError(command[0] + " failed: " + Files.readString(errors));
             }
         } catch (InterruptedException stop) {

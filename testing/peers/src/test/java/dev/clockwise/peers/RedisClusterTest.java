@@ -7,6 +7,7 @@ import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.Property;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -107,7 +108,8 @@ class RedisClusterTest {
         try {
             process.getOutputStream().close();
             String plan = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
             return plan;
         } finally {
             process.destroyForcibly();

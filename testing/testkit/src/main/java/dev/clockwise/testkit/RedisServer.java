@@ -4,6 +4,8 @@ import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +98,19 @@ public final class RedisServer implements AutoCloseable {
      */
     public TestClient connect() throws IOException {
         return new TestClient(port());
+    }
+
+    /** Sends a space-separated command, and returns the raw reply once the server has closed the connection used. */
+    public String call(String line) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port());
+                TestClient client = new TestClient(socket)) {
+            String reply = client.call(line);
+            socket.shutdownOutput();
+            client.isClosed();
+            return reply;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the server's process. */

@@ -3,14 +3,11 @@ package dev.clockwise.testkit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It runs from {@link #start} until {@link #close} or a normal JVM exit. Thread-safe once started.
  */
 public final class RunningPeer implements AutoCloseable {
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Set<RunningPeer> OPEN_PEERS = ConcurrentHashMap.newKeySet();
 
@@ -39,7 +35,6 @@ public final class RunningPeer implements AutoCloseable {
         boolean isReady() throws IOException;
     }
 
-    private final Peer peer;
     private final Path executable;
     private final Path directory;
     private @Nullable Process process;
@@ -49,10 +44,14 @@ public final class RunningPeer implements AutoCloseable {
      *
      * @throws IOException if the temporary directory cannot be created
      */
-    public RunningPeer(String executable) throws IOException {
-        peer = Peer.named(executable);
-        this.executable = peer.require();
-        directory = Files.createTempDirectory("clockwise-" + executable + "-");
+    public RunningPeer(String executable) {
+        this(Peer.named(executable).require());
+    }
+
+    /** Prepares to run the executable at this path. */
+    public RunningPeer(Path executable) {
+        this.executable = executable;
+        directory = TemporaryFolder.create("peer").path();
         OPEN_PEERS.add(this);
     }
 
@@ -85,10 +84,11 @@ public final class RunningPeer implements AutoCloseable {
         long startNanos = System.nanoTime();
         while (!isReady(probe)) {
             if (started.waitFor(20, TimeUnit.MILLISECONDS)) {
-                throw new IOException(peer + " exited with " + started.exitValue() + ": " + Files.readString(log()));
+                throw new IOException(
+                        executable + " exited with " + started.exitValue() + ": " + Files.readString(log()));
             }
-            if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
-                throw new IOException(peer + " did not respond within " + START_TIMEOUT.toSeconds() + " s: "
+            if (System.nanoTime() - startNanos > Waits.TIMEOUT.toNanos()) {
+                throw new IOException(executable + " did not respond within " + Waits.TIMEOUT.toSeconds() + " s: "
                         + Files.readString(log()));
             }
         }
@@ -110,7 +110,7 @@ public final class RunningPeer implements AutoCloseable {
     public ProcessHandle process() {
         Process started = process;
         if (started == null) {
-            throw new IllegalStateException(peer + " was not started");
+            throw new IllegalStateException(executable + " was not started");
         }
         return started.toHandle();
     }
@@ -119,7 +119,7 @@ public final class RunningPeer implements AutoCloseable {
         try {
             close();
         } catch (IOException e) {
-            System.err.println("could not delete the files of " + peer + ": " + e);
+            System.err.println("could not delete the files of " + executable + ": " + e);
         }
     }
 
@@ -136,14 +136,6 @@ public final class RunningPeer implements AutoCloseable {
             }
         }
         OPEN_PEERS.remove(this);
-        if (Files.exists(directory)) {
-            List<Path> files;
-            try (Stream<Path> paths = Files.walk(directory)) {
-                files = paths.sorted(Comparator.reverseOrder()).toList();
-            }
-            for (Path file : files) {
-                Files.delete(file);
-            }
-        }
+        new TemporaryFolder(directory).close();
     }
 }

@@ -9,30 +9,52 @@ import java.util.stream.Collectors;
 
 /** A real Sentinel that monitors one primary, with a quorum of two. */
 public final class SentinelServer implements AutoCloseable {
-
     /** The name under which the primary is monitored. */
     public static final String PRIMARY_NAME = "shop";
 
-    private final RunningPeer process = new RunningPeer("redis-server");
+    private final RunningPeer process = new RunningPeer(RedisServer.version().path());
     private final int port;
 
-    /** Starts a Sentinel, and waits until it accepts connections. {@code epoch} is the primary's configuration epoch. */
-    public SentinelServer(int port, RedisServer primary, int epoch) throws IOException, InterruptedException {
+    /**
+     * Starts a Sentinel, and waits until it accepts connections.
+     *
+     * @param settings further lines of the configuration file
+     */
+    public SentinelServer(int port, RedisServer primary, String... settings) throws IOException, InterruptedException {
         this.port = port;
         Path file = Files.writeString(
                 process.directory().resolve("sentinel.conf"),
-                String.format(Locale.ROOT, """
+                String.format(
+                        Locale.ROOT,
+                        """
                 port %d
                 bind 127.0.0.1
+                sentinel myid %s
                 sentinel monitor %s 127.0.0.1 %d 2
-                sentinel config-epoch %2$s %d
-                """, port, PRIMARY_NAME, primary.port(), epoch));
+                sentinel down-after-milliseconds %3$s %d
+                %s
+                """,
+                        port,
+                        idOf(port),
+                        PRIMARY_NAME,
+                        primary.port(),
+                        Waits.TIMEOUT_MILLIS,
+                        String.join("\n", settings)));
         process.start(
                 () -> {
                     new TestClient(port).close();
                     return true;
                 },
                 List.of(file.toString(), "--sentinel"));
+    }
+
+    /** Returns the setting that introduces the Sentinel at a port. Automatic discovery takes seconds. */
+    public static String knownSentinel(int port) {
+        return "sentinel known-sentinel " + PRIMARY_NAME + " 127.0.0.1 " + port + " " + idOf(port);
+    }
+
+    private static String idOf(int port) {
+        return String.format(Locale.ROOT, "%040d", port);
     }
 
     /** Returns the address of a node behind the Sentinels at these ports. */

@@ -20,10 +20,9 @@ import java.util.stream.IntStream;
  * A minimal Redis client for tests. It sends raw bytes and reads complete RESP2 or RESP3 replies.
  *
  * <p>It shares no code with the router, so it cannot mask a bug in the router's codec. Reads throw {@link IOException}
- * after 30 seconds. One thread may send while another reads.
+ * after {@link Waits#TIMEOUT}. One thread may send while another reads.
  */
 public final class TestClient implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
     private final InputStream in;
@@ -31,7 +30,7 @@ public final class TestClient implements AutoCloseable {
     /** Wraps a connected socket. */
     public TestClient(Socket connected) throws IOException {
         socket = connected;
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         in = new BufferedInputStream(socket.getInputStream());
     }
@@ -87,6 +86,17 @@ public final class TestClient implements AutoCloseable {
     /** Sends a space-separated command and returns the raw reply as text. */
     public String call(String line) throws IOException {
         return new String(call(splitArguments(line)), ISO_8859_1);
+    }
+
+    /** Sends a command whose arguments may contain spaces, and returns the raw reply as text. */
+    public String ask(String... arguments) throws IOException {
+        send(arguments);
+        return new String(read(), ISO_8859_1);
+    }
+
+    /** Returns the raw reply that holds this text as a bulk string. */
+    public static String bulk(String text) {
+        return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
     /** Returns the server's keys, except for the reserved replication key. Key names must not contain line breaks. */

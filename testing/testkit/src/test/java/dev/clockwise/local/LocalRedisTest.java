@@ -13,11 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests starting and stopping a local Redis server, and the selection of its binary. */
-@Timeout(120)
 class LocalRedisTest {
 
     @TempDir

@@ -19,10 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests each {@link NetworkFault} with a proxy in front of an echo server. */
-@Timeout(60)
 class FaultProxyTest {
 
     /** How long to wait before concluding that no data arrives. */
@@ -90,7 +88,7 @@ class FaultProxyTest {
 
     private Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), proxy.port());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
         return socket;
     }
 
@@ -114,7 +112,7 @@ class FaultProxyTest {
     private static void assertNothingReceived(Socket socket) throws IOException {
         socket.setSoTimeout(SILENCE_MILLIS);
         assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
     }
 
     private static void assertReset(Socket socket) {

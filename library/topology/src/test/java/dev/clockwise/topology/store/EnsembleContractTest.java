@@ -70,9 +70,7 @@ class EnsembleContractTest extends TopologySourceContract {
 
     @Override
     protected void passTimeUntil(BooleanSupplier condition) {
-        await().atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofMillis(5))
-                .until(condition::getAsBoolean);
+        await().pollInterval(Duration.ofMillis(5)).until(condition::getAsBoolean);
     }
 
     @Override

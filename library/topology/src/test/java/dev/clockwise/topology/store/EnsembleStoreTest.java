@@ -34,8 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(strings = {"zk", "etcd"})
 class EnsembleStoreTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @AutoClose
     private final Ensemble ensemble;
 
@@ -72,7 +70,7 @@ class EnsembleStoreTest {
         proxy.setFault(NetworkFault.stallAfter(ensemble.scheme().equals("zk") ? 290 : 1));
         CompletableFuture<Boolean> proxiedWrite =
                 CompletableFuture.supplyAsync(() -> write(proxiedStore, initialContent, 2, "ours"));
-        await().atMost(TIMEOUT).until(() -> directStore.versions().contains(2L));
+        await().until(() -> directStore.versions().contains(2L));
         assertThat(write(directStore, directStore.read().orElseThrow(), 3, "later"))
                 .isTrue();
         assertThat(proxiedWrite).isNotDone();
@@ -90,7 +88,7 @@ class EnsembleStoreTest {
         int connectionsBefore = proxy.acceptedCount();
         CompletableFuture<Boolean> proxiedWrite =
                 CompletableFuture.supplyAsync(() -> write(proxiedStore, initialContent, 2, "ours"));
-        await().atMost(TIMEOUT).until(() -> proxy.acceptedCount() > connectionsBefore);
+        await().until(() -> proxy.acceptedCount() > connectionsBefore);
         proxy.setFault(NetworkFault.NONE);
 
         assertThat(proxiedWrite.get()).isFalse();
@@ -120,7 +118,7 @@ class EnsembleStoreTest {
             }
             return true;
         };
-        await().atMost(TIMEOUT).ignoreExceptions().until(watchReportsChanges);
+        await().ignoreExceptions().until(watchReportsChanges);
         proxy.setFault(NetworkFault.DROP_REPLIES);
         for (int i = 0; i < 10; i++) {
             write(directStore, directStore.read().orElseThrow(), 2, "unheard");
@@ -128,7 +126,7 @@ class EnsembleStoreTest {
         proxy.setFault(NetworkFault.NONE); // Connections that dropped replies stay broken, so the store must open a new
         // one.
 
-        await().atMost(TIMEOUT).ignoreExceptions().until(watchReportsChanges);
+        await().ignoreExceptions().until(watchReportsChanges);
     }
 
     @Test
@@ -144,7 +142,7 @@ class EnsembleStoreTest {
         int connectionsBefore = proxy.acceptedCount();
         CompletableFuture<Boolean> proxiedWrite =
                 CompletableFuture.supplyAsync(() -> write(proxiedStore, initialContent, 2, "ours"));
-        await().atMost(TIMEOUT).until(() -> proxy.acceptedCount() > connectionsBefore);
+        await().until(() -> proxy.acceptedCount() > connectionsBefore);
         proxiedStore.close();
 
         assertThatThrownBy(proxiedWrite::get).hasMessageContaining("may or may not have been applied");

@@ -8,7 +8,6 @@ import dev.clockwise.testkit.Peer;
 import dev.clockwise.topology.TopologySource;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +38,7 @@ class EtcdWithoutGatewayTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> Files.readString(log).contains("ready to serve"));
+            await().until(() -> Files.readString(log).contains("ready to serve"));
             assertThatThrownBy(() -> TopologySource.open("etcd://127.0.0.1:" + ports.get(0) + "/clockwise/t")
                             .close())
                     .hasMessageContaining("HTTP 404")

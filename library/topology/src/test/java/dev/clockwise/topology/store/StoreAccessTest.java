@@ -238,9 +238,7 @@ class StoreAccessTest {
             proxy.setTarget(restoredEtcd.ports().get(0));
             proxy.setFaultOnExisting(NetworkFault.STALLED);
 
-            await().atMost(Duration.ofSeconds(30))
-                    .ignoreExceptions()
-                    .until(() -> router.read().isEmpty());
+            await().ignoreExceptions().until(() -> router.read().isEmpty());
             awaitStreamed(operator, streamedDocument, "restored");
         }
     }
@@ -248,7 +246,6 @@ class StoreAccessTest {
     /** Writes a document until the watch stream, as opposed to a poll, has delivered it. */
     private static void awaitStreamed(Store writer, AtomicReference<String> streamedDocument, String document) {
         await().pollInterval(Duration.ofMillis(500))
-                .atMost(Duration.ofSeconds(30))
                 .until(() -> write(writer, writer.read().orElse(null), 1, document)
                         && document.equals(streamedDocument.get()));
     }
@@ -361,9 +358,7 @@ class StoreAccessTest {
     private static void assertMutualTlsIsEnforced(String name) {
         String validAddress = name + "?ca=" + pem("server") + "&identity=" + pem("client");
         try (Store store = open(validAddress)) {
-            await().atMost(Duration.ofMinutes(1))
-                    .ignoreExceptions()
-                    .until(() -> store.read().isEmpty());
+            await().ignoreExceptions().until(() -> store.read().isEmpty());
             assertThat(write(store, null, 1, "one")).isTrue();
         }
         for (String invalidAddress : List.of(

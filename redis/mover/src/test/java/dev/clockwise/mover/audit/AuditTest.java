@@ -13,6 +13,7 @@ import dev.clockwise.router.fence.Fence;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,7 +99,7 @@ class AuditTest {
                     List::of,
                     Placement.of(topology),
                     1000,
-                    options -> options.withConnectTimeout(Duration.ofSeconds(30)))) {
+                    options -> options.withConnectTimeout(Waits.TIMEOUT))) {
                 assertThat(audit.prepareRemoval(() -> true, true)
                                 .run(() -> true)
                                 .removed())
@@ -195,7 +196,7 @@ class AuditTest {
                 List::of,
                 Placement.of(topology),
                 1000,
-                options -> options.withConnectTimeout(Duration.ofSeconds(30)));
+                options -> options.withConnectTimeout(Waits.TIMEOUT));
     }
 
     private static StrayKeyRemoval.Outcome removeStrayKeys(Topology topology) {

@@ -13,13 +13,14 @@ import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
+import dev.clockwise.router.testing.TestFleet;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,6 +32,9 @@ class OpenSlotRecoveryTest {
     /** The slot of the tag {@code {b}}, which the first primary owns. */
     private static final int SLOT = 3300;
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private LocalCluster cluster;
     private LocalRedis firstPrimary;
     private LocalRedis secondPrimary;
@@ -39,8 +43,7 @@ class OpenSlotRecoveryTest {
 
     @BeforeAll
     void start() throws Exception {
-        cluster = LocalCluster.start(
-                2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD, "--cluster-node-timeout", "15000");
+        cluster = fleet.startCluster(2, 0, "--requirepass", PASSWORD, "--masterauth", PASSWORD);
         firstPrimary = cluster.primaries().get(0);
         secondPrimary = cluster.primaries().get(1);
         operator = new ClusterOperator(cluster.name().replace("//", "//:" + PASSWORD + "@"));
@@ -52,11 +55,6 @@ class OpenSlotRecoveryTest {
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
         assertThat(slotsByPrimary()).isEqualTo(initialSlots);
         assertAgree(cluster.primaries());
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     private List<List<ClusterMember.Range>> slotsByPrimary() {

@@ -12,12 +12,14 @@ import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.router.testing.TestFleet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +27,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class SlotMoveFailoverTest {
     private static final int KEYS = 120;
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @Test
     void moveSurvivesAPlannedSourceFailover() throws Exception {
@@ -38,9 +43,9 @@ class SlotMoveFailoverTest {
         assertMoveSurvivesFailover(side, trigger);
     }
 
-    private static void assertMoveSurvivesFailover(String side, String trigger) throws Exception {
+    private void assertMoveSurvivesFailover(String side, String trigger) throws Exception {
         assumeFalse(RedisBinary.selected().isAtLeast(8, 4), "this server opens no slots");
-        try (LocalCluster cluster = LocalCluster.start(3, 1)) {
+        try (LocalCluster cluster = fleet.startCluster(3, 1, "--cluster-node-timeout", "2000")) {
             ClusterOperator operator = new ClusterOperator(cluster.name());
             SlotGoal goal = operator.planWeight(cluster.primaries().get(1), "1.002");
             SlotTransfer transfer = goal.transfers(operator.snapshot()).get(0);

@@ -11,15 +11,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.TestClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,14 +35,8 @@ class SlotMoveFaultsTest {
             Path.of("../server/src/test/resources/tls").toAbsolutePath();
     private static final String FAILED_MIGRATES = "cmdstat_migrate:.*failed_calls=";
 
-    private final List<AutoCloseable> resources = new ArrayList<>();
-
-    @AfterEach
-    void stopServers() throws Exception {
-        for (AutoCloseable server : resources) {
-            server.close();
-        }
-    }
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     /** Returns a server without atomic migration. */
     private static RedisBinary redis7() throws Exception {
@@ -59,8 +54,8 @@ class SlotMoveFaultsTest {
     }
 
     private SlotMoveFixture cluster(RedisBinary binary, String... options) throws Exception {
-        LocalCluster cluster = LocalCluster.start(binary, 2, 0, options);
-        resources.add(cluster);
+        LocalCluster cluster = fleet.startCluster(binary, 2, 0, options);
+        fleet.add(cluster);
         return new SlotMoveFixture(cluster.primaries());
     }
 
@@ -77,7 +72,7 @@ class SlotMoveFaultsTest {
             options.addAll(List.of("--cluster-enabled", "yes", "--cluster-node-timeout", "2000"));
             options.addAll(List.of("--cluster-port", "" + FreePorts.take()));
             LocalRedis server = LocalRedis.start(binary, options.toArray(String[]::new));
-            resources.add(server);
+            fleet.add(server);
             servers.add(server);
         }
         run(servers.get(0), "CLUSTER ADDSLOTSRANGE 0 16383");

@@ -161,8 +161,7 @@ class CopierTest extends TwoServers {
     void idleConnectionsAreKeptAlive() {
         copier.copy().join();
         for (TestClient client : List.of(atSource, atTarget)) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> client.call("CLIENT LIST").split("cmd=ping", -1).length == 3);
+            await().until(() -> client.call("CLIENT LIST").split("cmd=ping", -1).length == 3);
         }
     }
 

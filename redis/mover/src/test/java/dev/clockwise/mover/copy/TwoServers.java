@@ -12,8 +12,8 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +70,7 @@ abstract class TwoServers {
         nodes = NodeClientFactory.open(
                 List.of(from, to),
                 1,
-                options -> options.withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1)));
+                options -> options.withConnectTimeout(Waits.TIMEOUT).withReplyTimeout(Waits.TIMEOUT));
         copier = copier(Throttle.DEFAULT, Long.MAX_VALUE);
     }
 

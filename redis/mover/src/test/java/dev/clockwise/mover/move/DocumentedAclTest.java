@@ -6,21 +6,19 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.router.testing.OnTwoServers;
-import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the documented ACL user has every permission that the router, the preflight checks and a move need. */
 class DocumentedAclTest extends OnTwoServers {
 
     @Test
-    void noCommandIsDenied(@TempDir Path folder) throws Exception {
+    void noCommandIsDenied() throws Exception {
         String acl = Files.readAllLines(Path.of("../../docs/reference/router.md")).stream()
                 .filter(line -> line.startsWith("ACL SETUSER"))
                 .findFirst()
@@ -32,7 +30,7 @@ class DocumentedAclTest extends OnTwoServers {
         }
         Node a = Node.of("a").withAddress("redis://clockwise:PASSWORD@127.0.0.1:" + firstPort);
         Topology after = Topology.of(a.withAddress("redis://clockwise:PASSWORD@127.0.0.1:" + secondPort));
-        fleet = closedLater(TestFleet.ofNodes(folder, List.of(a)));
+        router = fleet.startRouter(List.of(a));
         TestClient blockedClient = client();
         send(blockedClient, "XREAD BLOCK 0 STREAMS s $");
         client().call("PSUBSCRIBE *");
@@ -40,12 +38,12 @@ class DocumentedAclTest extends OnTwoServers {
         client().call("HSET h f v");
         awaitBlocked(first, 1);
 
-        try (TopologySource source = TopologySource.open(fleet.file());
-                Mover mover = Mover.open(source, MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)))) {
+        try (TopologySource source = TopologySource.open(fleet.topologyFile());
+                Mover mover = Mover.open(source, MoveOptions.of("move").withRouterTimeout(Waits.TIMEOUT))) {
             assertThat(Preflight.of(source, source.current(), after, false, options -> options)
                             .findings())
                     .noneMatch(finding -> finding.text().matches(".*(forbids|refuses).*"));
-            assertThat(mover.move(fleet.topology(), after).problem()).isNull();
+            assertThat(mover.move(router.topology(), after).problem()).isNull();
         }
         client().call("XADD s 1-1 f v");
         assertThat(reply(blockedClient)).contains("1-1");

@@ -9,8 +9,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.Router;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -71,8 +70,7 @@ class ExpiringFieldsMoveTest {
                 RedisServer targetServer = RedisServer.start(binary);
                 TestClient atSource = sourceServer.connect();
                 TopologySource store = createStore(folder, topologyOf(sourceServer));
-                Router router = Router.connect(
-                        store, FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofMinutes(1))));
+                Router router = Router.connect(store, TestFleet.routerOptions("test"));
                 Mover mover = Mover.open(store, MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(5)))) {
             atSource.call("ACL SETUSER default " + acl);
             for (int hash = 0; hash < hashes; hash++) {

@@ -12,6 +12,7 @@ import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -21,11 +22,9 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,7 +88,7 @@ class MoveCleanupTest extends MoveFixture {
         String runId = call(b, "INFO server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
         String fence = Fence.encode(source.current().version() - versionsBehind, runId);
         String key = keysOf(twoNodes, b).get(0);
-        try (TestClient other = servers.get(1).connect()) {
+        try (TestClient other = fleet.server("b").connect()) {
             other.send("MSET", Fence.KEY, fence, key, "other");
             other.read();
         }
@@ -201,12 +200,12 @@ class MoveCleanupTest extends MoveFixture {
     }
 
     private Preflight preflightOfMoveTo(Topology after) {
-        return Preflight.of(source, source.current(), after, false, MoveFixture::withLongTimeouts);
+        return Preflight.of(source, source.current(), after, false, TestFleet::withLongTimeouts);
     }
 
     @Test
     void aCancelDeletesTheCopiesWhileASourceIsDead() throws IOException {
-        try (FaultProxy proxyToB = FaultProxy.start(servers.get(1).port())) {
+        try (FaultProxy proxyToB = FaultProxy.start(fleet.server("b").port())) {
             Topology before = twoNodes.with(b.withAddress("127.0.0.1:" + proxyToB.port()));
             publish(before, "apply");
             crashMoveAt(Step.HOLD, before.plus(c));
@@ -229,29 +228,27 @@ class MoveCleanupTest extends MoveFixture {
     @EnumSource(names = {"SWITCH", "REMOVE"})
     @SuppressWarnings("try") // the test closes the server early
     void theOriginalsStayAfterATargetHasRestarted(Step step) throws Exception {
-        try (RedisServer first = RedisServer.start();
-                FaultProxy address = FaultProxy.start(first.port())) {
-            faults.put(step, mover -> {
-                address.setTarget(servers.get(2).port());
-                first.close();
-            });
-            MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + address.port())));
-            assertThat(outcome.status()).isEqualTo(Status.MOVED);
-            assertThat(outcome.removed()).isZero();
-            assertThat(outcome.problem()).contains("node \"c\"", "the remaining originals are kept");
-            assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
-            assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
-        }
+        RedisServer first = fleet.startServer();
+        FaultProxy address = fleet.add(FaultProxy.start(first.port()));
+        faults.put(step, mover -> {
+            address.setTarget(fleet.server("c").port());
+            first.close();
+        });
+        MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + address.port())));
+        assertThat(outcome.status()).isEqualTo(Status.MOVED);
+        assertThat(outcome.removed()).isZero();
+        assertThat(outcome.problem()).contains("node \"c\"", "the remaining originals are kept");
+        assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
+        assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
     }
 
     @Test
     void targetCrashStopsTheDeletionOfOriginals() throws Exception {
-        try (RedisServer target = RedisServer.start()) {
-            crashMoveAt(Step.REMOVE, twoNodes.plus(c.withAddress("127.0.0.1:" + target.port())));
-            MoveOutcome outcome = cleanUpSlowly(target::close);
-            assertThat(outcome.problem()).contains("node \"c\"");
-            assertThat(outcome.removed()).isLessThan(keysOf(threeNodes, c).size());
-        }
+        RedisServer target = fleet.startServer();
+        crashMoveAt(Step.REMOVE, twoNodes.plus(c.withAddress("127.0.0.1:" + target.port())));
+        MoveOutcome outcome = cleanUpSlowly(target::close);
+        assertThat(outcome.problem()).contains("node \"c\"");
+        assertThat(outcome.removed()).isLessThan(keysOf(threeNodes, c).size());
     }
 
     @Test
@@ -274,7 +271,7 @@ class MoveCleanupTest extends MoveFixture {
         MoveOptions slow = MoveOptions.of("move")
                 .withThrottle(new Throttle(Throttle.DEFAULT.delay(), 2, 0))
                 .withListener(faultInjector)
-                .withNodeOptions(MoveFixture::withLongTimeouts);
+                .withNodeOptions(TestFleet::withLongTimeouts);
         try (Mover mover = Mover.open(source, slow)) {
             return mover.cancel();
         }
@@ -292,7 +289,9 @@ class MoveCleanupTest extends MoveFixture {
     @Test
     void flushOfAnotherDatabaseDoesNotStopTheDeletion() {
         faults.put(
-                Step.REMOVE, mover -> List.of("SELECT 1", "FLUSHDB", "SELECT 0").forEach(line -> call(c, line)));
+                Step.REMOVE,
+                mover -> assertThat(call(c, "EVAL redis.call('SELECT',1)return(redis.call('FLUSHDB')) 0"))
+                        .isEqualTo("+OK\r\n"));
         assertOutcome(Status.MOVED, move(threeNodes));
         assertServes(threeNodes);
     }
@@ -337,10 +336,10 @@ class MoveCleanupTest extends MoveFixture {
     }
 
     @Test
-    void moveThatModifiedNoServerDoesNotExcuseConflictingKeys(@TempDir Path folder) throws IOException {
+    void moveThatModifiedNoServerDoesNotExcuseConflictingKeys() throws IOException {
         source.close();
         source = TopologySource.open(Files.writeString(
-                folder.resolve("draft.yaml"), TopologyDocument.write(threeNodes, DocumentFormat.YAML)));
+                fleet.folder().resolve("draft.yaml"), TopologyDocument.write(threeNodes, DocumentFormat.YAML)));
         faults.put(Step.CLEAN, Mover::stop);
         assertOutcome(Status.CANCELLED, move(twoNodes));
         assertThat(findingsOfMoveTo(twoNodes)).contains("only copies");

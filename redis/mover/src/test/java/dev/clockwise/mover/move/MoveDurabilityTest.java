@@ -57,9 +57,10 @@ class MoveDurabilityTest extends MoveFixture {
     }
 
     private void useSnapshots() throws IOException {
-        for (TestClient client : clients.values()) {
-            client.send("CONFIG", "SET", "save", "3600 1");
-            client.read();
+        for (String id : fleet.runningNodes()) {
+            try (TestClient client = fleet.server(id).connect()) {
+                client.ask("CONFIG", "SET", "save", "3600 1");
+            }
         }
     }
 

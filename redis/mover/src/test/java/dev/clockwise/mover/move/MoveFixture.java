@@ -6,16 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fence.ReservedKeys;
-import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
@@ -23,9 +21,6 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.wire.resp.Value;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,36 +34,34 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The base class for tests of moves on real servers. Servers a and b start with 300 keys between them, and c is empty.
  * Each entry in {@code faults} runs once, just before its step.
  */
 @Tag("every-redis")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 abstract class MoveFixture {
-    static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
+
     static final List<String> KEYS =
             IntStream.range(0, 300).mapToObj(i -> "k" + i).toList();
 
-    final List<RedisServer> servers = new ArrayList<>();
-    final Map<String, TestClient> clients = new LinkedHashMap<>();
-    final Node a = start("a");
-    final Node b = start("b");
-    final Node c = start("c");
+    @RegisterExtension
+    final TestFleet fleet = new TestFleet();
+
+    final Node a = fleet.startNode("a");
+    final Node b = fleet.startNode("b");
+    final Node c = fleet.startNode("c");
     final Topology twoNodes = Topology.of(a, b);
     final Topology threeNodes = twoNodes.plus(c);
     final Map<Step, Consumer<Mover>> faults = new LinkedHashMap<>();
     final List<String> bigKeys = new ArrayList<>();
     TopologySource source = new FixedTopologySource(twoNodes);
-    Duration routerTimeout = LONG_TIMEOUT;
+    Duration routerTimeout = Waits.TIMEOUT;
     boolean forced;
     Optional<Duration> maxPause = Optional.empty();
 
@@ -79,34 +72,12 @@ abstract class MoveFixture {
 
     MoveFixture() throws Exception {}
 
-    private Node start(String id) throws Exception {
-        RedisServer server = RedisServer.start();
-        Node node = Node.of(id).withAddress("127.0.0.1:" + server.port());
-        servers.add(server);
-        clients.put(NodeClientFactory.hostAndPort(node), server.connect());
-        return node;
-    }
-
     @BeforeEach
-    void fill(@TempDir Path folder) throws IOException {
-        faults.clear();
-        bigKeys.clear();
-        routerTimeout = LONG_TIMEOUT;
-        forced = false;
-        maxPause = Optional.empty();
-        for (TestClient client : clients.values()) {
-            client.call("ACL SETUSER default +@all");
-            client.send("CONFIG", "SET", "save", "");
-            client.read();
-            client.call("CONFIG SET maxmemory 0");
-            client.call("FLUSHALL");
-            client.call("SCRIPT FLUSH");
-            client.call("CONFIG RESETSTAT");
-        }
+    void fill() {
         for (Node node : twoNodes.nodes()) {
             call(node, "MSET " + String.join(" value ", keysOf(twoNodes, node)) + " value");
         }
-        openStore(folder.resolve("topology.yaml").toString());
+        openStore(fleet.topologyFile().toString());
     }
 
     @AfterEach
@@ -115,20 +86,12 @@ abstract class MoveFixture {
         assertThat(faults).as("faults that were never injected").isEmpty();
     }
 
-    @AfterAll
-    void stop() throws IOException {
-        for (TestClient client : clients.values()) {
-            client.close();
-        }
-        servers.forEach(RedisServer::close);
-    }
-
     /**
      * Runs {@code work} while repeating increment commands through a router, and asserts that none is lost or
      * duplicated.
      */
     void underWrites(List<String> commands, Runnable work) {
-        try (Router router = Router.connect(source, FleetOptions.of(withLongTimeouts(NodeOptions.of("test"))))) {
+        try (Router router = Router.connect(source, TestFleet.routerOptions("test"))) {
             AtomicLong rounds = new AtomicLong();
             Runnable round = () -> {
                 List<CompletableFuture<Value>> replies = commands.stream()
@@ -149,10 +112,6 @@ abstract class MoveFixture {
             }
             round.run();
         }
-    }
-
-    static NodeOptions withLongTimeouts(NodeOptions options) {
-        return options.withConnectTimeout(LONG_TIMEOUT).withReplyTimeout(LONG_TIMEOUT);
     }
 
     void openStore(String name) {
@@ -201,7 +160,7 @@ abstract class MoveFixture {
                         .withRouterTimeout(routerTimeout)
                         .withForce(forced)
                         .withMaxPause(maxPause)
-                        .withNodeOptions(MoveFixture::withLongTimeouts))) {
+                        .withNodeOptions(TestFleet::withLongTimeouts))) {
             running.set(mover);
             return work.apply(mover);
         }
@@ -237,6 +196,10 @@ abstract class MoveFixture {
                 .toList();
     }
 
+    String call(Node node, String line) {
+        return fleet.callNode(node.id(), line);
+    }
+
     String unusedMovingKey(Node from, Node to) {
         MovingKeys moving = MovingKeys.of(twoNodes, threeNodes);
         return KEYS.stream()
@@ -245,14 +208,5 @@ abstract class MoveFixture {
                         && moving.after().owner(key).equals(to))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    String call(Node node, String line) {
-        try {
-            return Objects.requireNonNull(clients.get(NodeClientFactory.hostAndPort(node)))
-                    .call(line);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

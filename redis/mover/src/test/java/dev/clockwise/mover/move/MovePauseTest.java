@@ -8,6 +8,7 @@ import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class MovePauseTest extends MoveFixture {
     @CsvSource({"PAUSE,1000", "LAST_COPY,1000", "PAUSE,"})
     void stalledPauseIsReleasedAtTheLimit(Step stalledStep, @Nullable Long limitMillis) {
         maxPause = Optional.ofNullable(limitMillis).map(Duration::ofMillis);
-        routerTimeout = limitMillis == null ? Duration.ofSeconds(1) : LONG_TIMEOUT;
+        routerTimeout = limitMillis == null ? Duration.ofSeconds(1) : Waits.TIMEOUT;
         String bigKey = unusedMovingKey(a, c);
         call(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + bigKey);
         Consumer<Mover> stall = mover -> {
@@ -88,7 +89,7 @@ class MovePauseTest extends MoveFixture {
         routerTimeout = Duration.ofSeconds(1);
         String bigKey = unusedMovingKey(a, c);
         call(a, "SETRANGE " + bigKey + " 6000000 x");
-        try (FaultProxy link = FaultProxy.start(servers.get(2).port())) {
+        try (FaultProxy link = FaultProxy.start(fleet.server("c").port())) {
             Consumer<Mover> change = mover -> call(a, "APPEND " + bigKey + " x");
             faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
             faults.put(
@@ -156,9 +157,8 @@ class MovePauseTest extends MoveFixture {
             TopologySource watchedSource = source;
             new Thread(() -> {
                         try {
-                            await().atMost(Duration.ofSeconds(15))
-                                    .until(() -> watchedSource.current().version() > pauseVersion
-                                            && watchedSource.current().held().isEmpty());
+                            await().until(() -> watchedSource.current().version() > pauseVersion
+                                    && watchedSource.current().held().isEmpty());
                             afterPause.set(watchedSource.current());
                         } finally {
                             call(b, "CLIENT UNPAUSE");

@@ -2,12 +2,12 @@ package dev.clockwise.mover.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Node;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fence.Fence;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.wire.reply.ClientName;
 import java.io.IOException;
@@ -27,12 +27,12 @@ class MoveRouterChecksTest extends MoveFixture {
     void forcedMoveClosesOnlyOutdatedRouterAndMoverConnections() throws IOException {
         forced = true;
         routerTimeout = Duration.ofMillis(10);
-        try (TestClient stoppedRouter = connectWithName(0, "stopped/0123abcd,version:0");
+        try (TestClient stoppedRouter = connectWithName(a, "stopped/0123abcd,version:0");
                 TestClient slowRouter = connectWithName(
-                        2, "slow/0123abcd,version:" + (source.current().version() + 1));
-                TestClient earlierMover = connectWithName(2, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
-                TestClient presence = connectWithName(0, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
-                TestClient subscriber = connectWithName(0, "stopped/0123abcd")) {
+                        c, "slow/0123abcd,version:" + (source.current().version() + 1));
+                TestClient earlierMover = connectWithName(c, ClientName.MOVER_PREFIX + "7/0123abcd,version:0");
+                TestClient presence = connectWithName(a, "stopped/0123abcd,serves:x,version:0,stand-in:0,at:0");
+                TestClient subscriber = connectWithName(a, "stopped/0123abcd")) {
             assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes())
                     .anyMatch(note -> note.contains("stopped/0123abcd has not reached"));
             assertThat(stoppedRouter.isClosed()).isTrue();
@@ -48,9 +48,9 @@ class MoveRouterChecksTest extends MoveFixture {
     void routerCutOffFromTheStoreFailsTheMoveAndStaysConnected(Step step) throws IOException {
         routerTimeout = Duration.ofMillis(300);
         long lastSeenVersion = source.current().version() + (step == Step.BEGIN ? 0 : 1);
-        try (Router healthyRouter = Router.connect(source, FleetOptions.of(withLongTimeouts(NodeOptions.of("test"))));
-                TestClient atSource = connectWithName(0, "cut/0123abcd,version:" + lastSeenVersion);
-                TestClient atTarget = connectWithName(2, "cut/0123abcd,version:" + lastSeenVersion)) {
+        try (Router healthyRouter = Router.connect(source, TestFleet.routerOptions("test"));
+                TestClient atSource = connectWithName(a, "cut/0123abcd,version:" + lastSeenVersion);
+                TestClient atTarget = connectWithName(c, "cut/0123abcd,version:" + lastSeenVersion)) {
             healthyRouter.send(TestClient.splitArguments("GET k1")).join();
             MoveOutcome outcome = move(threeNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
@@ -68,7 +68,7 @@ class MoveRouterChecksTest extends MoveFixture {
     void noServerIsTouchedIfNoRouterFollows() throws IOException {
         routerTimeout = Duration.ofMillis(10);
         publish(threeNodes, "a draft");
-        try (TestClient router = connectWithName(0, "elsewhere/0123abcd,version:0")) {
+        try (TestClient router = connectWithName(a, "elsewhere/0123abcd,version:0")) {
             MoveOutcome outcome = move(twoNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.problem()).contains("no router follows", "elsewhere/0123abcd");
@@ -82,7 +82,7 @@ class MoveRouterChecksTest extends MoveFixture {
     @Test
     void routerThatStartsDuringTheCopyMustReachTheTargets() throws IOException {
         routerTimeout = Duration.ofMillis(10);
-        try (TestClient router = connectWithName(0, "not-yet")) {
+        try (TestClient router = connectWithName(a, "not-yet")) {
             faults.put(
                     Step.COMPARE,
                     mover -> setClientName(
@@ -101,7 +101,7 @@ class MoveRouterChecksTest extends MoveFixture {
     void aRouterMustReachTheNewOwners() throws IOException {
         routerTimeout = Duration.ofMillis(10);
         try (TestClient router = connectWithName(
-                0, "walled/0123abcd,version:" + (source.current().version() + 1))) {
+                a, "walled/0123abcd,version:" + (source.current().version() + 1))) {
             MoveOutcome outcome = move(threeNodes);
             assertThat(outcome.status()).isEqualTo(Status.FAILED);
             assertThat(outcome.notes())
@@ -124,15 +124,15 @@ class MoveRouterChecksTest extends MoveFixture {
     @ParameterizedTest
     @ValueSource(longs = {99, Long.MAX_VALUE})
     void routerWithANewerVersionFailsTheMove(long version) throws IOException {
-        try (TestClient foreignRouter = connectWithName(0, "foreign/0123abcd,version:" + version)) {
+        try (TestClient foreignRouter = connectWithName(a, "foreign/0123abcd,version:" + version)) {
             assertThat(move(threeNodes).problem()).contains("follows another document");
             foreignRouter.call("CLIENT SETNAME gone");
         }
         assertServes(twoNodes);
     }
 
-    private TestClient connectWithName(int server, String name) throws IOException {
-        TestClient client = servers.get(server).connect();
+    private TestClient connectWithName(Node node, String name) throws IOException {
+        TestClient client = fleet.server(node.id()).connect();
         client.call("CLIENT SETNAME " + name);
         return client;
     }

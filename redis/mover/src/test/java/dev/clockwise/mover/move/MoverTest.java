@@ -11,6 +11,7 @@ import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
@@ -51,9 +52,7 @@ class MoverTest extends MoveFixture {
     void tenNodesJoinAndLeaveUnderWrites() throws Exception {
         List<Node> allNodes = new ArrayList<>(twoNodes.nodes());
         while (allNodes.size() < 12) {
-            RedisServer server = RedisServer.start();
-            servers.add(server);
-            allNodes.add(Node.of("n" + allNodes.size()).withAddress("127.0.0.1:" + server.port()));
+            allNodes.add(fleet.startNode("n" + allNodes.size()));
         }
         underWrites(KEYS.stream().limit(40).map(key -> "INCR n" + key).toList(), () -> {
             assertThat(assertOutcome(Status.MOVED, move(Topology.of(twoNodes.rule(), allNodes)))
@@ -101,7 +100,7 @@ class MoverTest extends MoveFixture {
 
     @Test
     void oneServerUnderTwoNamesLosesNothing() throws IOException {
-        try (FaultProxy alias = FaultProxy.start(servers.get(0).port())) {
+        try (FaultProxy alias = FaultProxy.start(fleet.server("a").port())) {
             assertThat(move(twoNodes.with(a.withAddress("127.0.0.1:" + alias.port())))
                             .problem())
                     .contains("are the same server");
@@ -147,21 +146,17 @@ class MoverTest extends MoveFixture {
 
     @Test
     void foreignServerThatTakesATargetsAddressKeepsItsKeys() throws Exception {
-        try (RedisServer foreignServer = RedisServer.start();
-                TestClient foreignClient = foreignServer.connect();
-                FaultProxy proxy = FaultProxy.start(servers.get(2).port())) {
-            foreignClient.call("MSET " + String.join(" foreign ", KEYS) + " foreign");
-            faults.put(Step.COPY, mover -> proxy.setTarget(foreignServer.port()));
+        RedisServer foreignServer = fleet.startServer();
+        TestClient foreignClient = fleet.add(foreignServer.connect());
+        FaultProxy proxy = fleet.add(FaultProxy.start(fleet.server("c").port()));
+        foreignClient.call("MSET " + String.join(" foreign ", KEYS) + " foreign");
+        faults.put(Step.COPY, mover -> proxy.setTarget(foreignServer.port()));
 
-            MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + proxy.port())));
+        MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + proxy.port())));
 
-            assertThat(outcome.status()).isEqualTo(Status.FAILED);
-            assertThat(foreignClient
-                            .call("MGET " + String.join(" ", KEYS))
-                            .lines()
-                            .filter("foreign"::equals))
-                    .hasSameSizeAs(KEYS);
-        }
+        assertThat(outcome.status()).isEqualTo(Status.FAILED);
+        assertThat(foreignClient.call("MGET " + String.join(" ", KEYS)).lines().filter("foreign"::equals))
+                .hasSameSizeAs(KEYS);
     }
 
     @Test
@@ -176,12 +171,12 @@ class MoverTest extends MoveFixture {
             return true;
         };
         try (Audit audit =
-                Audit.run(initialRevision, List::of, Placement.of(twoNodes), 1000, MoveFixture::withLongTimeouts)) {
+                Audit.run(initialRevision, List::of, Placement.of(twoNodes), 1000, TestFleet::withLongTimeouts)) {
             assertThat(audit.prepareRemoval(lateCheck, true).run(() -> true).stopReason())
                     .contains("MULTI failed");
         }
         try (Audit lateAudit =
-                Audit.run(initialRevision, List::of, Placement.of(twoNodes), 1000, MoveFixture::withLongTimeouts)) {
+                Audit.run(initialRevision, List::of, Placement.of(twoNodes), 1000, TestFleet::withLongTimeouts)) {
             assertThat(lateAudit.serverResults().get(0).problem()).contains("fenced");
             assertThat(lateAudit
                             .prepareRemoval(() -> true, true)

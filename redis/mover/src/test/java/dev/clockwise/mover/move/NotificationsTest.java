@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ class NotificationsTest extends OnTwoServers {
     void start() throws Exception {
         first.call("CONFIG SET notify-keyspace-events KEA");
         second.call("CONFIG SET notify-keyspace-events KEA");
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         client = client();
         subscriber = client();
         movingKey = keyOf("b");
@@ -44,9 +44,10 @@ class NotificationsTest extends OnTwoServers {
             client.call((i % 2 == 0 ? "SET k" : "SADD k") + i + " v");
         }
         subscriber.call(subscription);
-        try (TopologySource source = TopologySource.open(fleet.file());
-                Mover mover = Mover.open(source, MoveOptions.of("move").withRouterTimeout(Duration.ofSeconds(10)))) {
-            MoveOutcome outcome = mover.move(fleet.topology(), fleet.topology().plus(TestFleet.node('b', secondPort)));
+        try (TopologySource source = TopologySource.open(fleet.topologyFile());
+                Mover mover = Mover.open(source, MoveOptions.of("move").withRouterTimeout(Waits.TIMEOUT))) {
+            MoveOutcome outcome =
+                    mover.move(router.topology(), router.topology().plus(TestFleet.node("b", secondPort)));
             assertThat(outcome.problem()).isNull();
             assertThat(outcome.removed()).isPositive();
         }
@@ -63,7 +64,7 @@ class NotificationsTest extends OnTwoServers {
         announceCutover(hold);
         second.call("EXPIRE " + movingKey + " 1000");
         first.call("DEL " + movingKey);
-        fleet.serve(hold.then(hold.next().orElseThrow()));
+        router.serve(hold.then(hold.next().orElseThrow()));
 
         assertThat(eventsUntilNow()).containsExactly("set " + movingKey, "expire " + movingKey);
     }
@@ -76,7 +77,7 @@ class NotificationsTest extends OnTwoServers {
         announceCutover(hold);
         first.call("INCR " + movingKey);
         second.call("DEL " + movingKey);
-        fleet.serve(hold.then(hold.topology()));
+        router.serve(hold.then(hold.topology()));
 
         assertThat(eventsUntilNow()).containsExactly("incrby " + movingKey);
     }
@@ -109,9 +110,9 @@ class NotificationsTest extends OnTwoServers {
     }
 
     private Revision startHold() throws Exception {
-        fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
-        fleet.serve(fleet.revision().thenHolding(Instant.MAX));
-        return fleet.revision();
+        router.serve(router.revision().thenCopying(router.topology().plus(TestFleet.node("b", secondPort))));
+        router.serve(router.revision().thenHolding(Instant.MAX));
+        return router.revision();
     }
 
     private void announceCutover(Revision hold) throws IOException {

@@ -6,10 +6,10 @@ import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,9 +32,9 @@ class SuspendedMoverTest extends OnTwoServers {
         first.call("CONFIG SET maxmemory 16mb");
         first.call("CONFIG SET maxmemory-policy " + policy);
         first.call("EVAL for\ti=1,20000\tdo\tredis.call('SET',i,string.rep('v',400))end 0");
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         TestClient client = client();
-        try (TopologySource source = TopologySource.open(fleet.file());
+        try (TopologySource source = TopologySource.open(fleet.topologyFile());
                 EventLoops loops = EventLoops.start("suspended-mover", 1)) {
             MoveListener suspendingListener = new MoveListener() {
                 private boolean suspended;
@@ -51,9 +51,9 @@ class SuspendedMoverTest extends OnTwoServers {
                 }
             };
             MoveOptions options =
-                    MoveOptions.of("move").withListener(suspendingListener).withRouterTimeout(Duration.ofSeconds(10));
+                    MoveOptions.of("move").withListener(suspendingListener).withRouterTimeout(Waits.TIMEOUT);
             MoveOutcome outcome = new Mover(source, options, loops, CompletableFuture::join)
-                    .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
+                    .move(router.topology(), router.topology().with(TestFleet.node("a", secondPort)));
 
             assertThat(outcome.problem()).isNull();
             assertThat(count(first, "evicted_keys")).isZero();
@@ -67,9 +67,9 @@ class SuspendedMoverTest extends OnTwoServers {
     void suspendedMoverLosesItsMonitorConnectionAndCopiesInFull() throws Exception {
         first.call("CONFIG SET maxmemory 16mb");
         first.call("EVAL for\ti=1,20000\tdo\tredis.call('HSET','big',i,i)end 0");
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         TestClient client = client();
-        try (TopologySource source = TopologySource.open(fleet.file());
+        try (TopologySource source = TopologySource.open(fleet.topologyFile());
                 EventLoops loops = EventLoops.start("suspended-mover", 1)) {
             MoveListener suspendingListener = new MoveListener() {
                 private int writes;
@@ -85,9 +85,9 @@ class SuspendedMoverTest extends OnTwoServers {
                 }
             };
             MoveOptions options =
-                    MoveOptions.of("move").withListener(suspendingListener).withRouterTimeout(Duration.ofSeconds(10));
+                    MoveOptions.of("move").withListener(suspendingListener).withRouterTimeout(Waits.TIMEOUT);
             MoveOutcome outcome = new Mover(source, options, loops, CompletableFuture::join)
-                    .move(fleet.topology(), fleet.topology().with(TestFleet.node('a', secondPort)));
+                    .move(router.topology(), router.topology().with(TestFleet.node("a", secondPort)));
 
             assertThat(outcome.problem()).isNull();
             assertThat(outcome.notes()).anyMatch(note -> note.contains("must be copied in full"));

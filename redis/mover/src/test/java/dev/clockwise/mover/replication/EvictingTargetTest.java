@@ -1,16 +1,16 @@
 package dev.clockwise.mover.replication;
 
-import static dev.clockwise.mover.replication.FleetMoves.replicatedFleet;
+import static dev.clockwise.mover.replication.FleetMoves.startAndReplicate;
 import static dev.clockwise.mover.replication.FleetMoves.tryMove;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.mover.move.MoveOutcome;
-import dev.clockwise.router.testing.ReplicatedFleet;
-import java.nio.file.Path;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestFleet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,45 +20,42 @@ class EvictingTargetTest {
     private static final int KEYS = 4_000;
     private static final String VALUE = "v".repeat(4_000);
 
-    @TempDir
-    Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private static void fill(ReplicatedFleet fleet, String fleetPolicy) throws Exception {
+    private void fill(ReplicatedRouter router, String fleetPolicy) throws Exception {
         fleet.callAllNodes("CONFIG SET maxmemory 1gb");
         fleet.callAllNodes("CONFIG SET maxmemory-policy " + fleetPolicy);
-        fleet.fill(KEYS, VALUE);
+        router.fill(KEYS, VALUE);
     }
 
-    private static Node startSmallCache(ReplicatedFleet fleet) throws Exception {
-        return fleet.start("c", "--maxmemory", "5mb", "--maxmemory-policy", "allkeys-lfu");
+    private Node startSmallCache(ReplicatedRouter router) throws Exception {
+        return fleet.startNode("c", "--maxmemory", "5mb", "--maxmemory-policy", "allkeys-lfu");
     }
 
     @ParameterizedTest
     @CsvSource({"noeviction,2", "noeviction,1", "volatile-lru,2"})
     void moveFailsIfTheNewServerEvictsKeysThatTheFleetKeeps(String fleetPolicy, int replicasAfter) throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 2, 2)) {
-            fill(fleet, fleetPolicy);
-            Node cache = startSmallCache(fleet);
+        ReplicatedRouter router = startAndReplicate(fleet, 2, 2);
+        fill(router, fleetPolicy);
+        Node cache = startSmallCache(router);
 
-            MoveOutcome outcome =
-                    tryMove(fleet, topology -> topology.plus(cache).withReplicas(replicasAfter));
+        MoveOutcome outcome = tryMove(router, topology -> topology.plus(cache).withReplicas(replicasAfter));
 
-            assertThat(outcome.status()).isEqualTo(MoveOutcome.Status.FAILED);
-            assertThat(outcome.problem()).contains("node \"c\"", "has evicted", "raise its maxmemory");
-            fleet.assertPlaced(KEYS, VALUE);
-        }
+        assertThat(outcome.status()).isEqualTo(MoveOutcome.Status.FAILED);
+        assertThat(outcome.problem()).contains("node \"c\"", "has evicted", "raise its maxmemory");
+        router.assertPlaced(KEYS, VALUE);
     }
 
     @Test
     void evictionsInAFleetOfCachesAreOnlyReported() throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 2, 2)) {
-            fill(fleet, "allkeys-lru");
-            Node cache = startSmallCache(fleet);
+        ReplicatedRouter router = startAndReplicate(fleet, 2, 2);
+        fill(router, "allkeys-lru");
+        Node cache = startSmallCache(router);
 
-            MoveOutcome outcome = tryMove(fleet, topology -> topology.plus(cache));
+        MoveOutcome outcome = tryMove(router, topology -> topology.plus(cache));
 
-            assertThat(outcome.status()).isEqualTo(MoveOutcome.Status.MOVED);
-            assertThat(outcome.notes()).anyMatch(note -> note.startsWith("the servers evicted"));
-        }
+        assertThat(outcome.status()).isEqualTo(MoveOutcome.Status.MOVED);
+        assertThat(outcome.notes()).anyMatch(note -> note.startsWith("the servers evicted"));
     }
 }

@@ -1,6 +1,6 @@
 package dev.clockwise.mover.replication;
 
-import static dev.clockwise.router.testing.ReplicatedFleet.await;
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,13 +12,13 @@ import dev.clockwise.mover.move.Mover;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One hot counter is read and written through two routers with near caches, under faults, a move and a failover. */
 @Tag("long")
@@ -44,6 +44,9 @@ class NearCacheHistoryTest {
     private static final int PIPELINE = 8;
     private static final long LEASE_NANOS = NearCacheOptions.DEFAULT.lease().toNanos();
     private static final byte[] KEY = "hot".getBytes(UTF_8);
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     /** When each value was acknowledged. */
     private final Map<Long, Long> acknowledgedAt = new ConcurrentHashMap<>();
@@ -58,25 +61,24 @@ class NearCacheHistoryTest {
     private volatile boolean stopped;
 
     @Test
-    void readsAreMonotonicSeeOwnWritesAndAreStaleForAtMostTheLease(@TempDir Path folder) throws Exception {
+    void readsAreMonotonicSeeOwnWritesAndAreStaleForAtMostTheLease() throws Exception {
         List<RedisServer> servers = new ArrayList<>();
         List<FaultProxy> proxies = new ArrayList<>();
-        List<TestFleet> routers = new ArrayList<>();
+        List<TestRouter> routers = new ArrayList<>();
         List<Thread> clients = new ArrayList<>();
         try {
             for (int i = 0; i < 3; i++) {
-                servers.add(RedisServer.start());
-                proxies.add(FaultProxy.start(servers.get(i).port()));
+                servers.add(fleet.startServer());
+                proxies.add(fleet.add(FaultProxy.start(servers.get(i).port())));
             }
             for (int i = 0; i < 2; i++) {
-                routers.add(TestFleet.withNearCache(
-                        folder,
-                        proxies.stream().map(FaultProxy::port).toList(),
-                        NearCacheOptions.DEFAULT,
-                        UnaryOperator.identity()));
+                routers.add(fleet.newRouter(TestFleet.nodes(
+                                proxies.stream().map(FaultProxy::port).toList()))
+                        .nearCache(NearCacheOptions.DEFAULT)
+                        .start());
             }
             move(routers.get(0), topology -> topology.withReplicas(2));
-            for (TestFleet router : routers) {
+            for (TestRouter router : routers) {
                 cache(router).setKeys(List.of(KEY));
                 for (int writeEvery : List.of(20, Integer.MAX_VALUE)) {
                     clients.add(new Thread(() -> runClient(router, writeEvery), "client"));
@@ -88,7 +90,7 @@ class NearCacheHistoryTest {
                 FaultProxy primary = proxies.get(primaryIndex(routers.get(0)));
                 long resets = cache(routers.get(1)).meter().resets();
                 primary.isolateClient("HELLO");
-                await(() -> cache(routers.get(1)).meter().resets() > resets);
+                until(() -> cache(routers.get(1)).meter().resets() > resets);
                 primary.setFault(NetworkFault.NONE);
                 awaitHits(routers);
                 killTracking(servers.get(primaryIndex(routers.get(0))));
@@ -99,7 +101,7 @@ class NearCacheHistoryTest {
             killLock.writeLock().lock();
             try {
                 servers.get(primaryIndex(routers.get(0))).close();
-                await(() -> routers.stream()
+                until(() -> routers.stream()
                         .allMatch(router -> !router.revision()
                                 .replication()
                                 .orElseThrow()
@@ -109,44 +111,41 @@ class NearCacheHistoryTest {
                 killLock.writeLock().unlock();
             }
             awaitHits(routers);
-            await(() -> reads.get() >= READS);
+            until(() -> reads.get() >= READS);
         } finally {
             stopped = true;
             for (Thread client : clients) {
                 client.join();
             }
-            routers.forEach(TestFleet::close);
-            proxies.forEach(FaultProxy::close);
-            servers.forEach(RedisServer::close);
         }
         assertThat(violations).isEmpty();
     }
 
-    private static NearCache cache(TestFleet router) {
-        return requireNonNull(router.router().nearCache());
+    private static NearCache cache(TestRouter router) {
+        return requireNonNull(router.redisRouter().nearCache());
     }
 
-    private static int primaryIndex(TestFleet router) {
+    private static int primaryIndex(TestRouter router) {
         return router.owner("hot").charAt(0) - 'a';
     }
 
     /** Waits until both caches have served more hits while the key is being written. */
-    private void awaitHits(List<TestFleet> routers) {
+    private void awaitHits(List<TestRouter> routers) {
         long initialWrites = writes.get();
-        for (TestFleet router : routers) {
+        for (TestRouter router : routers) {
             long hits = cache(router).meter().hits();
-            await(() -> !violations.isEmpty()
+            until(() -> !violations.isEmpty()
                     || (cache(router).meter().hits() > hits + 2000 && writes.get() > initialWrites + 10));
         }
     }
 
-    private static void move(TestFleet router, UnaryOperator<Topology> change) {
-        try (TopologySource source = TopologySource.open(router.file());
+    private void move(TestRouter router, UnaryOperator<Topology> change) {
+        try (TopologySource source = TopologySource.open(fleet.topologyFile());
                 Mover mover = Mover.open(source, MoveOptions.of("test").withWaitForPersistence(false))) {
             Topology before = source.current().topology();
             MoveOutcome outcome = mover.replicate(before, change.apply(before));
             assertThat(outcome.problem()).isNull();
-            await(() -> router.revision().version() >= outcome.revision().version());
+            router.awaitVersion(outcome.revision().version());
         }
     }
 
@@ -159,7 +158,7 @@ class NearCacheHistoryTest {
         }
     }
 
-    private void runClient(TestFleet router, int writeEvery) {
+    private void runClient(TestRouter router, int writeEvery) {
         try (TestClient connection = router.openClient()) {
             long minExpected = 0;
             for (int round = 1; !stopped; round++) {

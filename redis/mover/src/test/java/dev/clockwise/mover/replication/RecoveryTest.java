@@ -1,9 +1,9 @@
 package dev.clockwise.mover.replication;
 
-import static dev.clockwise.mover.replication.FleetMoves.replicatedFleet;
+import static dev.clockwise.mover.replication.FleetMoves.startAndReplicate;
 import static dev.clockwise.mover.replication.FleetMoves.withMover;
-import static dev.clockwise.router.testing.ReplicatedFleet.await;
-import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static dev.clockwise.testkit.TestClient.bulk;
+import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +11,8 @@ import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.router.fence.Fence;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The mover recovers a replicated fleet in which some keys have lost every in-sync copy. */
@@ -35,168 +37,162 @@ class RecoveryTest {
 
     private static final int KEYS = 300;
 
-    @TempDir
-    Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @Test
     @Tag("long")
     void keysThatLostAllCopiesAreUnavailableUntilRecovery() throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2);
-                TestClient client = fleet.router.openClient()) {
-            fleet.fill(KEYS, "v");
-            String lostKey = fleet.keyStoredOn("k", "a", "b");
-            fleet.kill("a");
-            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
-            fleet.kill("b");
-            assertThatThrownBy(() -> withMover(fleet, Mover::assessLoss))
-                    .hasMessageContaining("a recovery needs every node");
-            fleet.start("a");
-            fleet.start("b");
-            await(() -> fleet.member("a").isInSync()
-                    && fleet.member("b").since() > fleet.member("c").since()
-                    && fleet.member("b").isInSync());
-            assertThat(client.call("GET " + lostKey)).startsWith("-NODEDOWN").contains("clockwise recover");
+        ReplicatedRouter router = startAndReplicate(fleet, 4, 2);
+        TestClient client = router.openClient();
+        router.fill(KEYS, "v");
+        String lostKey = router.keyStoredOn("k", "a", "b");
+        fleet.kill("a");
+        router.awaitState("a", Member.State.OUT_OF_SYNC);
+        fleet.kill("b");
+        assertThatThrownBy(() -> withMover(router, Mover::assessLoss))
+                .hasMessageContaining("a recovery needs every node");
+        fleet.restart("a");
+        fleet.restart("b");
+        until(() -> router.member("a").isInSync()
+                && router.member("b").since() > router.member("c").since()
+                && router.member("b").isInSync());
+        assertThat(client.call("GET " + lostKey)).startsWith("-NODEDOWN").contains("clockwise recover");
 
-            RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
-            // Keys stored on both a and b are lost. That is one of six node pairs, or about 1/6 of the keys.
-            assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
-            assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
-            fleet.awaitAllInSync();
-            for (int i = 0; i < KEYS; i++) {
-                boolean lost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
-                assertThat(client.call("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));
-            }
+        RecoveryLoss loss = withMover(router, Mover::assessLoss);
+        // Keys stored on both a and b are lost. That is one of six node pairs, or about 1/6 of the keys.
+        assertThat(loss.gone()).isBetween(0.05, 0.3).isEqualTo(loss.affected());
+        assertThat(withMover(router, mover -> mover.recover(loss)).problem()).isNull();
+        router.awaitAllInSync();
+        for (int i = 0; i < KEYS; i++) {
+            boolean lost = Set.of("a", "b").containsAll(router.holders("k" + i));
+            assertThat(client.call("GET k" + i)).isEqualTo(lost ? "$-1\r\n" : bulk("v" + i));
         }
     }
 
     @Test
     @Tag("long")
     void aFleetThatRestartsFromItsDisksIsRecoveredWhole(@TempDir Path disks) throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
-                TestClient client = fleet.router.openClient()) {
-            fillAndSnapshot(fleet, disks);
-            fleet.killTogether("a", "b", "c");
-            restartWithOneEmptyNode(fleet, disks);
-            await(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
+        ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
+        TestClient client = router.openClient();
+        fillAndSnapshot(router, disks);
+        router.killTogether("a", "b", "c");
+        restartWithOneEmptyNode(router, disks);
+        until(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
 
-            assertThat(recoverAllKeys(fleet, disks).outdated()).isZero();
-        }
+        assertThat(recoverAllKeys(router, disks).outdated()).isZero();
     }
 
     @Test
     @Tag("long")
     void aFleetThatRestartsFromItsDisksAfterAFailoverIsRecoveredWhole(@TempDir Path disks) throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
-                TestClient client = fleet.router.openClient()) {
-            fillAndSnapshot(fleet, disks);
-            fleet.kill("a");
-            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
-            fleet.killTogether("b", "c");
-            restartWithOneEmptyNode(fleet, disks);
-            await(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*lost in a restart.*clockwise recover.*"));
+        ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
+        TestClient client = router.openClient();
+        fillAndSnapshot(router, disks);
+        fleet.kill("a");
+        router.awaitState("a", Member.State.OUT_OF_SYNC);
+        router.killTogether("b", "c");
+        restartWithOneEmptyNode(router, disks);
+        until(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*lost in a restart.*clockwise recover.*"));
 
-            // The keys of a and b survive only on a, which was out of sync.
-            assertThat(recoverAllKeys(fleet, disks).outdated()).isBetween(0.25, 0.4);
-        }
+        // The keys of a and b survive only on a, which was out of sync.
+        assertThat(recoverAllKeys(router, disks).outdated()).isBetween(0.25, 0.4);
     }
 
     @Test
     @Tag("long")
     void pausedLastHolderBlocksTheRecoveryAndKeepsItsKeys() throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
-                TopologySource source = TopologySource.open(fleet.router.file())) {
-            fleet.fill(KEYS, "v");
-            fleet.kill("a");
-            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
-            fleet.server("b").signal("STOP");
-            fleet.start("a");
+        ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
+        TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        router.fill(KEYS, "v");
+        fleet.kill("a");
+        router.awaitState("a", Member.State.OUT_OF_SYNC);
+        fleet.server("b").signal("STOP");
+        fleet.restart("a");
 
-            MoveOptions options =
-                    MoveOptions.of("test").withNodeOptions(nodes -> nodes.withReplyTimeout(Duration.ofSeconds(2)));
-            try (Mover mover = Mover.open(source, options)) {
-                assertThat(mover.recover(new RecoveryLoss(List.of(), 0, 0, 1)).problem())
-                        .contains("a recovery needs every node", "do not restart or replace a running server")
-                        .doesNotContain("even an empty", "topology apply");
-            } finally {
-                fleet.server("b").signal("CONT");
-            }
-
-            fleet.awaitAllInSync();
-            fleet.assertPlaced(KEYS, "v");
+        MoveOptions options =
+                MoveOptions.of("test").withNodeOptions(nodes -> nodes.withReplyTimeout(Duration.ofSeconds(2)));
+        try (Mover mover = Mover.open(source, options)) {
+            assertThat(mover.recover(new RecoveryLoss(List.of(), 0, 0, 1)).problem())
+                    .contains("a recovery needs every node", "do not restart or replace a running server")
+                    .doesNotContain("even an empty", "topology apply");
+        } finally {
+            fleet.server("b").signal("CONT");
         }
+
+        router.awaitAllInSync();
+        router.assertPlaced(KEYS, "v");
     }
 
-    private static void fillAndSnapshot(ReplicatedFleet fleet, Path disks) throws IOException {
-        fleet.fill(KEYS, "v");
+    private void fillAndSnapshot(ReplicatedRouter router, Path disks) throws IOException {
+        router.fill(KEYS, "v");
         for (String id : List.of("a", "c")) {
             fleet.snapshot(id, Files.createDirectory(disks.resolve(id)));
         }
     }
 
-    private static void restartWithOneEmptyNode(ReplicatedFleet fleet, Path disks) throws Exception {
-        fleet.start("a", "--dir", disks.resolve("a").toString());
-        fleet.start("b");
-        fleet.start("c", "--dir", disks.resolve("c").toString());
+    private void restartWithOneEmptyNode(ReplicatedRouter router, Path disks) throws Exception {
+        fleet.restart("a", "--dir", disks.resolve("a").toString());
+        fleet.restart("b");
+        fleet.restart("c", "--dir", disks.resolve("c").toString());
     }
 
     /** Restarts the empty node once more, checks that a recovery restores every key, and returns the reported loss. */
-    private static RecoveryLoss recoverAllKeys(ReplicatedFleet fleet, Path disks) throws Exception {
+    private RecoveryLoss recoverAllKeys(ReplicatedRouter router, Path disks) throws Exception {
         // Assessing the loss gives the empty node an incarnation. That must not make it look like a node with data.
-        withMover(fleet, Mover::assessLoss);
+        withMover(router, Mover::assessLoss);
         fleet.snapshot("b", Files.createDirectory(disks.resolve("empty")));
         fleet.kill("b");
-        fleet.start("b", "--dir", disks.resolve("empty").toString());
+        fleet.restart("b", "--dir", disks.resolve("empty").toString());
 
-        RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
+        RecoveryLoss loss = withMover(router, Mover::assessLoss);
         assertThat(loss.gone()).isZero();
         assertThat(loss.affected()).isEqualTo(1);
-        assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
-        fleet.assertPlaced(KEYS, "v");
-        assertThat(withMover(fleet, Mover::assessLoss).isFullyInSync()).isTrue();
+        assertThat(withMover(router, mover -> mover.recover(loss)).problem()).isNull();
+        router.assertPlaced(KEYS, "v");
+        assertThat(withMover(router, Mover::assessLoss).isFullyInSync()).isTrue();
         return loss;
     }
 
     @Test
     void recoveryUsesASnapshotLoadedAfterAnEmptyRestart(@TempDir Path disk) throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 4, 2)) {
-            fleet.fill(KEYS, "v");
-            fleet.snapshot("a", disk);
-            fleet.kill("a");
-            fleet.awaitState("a", Member.State.OUT_OF_SYNC);
-            fleet.kill("b");
-            fleet.start("a");
-            fleet.start("b");
-            await(() -> fleet.member("a").missing() == Member.Missing.ALL);
-            String emptyIncarnation = fleet.member("a").incarnation();
-            fleet.kill("a");
-            fleet.start("a", "--dir", disk.toString());
-            await(() -> !fleet.member("a").incarnation().equals(emptyIncarnation));
+        ReplicatedRouter router = startAndReplicate(fleet, 4, 2);
+        router.fill(KEYS, "v");
+        fleet.snapshot("a", disk);
+        fleet.kill("a");
+        router.awaitState("a", Member.State.OUT_OF_SYNC);
+        fleet.kill("b");
+        fleet.restart("a");
+        fleet.restart("b");
+        until(() -> router.member("a").missing() == Member.Missing.ALL);
+        String emptyIncarnation = router.member("a").incarnation();
+        fleet.kill("a");
+        fleet.restart("a", "--dir", disk.toString());
+        until(() -> !router.member("a").incarnation().equals(emptyIncarnation));
 
-            RecoveryLoss loss = withMover(fleet, Mover::assessLoss);
-            assertThat(loss.gone()).isZero();
-            assertThat(withMover(fleet, mover -> mover.recover(loss)).problem()).isNull();
-            fleet.assertPlaced(KEYS, "v");
-        }
+        RecoveryLoss loss = withMover(router, Mover::assessLoss);
+        assertThat(loss.gone()).isZero();
+        assertThat(withMover(router, mover -> mover.recover(loss)).problem()).isNull();
+        router.assertPlaced(KEYS, "v");
     }
 
     @Test
     void lossIsAssessedAgainIfANodeIsFencedRightAfterTheTopologyWasRead() throws Exception {
-        try (ReplicatedFleet fleet = replicatedFleet(folder, 3, 2);
-                TopologySource source = TopologySource.open(fleet.router.file())) {
-            Revision outdatedRevision = source.current();
-            Revision latestRevision =
-                    outdatedRevision.thenMembers(outdatedRevision.replication().orElseThrow());
-            source.propose(outdatedRevision.version(), latestRevision, "test")
-                    .toCompletableFuture()
-                    .join();
-            try (TestClient node = new TestClient(fleet.server("a").port())) {
-                String runId = InfoReply.parse(node.call("INFO server")).runId().orElseThrow();
-                ReplicatedFleet.ask(node, "SET", Fence.KEY, Fence.encode(latestRevision.version(), runId));
-            }
+        ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
+        TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        Revision outdatedRevision = source.current();
+        Revision latestRevision =
+                outdatedRevision.thenMembers(outdatedRevision.replication().orElseThrow());
+        source.propose(outdatedRevision.version(), latestRevision, "test")
+                .toCompletableFuture()
+                .join();
+        try (TestClient node = new TestClient(fleet.server("a").port())) {
+            String runId = InfoReply.parse(node.call("INFO server")).runId().orElseThrow();
+            node.ask("SET", Fence.KEY, Fence.encode(latestRevision.version(), runId));
+        }
 
-            try (Mover mover = Mover.open(withFirstRead(source, outdatedRevision), MoveOptions.of("test"))) {
-                assertThat(mover.assessLoss().isFullyInSync()).isTrue();
-            }
+        try (Mover mover = Mover.open(withFirstRead(source, outdatedRevision), MoveOptions.of("test"))) {
+            assertThat(mover.assessLoss().isFullyInSync()).isTrue();
         }
     }
 

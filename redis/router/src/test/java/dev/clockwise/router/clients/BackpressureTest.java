@@ -5,30 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.ConnectionStatus;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that the router stops reading from clients while their node is connecting, instead of buffering requests. */
-@Timeout(60)
 class BackpressureTest {
 
     private static final int CLIENTS = 8;
     private static final int REQUESTS = 8;
     private static final byte[] MEBIBYTE = new byte[1 << 20];
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private static byte[] largeSetRequest() {
         return TestClient.request(
@@ -52,9 +49,9 @@ class BackpressureTest {
         thread.start();
     }
 
-    private static int queuedRequests(TestFleet fleet) throws Exception {
+    private static int queuedRequests(TestRouter router) throws Exception {
         int queuedCount = 0;
-        for (FleetLoop loop : fleet.router().fleet().loops()) {
+        for (FleetLoop loop : router.fleet().loops()) {
             List<ConnectionStatus> statuses =
                     loop.eventLoop().submit(loop::connectionStatuses).get();
             queuedCount += statuses.stream().mapToInt(ConnectionStatus::waiting).sum();
@@ -64,31 +61,31 @@ class BackpressureTest {
 
     @Test
     void clientIsPausedWhileItsNodeIsStillConnecting() throws Exception {
-        try (ServerSocket silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                TestFleet fleet = TestFleet.of(folder, List.of(silentNode.getLocalPort()), Duration.ofSeconds(5))) {
-            List<TestClient> clients = new ArrayList<>();
-            AtomicInteger sent = new AtomicInteger();
-            try {
-                for (int i = 0; i < CLIENTS; i++) {
-                    TestClient client = fleet.openClient();
-                    clients.add(client);
-                    assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
-                    sendInBackground(client, REQUESTS, sent);
-                }
-                // Sample the queue until it has filled and emptied again, or exceeds two requests per client.
-                int maxQueued = 0;
-                for (int queuedNow = queuedRequests(fleet);
-                        maxQueued == 0 || (queuedNow > 0 && maxQueued <= 2 * CLIENTS);
-                        queuedNow = queuedRequests(fleet)) {
-                    maxQueued = Math.max(maxQueued, queuedNow);
-                }
-                assertThat(maxQueued).isBetween(1, 2 * CLIENTS);
-                assertThat(new String(clients.get(0).read(), StandardCharsets.UTF_8))
-                        .startsWith("-NODEDOWN node");
-            } finally {
-                for (TestClient client : clients) {
-                    client.close();
-                }
+        ServerSocket silentNode = fleet.add(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        TestRouter router =
+                fleet.newRouter(silentNode.getLocalPort()).withoutWaiting().start();
+        List<TestClient> clients = new ArrayList<>();
+        AtomicInteger sent = new AtomicInteger();
+        try {
+            for (int i = 0; i < CLIENTS; i++) {
+                TestClient client = router.openClient();
+                clients.add(client);
+                assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
+                sendInBackground(client, REQUESTS, sent);
+            }
+            // Sample the queue until it has filled and emptied again, or exceeds two requests per client.
+            int maxQueued = 0;
+            for (int queuedNow = queuedRequests(router);
+                    maxQueued == 0 || (queuedNow > 0 && maxQueued <= 2 * CLIENTS);
+                    queuedNow = queuedRequests(router)) {
+                maxQueued = Math.max(maxQueued, queuedNow);
+            }
+            assertThat(maxQueued).isBetween(1, 2 * CLIENTS);
+            assertThat(new String(clients.get(0).read(), StandardCharsets.UTF_8))
+                    .startsWith("-NODEDOWN node");
+        } finally {
+            for (TestClient client : clients) {
+                client.close();
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.clockwise.router.clients;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.OnTwoServers;
@@ -16,8 +17,8 @@ class DisconnectedClientsTest extends OnTwoServers {
     @ParameterizedTest
     @CsvSource({"100, false", "100, true", "1000, false"})
     void allCommandsOfADisconnectedClientAreExecuted(int commands, boolean closesWithReset) throws Exception {
-        route(firstPort);
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port())) {
+        router = fleet.startRouter(firstPort);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port())) {
             // With a linger time of 0, closing the socket sends a TCP reset.
             socket.setSoLinger(closesWithReset, 0);
             String request =
@@ -25,6 +26,6 @@ class DisconnectedClientsTest extends OnTwoServers {
             socket.getOutputStream().write(request.repeat(commands).getBytes(StandardCharsets.UTF_8));
         }
         eventually(() -> assertThat(value(first, "GET n")).hasToString(Integer.toString(commands)));
-        eventually(() -> assertThat(fleet.router().clients().all()).isEmpty());
+        eventually(() -> assertThat(router.redisRouter().clients().all()).isEmpty());
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.router.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.Peer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,38 +15,29 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs unmodified external clients against the router: redis-cli, redis-benchmark and an ioredis script. */
-@Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ExternalClientsTest {
 
     private static final int TIMEOUT_SECONDS = 120;
 
-    private TestFleet fleet;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private Path folder = Path.of("");
+    private TestRouter router;
 
     @BeforeAll
-    void start(@TempDir Path tempDir) throws Exception {
-        folder = tempDir;
-        fleet = TestFleet.ofServers(folder, 4);
-    }
+    void start() throws Exception {
 
-    @AfterAll
-    void close() throws Exception {
-        if (fleet != null) {
-            fleet.close();
-        }
+        router = fleet.startRouter(fleet.startNodes(4));
     }
 
     @BeforeEach
@@ -56,8 +48,8 @@ class ExternalClientsTest {
     /** Runs a program, asserts that it exits with status 0, and returns its output. */
     private String run(byte[] input, List<String> command, String... environment)
             throws IOException, InterruptedException {
-        Path in = Files.write(folder.resolve("in"), input);
-        Path out = folder.resolve("out");
+        Path in = Files.write(fleet.folder().resolve("in"), input);
+        Path out = fleet.folder().resolve("out");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectInput(in.toFile())
                 .redirectErrorStream(true)
@@ -83,14 +75,14 @@ class ExternalClientsTest {
 
     private String cli(byte[] input, String... arguments) throws IOException, InterruptedException {
         List<String> command =
-                new ArrayList<>(List.of(Peer.named("redis-cli").require().toString(), "-p", "" + fleet.port()));
+                new ArrayList<>(List.of(Peer.named("redis-cli").require().toString(), "-p", "" + router.port()));
         command.addAll(List.of(arguments));
         return run(input, command);
     }
 
     @Test
     void redisCliWorksThroughTheRouter() throws Exception {
-        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
+        List<String> crossNodeKeys = router.keysWithDifferentOwners();
         String lines = String.join(
                 "\n",
                 "mset user:1 Ada user:2 Grace user:3 Edsger",
@@ -152,7 +144,7 @@ class ExternalClientsTest {
                     List.of(
                             benchmark,
                             "-p",
-                            "" + fleet.port(),
+                            "" + router.port(),
                             "-n",
                             "2000",
                             "-c",
@@ -173,14 +165,14 @@ class ExternalClientsTest {
     void ioredisWorksThroughTheRouter() throws Exception {
         String node = Peer.named("node").require().toString();
         Path modules = Objects.requireNonNull(Peer.module("ioredis").require().getParent());
-        Path program = folder.resolve("ioredis.js");
+        Path program = fleet.folder().resolve("ioredis.js");
         try (InputStream source = Objects.requireNonNull(getClass().getResourceAsStream("ioredis.js"))) {
             Files.write(program, source.readAllBytes());
         }
-        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
+        List<String> crossNodeKeys = router.keysWithDifferentOwners();
         String output = run(
                 new byte[0],
-                List.of(node, program.toString(), "" + fleet.port(), crossNodeKeys.get(0), crossNodeKeys.get(1)),
+                List.of(node, program.toString(), "" + router.port(), crossNodeKeys.get(0), crossNodeKeys.get(1)),
                 "NODE_PATH",
                 modules.toString());
         assertThat(output).isEqualTo("fine\n");

@@ -16,6 +16,7 @@ import dev.clockwise.router.Router;
 import dev.clockwise.router.testing.ScriptedNode;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -39,17 +40,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the in-process {@link Router} API against three servers. */
 class JavaClientTest {
 
-    private final List<RedisServer> nodes = new ArrayList<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    @TempDir
-    private Path folder = Path.of("");
+    private final List<RedisServer> nodes = new ArrayList<>();
 
     private StoreSource source;
     private Router router;
@@ -58,11 +59,11 @@ class JavaClientTest {
     void connect() throws Exception {
         List<Node> topologyNodes = new ArrayList<>();
         for (char id = 'a'; id < 'd'; id++) {
-            RedisServer node = RedisServer.start();
+            RedisServer node = fleet.startServer();
             nodes.add(node);
-            topologyNodes.add(TestFleet.node(id, node.port()));
+            topologyNodes.add(TestFleet.node(String.valueOf(id), node.port()));
         }
-        Path file = folder.resolve("topology.yaml");
+        Path file = fleet.folder().resolve("topology.yaml");
         Topology topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), topologyNodes);
         Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
         source = TopologySource.open(file);
@@ -73,7 +74,6 @@ class JavaClientTest {
     void close() {
         router.close();
         source.close();
-        nodes.forEach(RedisServer::close);
     }
 
     private static byte[] bytes(String text) {
@@ -167,7 +167,7 @@ class JavaClientTest {
                         CommandException.class, e -> assertThat(e.code()).isEqualTo("CROSSNODE"));
         assertThatThrownBy(() -> router.send("MULTI").join()).hasMessageContaining("use connection()");
         assertThatThrownBy(() -> router.send(new byte[0][])).isInstanceOf(IllegalArgumentException.class);
-        nodes.forEach(RedisServer::close);
+
         await().untilAsserted(() -> assertThatThrownBy(() -> router.get("k").join())
                 .cause()
                 .isInstanceOfSatisfying(
@@ -231,8 +231,8 @@ class JavaClientTest {
             case "GET" -> "$-1\r\n";
             default -> "+OK\r\n";
         })) {
-            Path file = folder.resolve("silent.yaml");
-            Topology topology = Topology.of(RingRule.NATIVE, List.of(TestFleet.node('s', silentNode.port())));
+            Path file = fleet.folder().resolve("silent.yaml");
+            Topology topology = Topology.of(RingRule.NATIVE, List.of(TestFleet.node("s", silentNode.port())));
             Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
             try (StoreSource silentSource = TopologySource.open(file)) {
                 CompletableFuture<Void> pendingSet;
@@ -312,7 +312,8 @@ class JavaClientTest {
             unblock.countDown();
             caller.join();
             for (CompletableFuture<Value> call : calls) {
-                assertThatThrownBy(() -> call.get(20, TimeUnit.SECONDS)).hasMessageContaining("CLOSED");
+                assertThatThrownBy(() -> call.get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                        .hasMessageContaining("CLOSED");
             }
         }
     }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.TestFleet;
-import java.nio.file.Path;
+import dev.clockwise.router.testing.TestRouter;
+import dev.clockwise.testkit.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.AbstractPipeline;
 import redis.clients.jedis.AbstractTransaction;
 import redis.clients.jedis.RedisClient;
@@ -31,26 +31,25 @@ import redis.clients.jedis.resps.ScanResult;
 import redis.clients.jedis.resps.Tuple;
 
 /** Tests the router with Jedis in its default configuration, which uses a connection pool. */
-@Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JedisClientTest {
 
-    private TestFleet fleet;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private TestRouter router;
     private RedisClient redis;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        fleet = TestFleet.ofServers(folder, 4);
-        redis = RedisClient.create("127.0.0.1", fleet.port());
+    void start() throws Exception {
+        router = fleet.startRouter(fleet.startNodes(4));
+        redis = RedisClient.create("127.0.0.1", router.port());
     }
 
     @AfterAll
     void close() throws Exception {
         if (redis != null) {
             redis.close();
-        }
-        if (fleet != null) {
-            fleet.close();
         }
     }
 
@@ -144,7 +143,7 @@ class JedisClientTest {
     void blockingPopReceivesAnElement() throws Exception {
         CompletableFuture<List<String>> popReply = CompletableFuture.supplyAsync(() -> redis.blpop(20, "queue"));
         assertThat(redis.rpush("queue", "job")).isEqualTo(1);
-        assertThat(popReply.get(20, TimeUnit.SECONDS)).containsExactly("queue", "job");
+        assertThat(popReply.get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).containsExactly("queue", "job");
         assertThat(redis.blpop(0.05, "queue")).isNull();
     }
 
@@ -180,7 +179,7 @@ class JedisClientTest {
 
     @Test
     void errorsReachTheClient() {
-        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
+        List<String> crossNodeKeys = router.keysWithDifferentOwners();
         assertThatThrownBy(() -> redis.rename(crossNodeKeys.get(0), crossNodeKeys.get(1)))
                 .isInstanceOf(JedisDataException.class)
                 .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
+import dev.clockwise.testkit.Waits;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.LettuceFutures;
 import io.lettuce.core.RedisClient;
@@ -20,7 +22,6 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,23 +35,24 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the router with Lettuce in its default configuration, which uses RESP3. */
-@Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LettuceTest {
 
-    private TestFleet fleet;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private TestRouter router;
     private RedisClient client;
     private StatefulRedisConnection<String, String> connection;
     private RedisCommands<String, String> redis;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        fleet = TestFleet.ofServers(folder, 4);
-        client = RedisClient.create(RedisURI.create("127.0.0.1", fleet.port()));
+    void start() throws Exception {
+        router = fleet.startRouter(fleet.startNodes(4));
+        client = RedisClient.create(RedisURI.create("127.0.0.1", router.port()));
         connection = client.connect();
         redis = connection.sync();
     }
@@ -59,9 +61,6 @@ class LettuceTest {
     void close() throws Exception {
         if (client != null) {
             client.shutdown(Duration.ZERO, Duration.ofSeconds(2));
-        }
-        if (fleet != null) {
-            fleet.close();
         }
     }
 
@@ -161,8 +160,10 @@ class LettuceTest {
                     blockedConnection.async().blpop(20, "queue");
             RedisFuture<String> queuedGet = blockedConnection.async().get("s");
             assertThat(redis.rpush("queue", "job")).isEqualTo(1);
-            assertThat(popReply.get(20, TimeUnit.SECONDS)).isEqualTo(KeyValue.just("queue", "job"));
-            assertThat(queuedGet.get(20, TimeUnit.SECONDS)).isNull();
+            assertThat(popReply.get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isEqualTo(KeyValue.just("queue", "job"));
+            assertThat(queuedGet.get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isNull();
             assertThat(blockedConnection.sync().blpop(0.05, "queue")).isNull();
         }
     }
@@ -199,7 +200,7 @@ class LettuceTest {
 
     @Test
     void errorsReachTheClient() {
-        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
+        List<String> crossNodeKeys = router.keysWithDifferentOwners();
         assertThatThrownBy(() -> redis.rename(crossNodeKeys.get(0), crossNodeKeys.get(1)))
                 .isInstanceOf(RedisCommandExecutionException.class)
                 .hasMessageStartingWith("CROSSNODE keys of 'rename' are on different nodes");

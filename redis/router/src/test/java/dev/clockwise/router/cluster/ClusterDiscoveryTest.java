@@ -1,7 +1,7 @@
 package dev.clockwise.router.cluster;
 
 import static dev.clockwise.router.cluster.Slots.ask;
-import static dev.clockwise.router.cluster.Slots.until;
+import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,43 +9,39 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The router keeps following its own cluster, and no other. The key {@code b} belongs to the first primary. */
 @Tag("long")
 class ClusterDiscoveryTest {
 
     @RegisterExtension
-    private final Resources resources = new Resources();
-
-    @TempDir
-    private Path folder = Path.of("");
+    private final TestFleet fleet = new TestFleet();
 
     private LocalCluster startCluster(int primaries, int replicasEach) throws Exception {
-        return resources.add(LocalCluster.start(primaries, replicasEach, "--cluster-require-full-coverage", "no"));
+        return fleet.startCluster(
+                primaries, replicasEach, "--cluster-require-full-coverage", "no", "--cluster-node-timeout", "2000");
     }
 
-    private TestFleet startRouter(String name) throws IOException {
+    private TestRouter startRouter(String name) throws IOException {
         Warnings.take();
-        return resources.add(TestFleet.ofCluster(folder, name, null));
+        return fleet.newClusterRouter(name).start();
     }
 
     /** Restarts a server without its data and its {@code nodes.conf}. */
     private LocalRedis restartEmpty(LocalRedis server) throws Exception {
         server.close();
-        return resources.add(LocalRedis.start(server.port(), "--cluster-enabled", "yes"));
+        return fleet.add(LocalRedis.start(server.port(), "--cluster-enabled", "yes"));
     }
 
     private static void takeAllSlots(LocalRedis server) throws IOException {
@@ -72,15 +68,15 @@ class ClusterDiscoveryTest {
 
     @Test
     void failoverIsFollowedWhileAReplicaHasNoAddress() throws Exception {
-        LocalCluster cluster = resources.add(LocalCluster.start(3, 1, "--cluster-node-timeout", "4000"));
+        LocalCluster cluster = fleet.startCluster(3, 1, "--cluster-node-timeout", "4000");
         restartEmpty(cluster.replicas().get(1));
         for (LocalRedis primary : cluster.primaries()) {
             until(() -> ask(primary, "CLUSTER NODES").contains("noaddr"));
         }
-        TestFleet router = startRouter(cluster.name());
+        TestRouter router = startRouter(cluster.name());
         cluster.primaries().get(0).close();
         until(() -> router.owner("b").endsWith(":" + cluster.replicas().get(0).port()));
-        TestClient client = resources.add(router.openClient());
+        TestClient client = router.openClient();
         until(() -> client.call("SET b 1").startsWith("+OK"));
     }
 
@@ -91,8 +87,8 @@ class ClusterDiscoveryTest {
         for (LocalRedis primary : cluster.primaries().subList(1, 3)) {
             until(() -> ask(primary, "CLUSTER NODES").contains("noaddr"));
         }
-        TestFleet router = startRouter(cluster.name());
-        TestClient client = resources.add(router.openClient());
+        TestRouter router = startRouter(cluster.name());
+        TestClient client = router.openClient();
         assertThat(router.owner("b")).startsWith("noaddr-");
         assertThat(client.call("GET b")).startsWith("-NODEDOWN").contains("no address");
         assertThat(client.call("DBSIZE")).startsWith("-NODEDOWN");
@@ -103,8 +99,8 @@ class ClusterDiscoveryTest {
     void formerSeedDoesNotLeadToAnotherClusterDuringAnOutage() throws Exception {
         LocalCluster cluster = startCluster(1, 1);
         LocalRedis formerSeed = cluster.replicas().get(0);
-        TestFleet router = startRouter(cluster.name() + ",127.0.0.1:" + formerSeed.port());
-        TestClient client = resources.add(router.openClient());
+        TestRouter router = startRouter(cluster.name() + ",127.0.0.1:" + formerSeed.port());
+        TestClient client = router.openClient();
         client.call("SET b own");
         ask(
                 cluster.primaries().get(0),
@@ -114,20 +110,19 @@ class ClusterDiscoveryTest {
         takeAllSlots(formerSeed);
 
         signal("STOP", cluster.primaries());
-        until(() -> String.valueOf(router.router().fleet().storeAway()).contains("another cluster")
+        until(() -> String.valueOf(router.fleet().storeAway()).contains("another cluster")
                 || router.owner("b").endsWith(":" + formerSeed.port()));
         assertThat(router.owner("b")).doesNotEndWith(":" + formerSeed.port());
         Warnings.await("another cluster", ":" + formerSeed.port());
 
         signal("CONT", cluster.primaries());
-        until(() ->
-                client.call("GET b").contains("own") && router.router().fleet().storeAway() == null);
+        until(() -> client.call("GET b").contains("own") && router.fleet().storeAway() == null);
     }
 
     @Test
     void nodeOfAnotherClusterAtAMembersAddressGetsNoWrites() throws Exception {
         LocalCluster cluster = startCluster(3, 0);
-        TestClient client = resources.add(startRouter(cluster.name()).openClient());
+        TestClient client = startRouter(cluster.name()).openClient();
         signal("STOP", cluster.primaries().subList(1, 3));
         LocalRedis foreignServer = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(foreignServer);
@@ -138,27 +133,27 @@ class ClusterDiscoveryTest {
     @Test
     void survivorIsFollowedAfterHalfOfTheOwnersAreForgotten() throws Exception {
         LocalCluster cluster = startCluster(2, 0);
-        TestFleet router = startRouter(cluster.name());
+        TestRouter router = startRouter(cluster.name());
         LocalRedis survivor = cluster.primaries().get(1);
         String lostId =
                 ask(cluster.primaries().get(0), "CLUSTER MYID").lines().toList().get(1);
         cluster.primaries().get(0).close();
         ask(survivor, "CLUSTER FORGET " + lostId);
-        until(() -> router.router().fleet().table().active().size() == 1
-                || router.router().fleet().storeAway() != null);
-        assertThat(router.router().fleet().storeAway()).isNull();
+        until(() ->
+                router.fleet().table().active().size() == 1 || router.fleet().storeAway() != null);
+        assertThat(router.fleet().storeAway()).isNull();
     }
 
     @Test
     void foreignNodeThatIsLoadingGetsNoConnection() throws Exception {
         LocalCluster cluster = startCluster(3, 0);
-        TestClient client = resources.add(startRouter(cluster.name()).openClient());
+        TestClient client = startRouter(cluster.name()).openClient();
         // Loading 100 keys at 30 ms each keeps the server in the LOADING state for three seconds.
         String[] options = {
             "--cluster-enabled",
             "yes",
             "--dir",
-            folder.toString(),
+            fleet.folder().toString(),
             "--rdbcompression",
             "no",
             "--key-load-delay",
@@ -176,7 +171,7 @@ class ClusterDiscoveryTest {
         signal("STOP", cluster.primaries().subList(1, 3));
         cluster.primaries().get(0).close();
         LocalRedis foreignServer =
-                resources.add(LocalRedis.start(cluster.primaries().get(0).port(), options));
+                fleet.add(LocalRedis.start(cluster.primaries().get(0).port(), options));
         until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*not a member of this cluster.*"));
         assertThat(ask(foreignServer, "DBSIZE")).isEqualTo(":100\r\n");
     }
@@ -184,7 +179,7 @@ class ClusterDiscoveryTest {
     @Test
     void clusterRebuiltInPlaceIsAdoptedWithAWarning() throws Exception {
         LocalCluster cluster = startCluster(1, 0);
-        TestClient client = resources.add(startRouter(cluster.name()).openClient());
+        TestClient client = startRouter(cluster.name()).openClient();
         LocalRedis rebuiltServer = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(rebuiltServer);
         until(() -> client.call("SET b new").startsWith("+OK"));
@@ -206,8 +201,7 @@ class ClusterDiscoveryTest {
         assertThatThrownBy(() -> ClusterSource.open(foreignUri + "," + firstPrimaryAddress))
                 .hasMessageContaining("different clusters");
 
-        ClusterSource source =
-                resources.add(ClusterSource.open(ownCluster.name().replace("cluster://", foreignUri + ",")));
+        ClusterSource source = fleet.add(ClusterSource.open(ownCluster.name().replace("cluster://", foreignUri + ",")));
         assertThat(source.foreignSeeds()).hasSize(1);
         foreignCluster.close();
         until(() -> source.foreignSeeds().isEmpty());
@@ -222,8 +216,8 @@ class ClusterDiscoveryTest {
         ask(
                 node,
                 "CONFIG SET cluster-announce-ip 127.0.0.2 cluster-announce-hostname localhost cluster-preferred-endpoint-type hostname");
-        TestFleet router = startRouter(cluster.name());
-        TestClient client = resources.add(router.openClient());
+        TestRouter router = startRouter(cluster.name());
+        TestClient client = router.openClient();
         assertThat(router.owner("b")).isEqualTo("localhost:" + node.port());
         assertThat(client.call("SET b 1")).startsWith("+OK");
 

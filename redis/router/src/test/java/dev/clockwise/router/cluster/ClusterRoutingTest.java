@@ -2,7 +2,8 @@ package dev.clockwise.router.cluster;
 
 import static dev.clockwise.router.cluster.Slots.ask;
 import static dev.clockwise.router.cluster.Slots.number;
-import static dev.clockwise.router.cluster.Slots.until;
+import static dev.clockwise.testkit.TestClient.bulk;
+import static dev.clockwise.testkit.Waits.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,27 +16,25 @@ import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.router.testing.TransactionPipeline;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -51,8 +50,11 @@ class ClusterRoutingTest {
     private static final String OK = "+OK\r\n";
     private static final String QUEUED = "+QUEUED\r\n";
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private LocalCluster cluster;
-    private TestFleet fleet;
+    private TestRouter router;
     private TestClient client;
     private LocalRedis source;
     private LocalRedis target;
@@ -63,25 +65,13 @@ class ClusterRoutingTest {
     private String tag = "";
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        cluster = LocalCluster.start(
-                3,
-                0,
-                "--cluster-node-timeout",
-                "60000",
-                "--cluster-require-full-coverage",
-                "no",
-                "--notify-keyspace-events",
-                "E$");
+    void start() throws Exception {
+        cluster = fleet.startCluster(3, 0, "--cluster-require-full-coverage", "no", "--notify-keyspace-events", "E$");
         source = cluster.primaries().get(0);
         target = cluster.primaries().get(1);
-        fleet = TestFleet.ofCluster(folder, cluster.name(), NearCacheOptions.DEFAULT);
-    }
-
-    @AfterAll
-    void stop() {
-        fleet.close();
-        cluster.close();
+        router = fleet.newClusterRouter(cluster.name())
+                .nearCache(NearCacheOptions.DEFAULT)
+                .start();
     }
 
     @BeforeEach
@@ -91,16 +81,7 @@ class ClusterRoutingTest {
             tag = "{t" + nextTagNumber++ + "}";
         } while (ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
         slot = new Slots(tag, source, target);
-        client = fleet.openClient();
-    }
-
-    @AfterEach
-    void disconnect() throws IOException {
-        client.close();
-    }
-
-    private static String bulk(String text) {
-        return "$" + text.length() + "\r\n" + text + "\r\n";
+        client = router.openClient();
     }
 
     private static String read(TestClient from) throws IOException {
@@ -122,7 +103,7 @@ class ClusterRoutingTest {
     }
 
     private void awaitOwner(LocalRedis server) {
-        until(() -> fleet.owner(tag).endsWith(":" + server.port()));
+        until(() -> router.owner(tag).endsWith(":" + server.port()));
     }
 
     @Test
@@ -140,7 +121,7 @@ class ClusterRoutingTest {
 
     @Test
     void keysOfTwoSlotsAreRejectedEvenOnOneNode() throws IOException {
-        assertThat(fleet.owner("b")).isEqualTo(fleet.owner("f"));
+        assertThat(router.owner("b")).isEqualTo(router.owner("f"));
         assertThat(client.call("RENAME b f"))
                 .startsWith("-CROSSSLOT keys of 'rename' are in several slots (b in 3300, f in 3168)");
         List<String> replies = pipeline("MULTI", "SET b 1", "PUBLISH a x", "SET f 1", "EXEC", "EXISTS b f");
@@ -158,30 +139,28 @@ class ClusterRoutingTest {
     }
 
     @Test
-    void standaloneTopologyOfClusterNodesSuggestsAClusterUri(@TempDir Path folder) throws IOException {
-        try (TestFleet standaloneFleet = TestFleet.of(folder, List.of(source.port()));
-                TestClient connection = standaloneFleet.openClient()) {
-            assertThat(connection.call("GET k"))
-                    .startsWith("-NODEDOWN")
-                    .contains("use cluster://127.0.0.1:" + source.port());
-        }
+    void standaloneTopologyOfClusterNodesSuggestsAClusterUri() throws IOException {
+        TestRouter standaloneRouter = fleet.startRouter(source.port());
+        TestClient connection = standaloneRouter.openClient();
+        assertThat(connection.call("GET k"))
+                .startsWith("-NODEDOWN")
+                .contains("use cluster://127.0.0.1:" + source.port());
     }
 
     @Test
     void clusterUriOfAStandaloneServerIsRejected() throws Exception {
-        try (RedisServer standaloneServer = RedisServer.start()) {
-            assertThatThrownBy(() -> ClusterSource.open("cluster://127.0.0.1:" + standaloneServer.port()))
-                    .hasMessageContaining("is a standalone server");
-        }
+        RedisServer standaloneServer = fleet.startServer();
+        assertThatThrownBy(() -> ClusterSource.open("cluster://127.0.0.1:" + standaloneServer.port()))
+                .hasMessageContaining("is a standalone server");
     }
 
     @Test
     void embeddedRouterSkipsADeadSeed() throws Exception {
-        RedisServer deadSeed = RedisServer.start();
+        RedisServer deadSeed = fleet.startServer();
         deadSeed.close();
         try (ClusterSource clusterSource =
                         ClusterSource.open("cluster://127.0.0.1:" + deadSeed.port() + ",127.0.0.1:" + target.port());
-                Router router = Router.connect(clusterSource)) {
+                Router router = Router.connect(clusterSource, TestFleet.routerOptions("test"))) {
             assertThat(router.add((tag + "n").getBytes(StandardCharsets.UTF_8), 3)
                             .join())
                     .isEqualTo(3);
@@ -270,7 +249,7 @@ class ClusterRoutingTest {
 
     /** Keeps ten commands in flight. Each reply is the list's length, so it shows the order. */
     private void push(String list, AtomicBoolean done) {
-        try (TestClient connection = fleet.openClient()) {
+        try (TestClient connection = router.openClient()) {
             int sent = 1;
             for (int answered = 1; answered < sent || !done.get(); answered++) {
                 while (sent < answered + 10 && (sent == answered || !done.get())) {
@@ -397,18 +376,17 @@ class ClusterRoutingTest {
 
     @Test
     void blockedClientsFollowTheirSlot() throws IOException {
-        try (TestClient clientOnSource = fleet.openClient();
-                TestClient clientOnTarget = fleet.openClient()) {
-            send(clientOnSource, "BLPOP #a 0");
-            until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
-            slot.open();
-            send(clientOnTarget, "BLPOP #b 0");
-            until(() -> number(target, "INFO clients", "blocked_clients:") == 1);
-            pipeline("RPUSH #a 1", "RPUSH #b 2");
-            assertThat(read(clientOnTarget)).endsWith(bulk("2"));
-            slot.close();
-            assertThat(read(clientOnSource)).endsWith(bulk("1"));
-        }
+        TestClient clientOnSource = router.openClient();
+        TestClient clientOnTarget = router.openClient();
+        send(clientOnSource, "BLPOP #a 0");
+        until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
+        slot.open();
+        send(clientOnTarget, "BLPOP #b 0");
+        until(() -> number(target, "INFO clients", "blocked_clients:") == 1);
+        pipeline("RPUSH #a 1", "RPUSH #b 2");
+        assertThat(read(clientOnTarget)).endsWith(bulk("2"));
+        slot.close();
+        assertThat(read(clientOnSource)).endsWith(bulk("1"));
     }
 
     /**
@@ -428,50 +406,47 @@ class ClusterRoutingTest {
 
     @Test
     void aBlockedConsumerFollowsItsStream() throws IOException {
-        try (TestClient consumer = fleet.openClient()) {
-            pipeline("XGROUP CREATE #s g $ MKSTREAM");
-            send(consumer, "XREADGROUP GROUP g c BLOCK 0 STREAMS #s >");
-            until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
-            slot.move();
-            pipeline("XADD #s * f moved");
-            assertThat(read(consumer)).endsWith(bulk("moved"));
-        }
+        TestClient consumer = router.openClient();
+        pipeline("XGROUP CREATE #s g $ MKSTREAM");
+        send(consumer, "XREADGROUP GROUP g c BLOCK 0 STREAMS #s >");
+        until(() -> number(source, "INFO clients", "blocked_clients:") == 1);
+        slot.move();
+        pipeline("XADD #s * f moved");
+        assertThat(read(consumer)).endsWith(bulk("moved"));
     }
 
     @Test
     void eachMessageArrivesOnceBeforeAndAfterAMove() throws IOException {
-        try (TestClient channelSubscriber = fleet.openClient();
-                TestClient patternSubscriber = fleet.openClient();
-                TestClient eventSubscriber = fleet.openClient()) {
-            channelSubscriber.call("SUBSCRIBE " + tag + "news");
-            patternSubscriber.call("PSUBSCRIBE " + tag + "*");
-            eventSubscriber.call("SUBSCRIBE __keyevent@0__:set");
-            for (int i = 0; i < 6; i++) {
-                if (i == 3) {
-                    slot.move();
-                    awaitOwner(target);
-                }
-                pipeline("PUBLISH #news " + i, "SET #" + i + " v");
-                assertThat(read(channelSubscriber)).endsWith(bulk("" + i));
-                assertThat(read(patternSubscriber)).endsWith(bulk("" + i));
-                assertThat(read(eventSubscriber)).endsWith(bulk(tag + i));
+        TestClient channelSubscriber = router.openClient();
+        TestClient patternSubscriber = router.openClient();
+        TestClient eventSubscriber = router.openClient();
+        channelSubscriber.call("SUBSCRIBE " + tag + "news");
+        patternSubscriber.call("PSUBSCRIBE " + tag + "*");
+        eventSubscriber.call("SUBSCRIBE __keyevent@0__:set");
+        for (int i = 0; i < 6; i++) {
+            if (i == 3) {
+                slot.move();
+                awaitOwner(target);
             }
+            pipeline("PUBLISH #news " + i, "SET #" + i + " v");
+            assertThat(read(channelSubscriber)).endsWith(bulk("" + i));
+            assertThat(read(patternSubscriber)).endsWith(bulk("" + i));
+            assertThat(read(eventSubscriber)).endsWith(bulk(tag + i));
         }
     }
 
     @Test
     void subscribersOfAShardChannelAreClosedWhenItsSlotMovesAndFindItAgain() throws IOException {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
-        try (TestClient subscriberBeforeMove = fleet.openClient();
-                TestClient subscriberAfterMove = fleet.openClient()) {
-            subscriberBeforeMove.call("SSUBSCRIBE " + tag);
-            slot.move();
-            assertThat(subscriberBeforeMove.isClosed()).isTrue();
-            assertThat(subscriberAfterMove.call("SSUBSCRIBE " + tag)).endsWith(":1\r\n");
-            assertThat(pipeline("SPUBLISH # hello")).containsExactly(":1\r\n");
-            assertThat(read(subscriberAfterMove)).endsWith(bulk("hello"));
-            assertThat(subscriberAfterMove.call("SUNSUBSCRIBE " + tag)).endsWith(":0\r\n");
-        }
+        TestClient subscriberBeforeMove = router.openClient();
+        TestClient subscriberAfterMove = router.openClient();
+        subscriberBeforeMove.call("SSUBSCRIBE " + tag);
+        slot.move();
+        assertThat(subscriberBeforeMove.isClosed()).isTrue();
+        assertThat(subscriberAfterMove.call("SSUBSCRIBE " + tag)).endsWith(":1\r\n");
+        assertThat(pipeline("SPUBLISH # hello")).containsExactly(":1\r\n");
+        assertThat(read(subscriberAfterMove)).endsWith(bulk("hello"));
+        assertThat(subscriberAfterMove.call("SUNSUBSCRIBE " + tag)).endsWith(":0\r\n");
     }
 
     @Test
@@ -494,7 +469,7 @@ class ClusterRoutingTest {
 
     @Test
     void theNearCacheServesKeysOfSeveralSlotsAndFollowsAMove() throws IOException {
-        NearCache cache = requireNonNull(fleet.router().nearCache());
+        NearCache cache = requireNonNull(router.redisRouter().nearCache());
         pipeline("SET #hot old", "SET f other");
         cache.setKeys(List.of((tag + "hot").getBytes(StandardCharsets.UTF_8), new byte[] {'f'}));
         until(() -> pipeline("GET #hot", "GET f").equals(List.of(bulk("old"), bulk("other")))

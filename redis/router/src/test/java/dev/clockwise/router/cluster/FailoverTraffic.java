@@ -1,10 +1,10 @@
 package dev.clockwise.router.cluster;
 
-import static dev.clockwise.router.cluster.Slots.until;
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,13 +26,13 @@ final class FailoverTraffic implements AutoCloseable {
 
     private record Worker(Thread thread, AtomicLong round) {}
 
-    private final TestFleet fleet;
+    private final TestRouter router;
     private final List<Worker> workers = new ArrayList<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
-    FailoverTraffic(TestFleet fleet) {
-        this.fleet = fleet;
+    FailoverTraffic(TestRouter router) {
+        this.router = router;
     }
 
     /** Pipelines inline commands that are separated by semicolons. Returns their replies on one line, and fails on an error. */
@@ -58,7 +58,7 @@ final class FailoverTraffic implements AutoCloseable {
     void repeat(String name, Step step) {
         AtomicLong round = new AtomicLong();
         Thread thread = new Thread(() -> {
-            try (TestClient client = fleet.openClient()) {
+            try (TestClient client = router.openClient()) {
                 while (!closed) {
                     step.run(client, round.incrementAndGet());
                     LockSupport.parkNanos(STEP_INTERVAL_NANOS);

@@ -2,7 +2,7 @@ package dev.clockwise.router.cluster;
 
 import static dev.clockwise.router.cluster.FailoverTraffic.pipeline;
 import static dev.clockwise.router.cluster.Slots.ask;
-import static dev.clockwise.router.cluster.Slots.until;
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,17 +10,17 @@ import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.router.testing.TransactionPipeline;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,6 +40,9 @@ class PlannedFailoverTest {
     private static final String COMMON_OPTIONS = "--cluster-node-timeout 15000 --enable-debug-command yes"
             + " --hash-max-listpack-entries 0 --key-load-delay 2000 --loading-process-events-interval-bytes 1024";
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     enum Settings {
         DEFAULT("", false),
         STRICT(" --replica-serve-stale-data no --min-replicas-to-write 1", true),
@@ -54,9 +57,6 @@ class PlannedFailoverTest {
         }
     }
 
-    @TempDir
-    private Path folder = Path.of("");
-
     @ParameterizedTest
     @CsvSource({"redis, STRICT", "valkey, DEFAULT"})
     void clientsSeeNoErrorDuringPlannedFailovers(String server, Settings settings) throws Exception {
@@ -65,33 +65,31 @@ class PlannedFailoverTest {
             case "valkey" -> OtherServers.valkey();
             default -> RedisBinary.selected();
         };
-        try (LocalCluster cluster =
-                        LocalCluster.start(binary, 3, 1, (COMMON_OPTIONS + settings.options).split(" ", -1));
-                TestFleet fleet = TestFleet.ofCluster(folder, cluster.name() + "?wait=25s", null);
-                TestClient client = fleet.openClient()) {
-            try (FailoverTraffic traffic = new FailoverTraffic(fleet)) {
-                pipeline(
-                        client,
-                        "FUNCTION LOAD \"#!lua name=counters\\nredis.register_function('incr',"
-                                + " function(keys) return redis.call('incr',keys[1]) end)\"");
-                String sha = pipeline(client, "SCRIPT LOAD " + INCR_SCRIPT).substring("$40 ".length());
-                for (String tag : TAGS) {
-                    for (int i = 0; i < ELEMENTS; i++) {
-                        pipeline(client, "HSET " + tag + "hash item" + i + " 1;SET item" + tag + i + " 1");
-                    }
+        LocalCluster cluster = fleet.startCluster(binary, 3, 1, (COMMON_OPTIONS + settings.options).split(" ", -1));
+        TestRouter router = fleet.newClusterRouter(cluster.name() + "?wait=25s").start();
+        TestClient client = router.openClient();
+        try (FailoverTraffic traffic = new FailoverTraffic(router)) {
+            pipeline(
+                    client,
+                    "FUNCTION LOAD \"#!lua name=counters\\nredis.register_function('incr',"
+                            + " function(keys) return redis.call('incr',keys[1]) end)\"");
+            String sha = pipeline(client, "SCRIPT LOAD " + INCR_SCRIPT).substring("$40 ".length());
+            for (String tag : TAGS) {
+                for (int i = 0; i < ELEMENTS; i++) {
+                    pipeline(client, "HSET " + tag + "hash item" + i + " 1;SET item" + tag + i + " 1");
                 }
-                for (String tag : TAGS) {
-                    startKeyCommands(traffic, tag, sha);
-                    startSubscribers(traffic, fleet, tag);
-                }
-                startClusterWideCommands(traffic);
-                failOver(cluster.primaries(), cluster.replicas(), settings, traffic);
             }
-            // FLUSHALL would disturb the other clients' checks.
-            try (FailoverTraffic traffic = new FailoverTraffic(fleet)) {
-                traffic.repeat("FLUSHALL;INCR a;INCR b;INCR c;DBSIZE", "+OK :1 :1 :1 :3");
-                failOver(cluster.replicas(), cluster.primaries(), settings, traffic);
+            for (String tag : TAGS) {
+                startKeyCommands(traffic, tag, sha);
+                startSubscribers(traffic, router, tag);
             }
+            startClusterWideCommands(traffic);
+            failOver(cluster.primaries(), cluster.replicas(), settings, traffic);
+        }
+        // FLUSHALL would disturb the other clients' checks.
+        try (FailoverTraffic traffic = new FailoverTraffic(router)) {
+            traffic.repeat("FLUSHALL;INCR a;INCR b;INCR c;DBSIZE", "+OK :1 :1 :1 :3");
+            failOver(cluster.replicas(), cluster.primaries(), settings, traffic);
         }
     }
 
@@ -141,7 +139,7 @@ class PlannedFailoverTest {
                         assertThat(scan(client, "HSCAN " + tag + "hash")).isEqualTo(ELEMENTS));
     }
 
-    private static void startSubscribers(FailoverTraffic traffic, TestFleet fleet, String tag) {
+    private static void startSubscribers(FailoverTraffic traffic, TestRouter router, String tag) {
         for (String prefix : List.of("", "P", "S")) {
             String channel = tag + prefix + "news";
             traffic.repeat(prefix + "SUBSCRIBE " + tag + "brief;" + prefix + "UNSUBSCRIBE", ":0");
@@ -149,7 +147,7 @@ class PlannedFailoverTest {
                 if (round == 1) {
                     pipeline(subscriber, prefix + "SUBSCRIBE " + channel);
                 }
-                try (TestClient publisher = fleet.openClient()) {
+                try (TestClient publisher = router.openClient()) {
                     if (prefix.equals("S")) {
                         // Servers end shard subscriptions in a failover, so a message can be lost until the renewal.
                         until(() -> {

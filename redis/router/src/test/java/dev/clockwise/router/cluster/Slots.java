@@ -1,16 +1,14 @@
 package dev.clockwise.router.cluster;
 
+import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /** Moves a key's slot between two primaries by hand, step by step. */
 final class Slots {
@@ -31,13 +29,6 @@ final class Slots {
         try (TestClient client = new TestClient(server.port())) {
             return client.call(line);
         }
-    }
-
-    static void until(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(60))
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(2))
-                .until(condition);
     }
 
     static long number(LocalRedis server, String command, String field) throws IOException {

@@ -13,8 +13,8 @@ import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.command.session.ClientRegistry;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.io.DescriptorBudget;
@@ -29,6 +29,8 @@ import dev.clockwise.router.route.Route;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.router.standalone.StandaloneBackend;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestListener;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -42,7 +44,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,17 +56,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the executor retries commands, delays replies for follow-up work, and preserves command order. */
 class CommandExecutorTest {
-    @TempDir
-    private Path folder = Path.of("");
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private RedisServer server;
     private TestClient direct;
@@ -74,16 +75,9 @@ class CommandExecutorTest {
 
     @BeforeEach
     void start() throws Exception {
-        server = RedisServer.start();
-        direct = new TestClient(server.port());
-        silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        direct.close();
-        server.close();
-        silentNode.close();
+        server = fleet.startServer();
+        direct = fleet.add(new TestClient(server.port()));
+        silentNode = fleet.add(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
     }
 
     private static byte[] bytes(String text) {
@@ -92,20 +86,15 @@ class CommandExecutorTest {
 
     /** Queues commands for an unresponsive node, points that node at the real server, and returns the replies. */
     private List<String> repliesAfterNewAddress(String... lines) throws Exception {
-        Duration longTimeout = Duration.ofMinutes(1);
-        try (TestFleet fleet = TestFleet.of(
-                        folder,
-                        List.of(silentNode.getLocalPort()),
-                        options -> new FleetOptions(
-                                options.nodes().withConnectTimeout(longTimeout).withReplyTimeout(longTimeout),
-                                options.policy(),
-                                options.checks(),
-                                options.events()));
-                TestClient client = fleet.openClient()) {
+
+        try (TestRouter router = fleet.newRouter(silentNode.getLocalPort())
+                        .withoutWaiting()
+                        .start();
+                TestClient client = router.openClient()) {
             client.send(bytes(String.join("\r\n", lines) + "\r\n"));
-            await().until(() -> fleet.requests() == lines.length);
-            fleet.change(Topology.of(TestFleet.node('a', server.port()))
-                    .withEpoch(fleet.topology().nextEpoch()));
+            await().until(() -> router.requests() == lines.length);
+            router.serve(Topology.of(TestFleet.node("a", server.port()))
+                    .withEpoch(router.topology().nextEpoch()));
             List<String> replies = new ArrayList<>();
             while (replies.size() < lines.length) {
                 replies.add(new String(client.read(), StandardCharsets.UTF_8).strip());
@@ -129,36 +118,27 @@ class CommandExecutorTest {
         assertThat(direct.call("LRANGE k 0 -1")).isEqualTo("*1\r\n$4\r\nlate\r\n");
     }
 
-    /** A router whose memory budget is so small that a 300 KB reply triggers backpressure. */
-    private static final class SmallFleet extends TestFleet {
-        SmallFleet(Path folder, Topology initialTopology) throws IOException {
-            super(folder, initialTopology);
-            EventLoops loops = EventLoops.start("small", 1, DescriptorBudget.unlimited(), new MemoryBudget(8 << 20));
-            closeLater(loops::close);
-            FleetOptions defaults = options(Duration.ofMinutes(1));
-            FleetOptions longTimeout = new FleetOptions(
-                    defaults.nodes().withConnectTimeout(Duration.ofMinutes(1)),
-                    defaults.policy(),
-                    defaults.checks(),
-                    defaults.events());
-            RedisRouter router = new RedisRouter(openSource(), loops, longTimeout, FALLBACK_TTL);
-            closeLater(router::close);
-            attach(router, 0);
-        }
+    /** Starts a router whose memory budget is so small that a 300 KB reply triggers backpressure. */
+    private TestRouter startSmallRouter(Topology topology) throws IOException {
+        EventLoops loops =
+                fleet.add(EventLoops.start("small", 1, DescriptorBudget.unlimited(), new MemoryBudget(8 << 20)));
+        return fleet.newRouter(topology).withoutWaiting().start((owner, source, options) -> {
+            RedisRouter router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
+            return new TestRouter(owner, new TestListener(router, source, 0, router::close));
+        });
     }
 
     @Test
     void heldCommandResumesWhenTheNextReadIsPostponed() throws Exception {
-        Node nodeB = TestFleet.node('b', server.port());
+        Node nodeB = TestFleet.node("b", server.port());
         RecordingSink replies = new RecordingSink();
-        try (TestFleet fleet =
-                new SmallFleet(folder, Topology.of(TestFleet.node('a', silentNode.getLocalPort()), nodeB))) {
+        try (TestRouter router = startSmallRouter(Topology.of(TestFleet.node("a", silentNode.getLocalPort()), nodeB))) {
             Map<String, String> keyByOwner = new HashMap<>();
-            IntStream.range(0, 100).forEach(i -> keyByOwner.put(fleet.owner("k" + i), "k" + i));
+            IntStream.range(0, 100).forEach(i -> keyByOwner.put(router.owner("k" + i), "k" + i));
             direct.call("SETRANGE " + keyByOwner.get("b") + " 300000 x");
-            FleetLoop loop = fleet.router().fleet().controlLoop();
+            FleetLoop loop = router.fleet().controlLoop();
             ClientSession session = loop.eventLoop()
-                    .submit(() -> fleet.router()
+                    .submit(() -> router.redisRouter()
                             .newCommandHandler(loop, ClientPolicy.OPEN)
                             .open(Limits.DEFAULT, replies))
                     .get();
@@ -168,8 +148,8 @@ class CommandExecutorTest {
                 loop.eventLoop()
                         .submit(() -> session.onData(Unpooled.wrappedBuffer(pipeline)))
                         .get();
-                fleet.serve(fleet.revision()
-                        .then(Topology.of(TestFleet.node('a', server.port()), nodeB)
+                router.serve(router.revision()
+                        .then(Topology.of(TestFleet.node("a", server.port()), nodeB)
                                 .withEpoch(2)));
             } finally {
                 server.signal("CONT");
@@ -242,68 +222,64 @@ class CommandExecutorTest {
     void aReplyWaitsForFollowUpWorkAndOtherKeysNeedNoRoute(boolean succeeds) throws Exception {
         FollowUpPolicy policy = new FollowUpPolicy();
         RecordingSink replies = new RecordingSink();
-        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
-            FleetLoop loop = fleet.router().fleet().controlLoop();
-            ClientSession session = loop.eventLoop()
-                    .submit(() -> new RedisCommands(
-                                    loop,
-                                    table -> new StandaloneBackend(
-                                            loop,
-                                            new RoutePlanner(loop, table, policy, MultiKeyRule.SAME_NODE),
-                                            new ScriptRegistry(loop, table, any -> ScriptPolicy.DEFAULT),
-                                            new ReplicaReader(
-                                                    loop, fleet.router().replicaMonitor(), new ReadMeter())),
-                                    ClientPolicy.OPEN,
-                                    new SharedCommandState(
-                                            CommandDiscovery.start(loop),
-                                            new ClientRegistry(),
-                                            fleet.router().fleet().waits(),
-                                            KeySampleSink.NONE))
-                            .open(Limits.DEFAULT, replies))
-                    .get();
-            loop.eventLoop()
-                    .execute(() ->
-                            session.onData(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR x\r\nMSET a 7 b 8\r\n"))));
-            await().until(() -> direct.call("EXISTS b").equals(":1\r\n")
-                    && loop.eventLoop().submit(session::unanswered).get() == 1);
-            assertThat(replies.all).containsExactly(":1");
-            loop.eventLoop()
-                    .execute(
-                            succeeds
-                                    ? () -> policy.work.complete("")
-                                    : () -> policy.work.completeExceptionally(new IllegalStateException("no copy")));
-            await().until(() -> replies.all.size() == 3);
-            assertThat(replies.all)
-                    .containsExactly(":1", succeeds ? ":1" : "-ERR java.lang.IllegalStateException: no copy", "+OK");
-            assertThat(policy.routed).containsExactly("x");
-        }
+        TestRouter router = fleet.startRouter(server.port());
+        FleetLoop loop = router.fleet().controlLoop();
+        ClientSession session = loop.eventLoop()
+                .submit(() -> new RedisCommands(
+                                loop,
+                                table -> new StandaloneBackend(
+                                        loop,
+                                        new RoutePlanner(loop, table, policy, MultiKeyRule.SAME_NODE),
+                                        new ScriptRegistry(loop, table, any -> ScriptPolicy.DEFAULT),
+                                        new ReplicaReader(
+                                                loop, router.redisRouter().replicaMonitor(), new ReadMeter())),
+                                ClientPolicy.OPEN,
+                                new SharedCommandState(
+                                        CommandDiscovery.start(loop),
+                                        new ClientRegistry(),
+                                        router.fleet().waits(),
+                                        KeySampleSink.NONE))
+                        .open(Limits.DEFAULT, replies))
+                .get();
+        loop.eventLoop()
+                .execute(() -> session.onData(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR x\r\nMSET a 7 b 8\r\n"))));
+        await().until(() -> direct.call("EXISTS b").equals(":1\r\n")
+                && loop.eventLoop().submit(session::unanswered).get() == 1);
+        assertThat(replies.all).containsExactly(":1");
+        loop.eventLoop()
+                .execute(
+                        succeeds
+                                ? () -> policy.work.complete("")
+                                : () -> policy.work.completeExceptionally(new IllegalStateException("no copy")));
+        await().until(() -> replies.all.size() == 3);
+        assertThat(replies.all)
+                .containsExactly(":1", succeeds ? ":1" : "-ERR java.lang.IllegalStateException: no copy", "+OK");
+        assertThat(policy.routed).containsExactly("x");
     }
 
     @Test
     void aHoldLeavesOtherKeysOnTheFastPath() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
-            fleet.serve(fleet.revision()
-                    .thenCopying(fleet.topology().plus(TestFleet.node('b', silentNode.getLocalPort()))));
-            fleet.serve(fleet.revision().thenHolding(Instant.MAX));
-            RoutingTable table = fleet.router().fleet().table();
-            KeyPolicy policy = new HoldPolicy(new ReroutePolicy(Duration.ofSeconds(1), System::nanoTime));
-            RoutePlanner planner =
-                    new RoutePlanner(fleet.router().fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
-            Set<Boolean> fastPathOutcomes = new HashSet<>();
-            for (int i = 0; i < 100; i++) {
-                Request get = RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
-                boolean usesFastPath = planner.singleKeyOwner(
-                                Objects.requireNonNull(
-                                        fleet.router().knownCommands().find(get)),
-                                get)
-                        != null;
-                get.release();
-                assertThat(usesFastPath).isEqualTo(!table.moves(bytes("k" + i)));
-                fastPathOutcomes.add(usesFastPath);
-            }
-            // The sample must include both moving and staying keys.
-            assertThat(fastPathOutcomes).hasSize(2);
+        TestRouter router = fleet.startRouter(server.port());
+        router.serve(
+                router.revision().thenCopying(router.topology().plus(TestFleet.node("b", silentNode.getLocalPort()))));
+        router.serve(router.revision().thenHolding(Instant.MAX));
+        RoutingTable table = router.fleet().table();
+        KeyPolicy policy = new HoldPolicy(new ReroutePolicy(Duration.ofSeconds(1), System::nanoTime));
+        RoutePlanner planner = new RoutePlanner(router.fleet().controlLoop(), table, policy, MultiKeyRule.SAME_NODE);
+        Set<Boolean> fastPathOutcomes = new HashSet<>();
+        for (int i = 0; i < 100; i++) {
+            Request get = RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, bytes("GET"), bytes("k" + i));
+            boolean usesFastPath = planner.singleKeyOwner(
+                            Objects.requireNonNull(
+                                    router.redisRouter().knownCommands().find(get)),
+                            get)
+                    != null;
+            get.release();
+            assertThat(usesFastPath).isEqualTo(!table.moves(bytes("k" + i)));
+            fastPathOutcomes.add(usesFastPath);
         }
+        // The sample must include both moving and staying keys.
+        assertThat(fastPathOutcomes).hasSize(2);
     }
 
     /** Retries the first two commands together, and then retries the first one again from within its attempt. */
@@ -338,25 +314,24 @@ class CommandExecutorTest {
     @Test
     void queuedCommandsResumeWhenTheFirstIsRetriedDuringItsAttempt() throws Exception {
         RecordingSink replies = new RecordingSink();
-        try (TestFleet fleet = TestFleet.of(folder, List.of(server.port()))) {
-            FleetLoop loop = fleet.router().fleet().controlLoop();
-            loop.eventLoop().execute(() -> {
-                RetryingBackend backend = new RetryingBackend(
-                        loop, new ReplicaReader(loop, fleet.router().replicaMonitor(), new ReadMeter()));
-                new RedisCommands(
-                                loop,
-                                table -> backend,
-                                ClientPolicy.OPEN,
-                                new SharedCommandState(
-                                        CommandDiscovery.start(loop),
-                                        new ClientRegistry(),
-                                        fleet.router().fleet().waits(),
-                                        KeySampleSink.NONE))
-                        .open(Limits.DEFAULT, replies)
-                        .onData(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR a\r\n")));
-            });
+        TestRouter router = fleet.startRouter(server.port());
+        FleetLoop loop = router.fleet().controlLoop();
+        loop.eventLoop().execute(() -> {
+            RetryingBackend backend = new RetryingBackend(
+                    loop, new ReplicaReader(loop, router.redisRouter().replicaMonitor(), new ReadMeter()));
+            new RedisCommands(
+                            loop,
+                            table -> backend,
+                            ClientPolicy.OPEN,
+                            new SharedCommandState(
+                                    CommandDiscovery.start(loop),
+                                    new ClientRegistry(),
+                                    router.fleet().waits(),
+                                    KeySampleSink.NONE))
+                    .open(Limits.DEFAULT, replies)
+                    .onData(Unpooled.wrappedBuffer(bytes("INCR a\r\nINCR a\r\n")));
+        });
 
-            await().untilAsserted(() -> assertThat(replies.all).containsExactly(":1", ":2"));
-        }
+        await().untilAsserted(() -> assertThat(replies.all).containsExactly(":1", ":2"));
     }
 }

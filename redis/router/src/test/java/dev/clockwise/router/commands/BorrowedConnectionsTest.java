@@ -1,5 +1,6 @@
 package dev.clockwise.router.commands;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.OnTwoServers;
@@ -16,7 +17,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
 
     @BeforeEach
     void start() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
     }
 
     private static String inTransaction(TestClient client, String command) throws IOException {

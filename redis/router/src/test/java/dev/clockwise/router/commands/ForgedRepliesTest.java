@@ -1,5 +1,6 @@
 package dev.clockwise.router.commands;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.OnTwoServers;
@@ -20,7 +21,7 @@ class ForgedRepliesTest extends OnTwoServers {
     private static final String VALUE = "$1\r\nv\r\n";
 
     private TestClient start() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         TestClient client = client();
         assertThat(client.call("SET k v")).isEqualTo(OK);
         return client;
@@ -91,7 +92,7 @@ class ForgedRepliesTest extends OnTwoServers {
     void aBusyNodeRefusesScriptsAndServesLater() throws Exception {
         TestClient client = start();
         assertThat(first.call("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
-        closedLater(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
+        fleet.add(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
         eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
         pipeline(client, "EVAL return(7) 1 k", "GET k", "INCR n");
         assertThat(List.of(reply(client), reply(client), reply(client)))

@@ -1,5 +1,6 @@
 package dev.clockwise.router.commands;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -35,8 +36,7 @@ class FunctionsTest extends OnTwoServers {
     }
 
     private void awaitConnections() {
-        fleet.router()
-                .fleet()
+        router.fleet()
                 .inEachLoop(loop -> Futures.allOf(loop.table().active().stream()
                         .map(node -> loop.connectionTo(node).connectNow())
                         .toList()))
@@ -45,7 +45,7 @@ class FunctionsTest extends OnTwoServers {
 
     @Test
     void differingLibraryOnAJoiningNodeIsLogged() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         TestClient client = client();
         load(client, "price", 2);
         load(second, "price", 1);
@@ -58,15 +58,15 @@ class FunctionsTest extends OnTwoServers {
 
     @Test
     void libraryThatDiffersBetweenNodesIsNotCopied() throws Exception {
-        route(firstPort, secondPort);
+        router = fleet.startRouter(firstPort, secondPort);
         TestClient client = client();
         load(client, "price", 2);
         load(client, "tax", 3);
         load(first, "price", 1);
         awaitConnections();
-        RedisServer joiningServer = closedLater(RedisServer.start());
-        TestClient joiningNodeClient = closedLater(joiningServer.connect());
-        fleet.change(fleet.topology().plus(TestFleet.node('c', joiningServer.port())));
+        RedisServer joiningServer = fleet.startServer();
+        TestClient joiningNodeClient = fleet.add(joiningServer.connect());
+        router.serve(router.topology().plus(TestFleet.node("c", joiningServer.port())));
         awaitResult(joiningNodeClient, "tax", 3);
         assertThat(joiningNodeClient.call("FCALL price 0")).startsWith("-ERR Function not found");
         Warnings.await("library 'price'", "\"c\"");
@@ -74,15 +74,15 @@ class FunctionsTest extends OnTwoServers {
 
     @Test
     void aNodeThatRestartsEmptyGetsFunctionsAndScriptsBack() throws Exception {
-        RedisServer originalServer = closedLater(RedisServer.start());
-        route(originalServer.port(), secondPort);
+        RedisServer originalServer = fleet.startServer();
+        router = fleet.startRouter(originalServer.port(), secondPort);
         TestClient client = client();
         load(client, "price", 2);
         Object scriptSha = value(client, "SCRIPT LOAD return(7)");
         awaitConnections();
         originalServer.close();
-        TestClient restartedNodeClient = closedLater(
-                closedLater(RedisServer.start(originalServer.port())).connect());
+        TestClient restartedNodeClient =
+                fleet.add(fleet.add(RedisServer.start(originalServer.port())).connect());
         awaitResult(restartedNodeClient, "price", 2);
         eventually(() -> assertThat(restartedNodeClient.call("EVALSHA " + scriptSha + " 0"))
                 .isEqualTo(":7\r\n"));

@@ -6,12 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.CustomCommandServer;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests how the router discovers additional commands from the COMMAND replies of its nodes. The arguments of {@code
@@ -19,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LearnedCommandsTest {
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private static String awaitReply(TestClient client, String line, String expectedStart) throws IOException {
-        long deadline = System.nanoTime() + 20_000_000_000L;
+        long deadline = System.nanoTime() + Waits.TIMEOUT.toNanos();
         String reply = client.call(line);
         while (!reply.startsWith(expectedStart) && System.nanoTime() < deadline) {
             reply = client.call(line);
@@ -32,13 +33,13 @@ class LearnedCommandsTest {
         return reply;
     }
 
-    private static String owner(TestFleet fleet, String key) {
-        return fleet.router().fleet().table().placement().owner(key).id();
+    private static String owner(TestRouter router, String key) {
+        return router.fleet().table().placement().owner(key).id();
     }
 
-    private static String keyOf(TestFleet fleet, String node) {
+    private static String keyOf(TestRouter router, String node) {
         for (int i = 0; ; i++) {
-            if (owner(fleet, "k" + i).equals(node)) {
+            if (owner(router, "k" + i).equals(node)) {
                 return "k" + i;
             }
         }
@@ -46,22 +47,21 @@ class LearnedCommandsTest {
 
     @Test
     void commandDiscoveredOnOneNodeIsRoutedByItsKey() throws Exception {
-        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                CustomCommandServer nodeB = new CustomCommandServer("-NOPERM this user has no permissions\r\n");
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port()));
-                TestClient client = fleet.openClient()) {
-            String keyOnA = keyOf(fleet, "a");
-            String keyOnB = keyOf(fleet, "b");
-            awaitReply(client, "FOO.SET " + keyOnA + " value", "+FOO");
-            awaitReply(client, "foo.set " + keyOnB + " value", "+FOO");
-            assertThat(nodeA.came()).containsOnly("foo.set " + keyOnA);
-            assertThat(nodeB.came()).containsOnly("foo.set " + keyOnB);
-            assertThat(client.call("FOO.SET " + keyOnA))
-                    .isEqualTo("-ERR wrong number of arguments for 'foo.set' command\r\n");
-            assertThat(client.call("FOO.NONE k")).startsWith("-ERR unknown command 'FOO.NONE'");
-            // The node received COMMAND only once.
-            assertThat(nodeA.questions()).isEqualTo(1);
-        }
+        CustomCommandServer nodeA = fleet.add(new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1)));
+        CustomCommandServer nodeB = fleet.add(new CustomCommandServer("-NOPERM this user has no permissions\r\n"));
+        TestRouter router = fleet.startRouter(nodeA.port(), nodeB.port());
+        TestClient client = router.openClient();
+        String keyOnA = keyOf(router, "a");
+        String keyOnB = keyOf(router, "b");
+        awaitReply(client, "FOO.SET " + keyOnA + " value", "+FOO");
+        awaitReply(client, "foo.set " + keyOnB + " value", "+FOO");
+        assertThat(nodeA.came()).containsOnly("foo.set " + keyOnA);
+        assertThat(nodeB.came()).containsOnly("foo.set " + keyOnB);
+        assertThat(client.call("FOO.SET " + keyOnA))
+                .isEqualTo("-ERR wrong number of arguments for 'foo.set' command\r\n");
+        assertThat(client.call("FOO.NONE k")).startsWith("-ERR unknown command 'FOO.NONE'");
+        // The node received COMMAND only once.
+        assertThat(nodeA.questions()).isEqualTo(1);
     }
 
     @Test
@@ -69,14 +69,13 @@ class LearnedCommandsTest {
         String commandSpecs = command("zrank", -3, "readonly", 1, 1)
                 + command("strlen", -2, "readonly", 1, -1)
                 + command("foo.set", 3, "write", 1, 1);
-        try (CustomCommandServer nodeA = new CustomCommandServer("*3\r\n" + commandSpecs);
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port()));
-                TestClient client = fleet.openClient()) {
-            awaitReply(client, "FOO.SET k value", "+FOO");
-            assertThat(client.call("ZRANK k member WITHSCORE")).doesNotStartWith("-");
-            assertThat(client.call("ZRANK k")).startsWith("-ERR wrong number of arguments");
-            assertThat(client.call("STRLEN k other")).startsWith("-ERR wrong number of arguments");
-        }
+        CustomCommandServer nodeA = fleet.add(new CustomCommandServer("*3\r\n" + commandSpecs));
+        TestRouter router = fleet.startRouter(nodeA.port());
+        TestClient client = router.openClient();
+        awaitReply(client, "FOO.SET k value", "+FOO");
+        assertThat(client.call("ZRANK k member WITHSCORE")).doesNotStartWith("-");
+        assertThat(client.call("ZRANK k")).startsWith("-ERR wrong number of arguments");
+        assertThat(client.call("STRLEN k other")).startsWith("-ERR wrong number of arguments");
     }
 
     /** Redis 6.2 lists {@code post} and {@code host:} in its COMMAND reply. */
@@ -86,9 +85,9 @@ class LearnedCommandsTest {
                 + command("host:", -1, "readonly", 0, 0)
                 + command("foo.set", 3, "write", 1, 1);
         try (CustomCommandServer nodeA = new CustomCommandServer("*3\r\n" + commandSpecs);
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port()))) {
+                TestRouter router = fleet.startRouter(nodeA.port())) {
             for (String line : List.of("POST / HTTP/1.1", "Host: x")) {
-                try (TestClient browser = fleet.openClient()) {
+                try (TestClient browser = router.openClient()) {
                     awaitReply(browser, "FOO.SET k value", "+FOO");
                     assertThat(browser.call(line)).startsWith("-ERR this is a Redis port, not an HTTP port");
                     assertThat(browser.isClosed()).isTrue();
@@ -99,57 +98,53 @@ class LearnedCommandsTest {
 
     @Test
     void commandIsRejectedIfNodesDisagreeOnItsKeys() throws Exception {
-        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                CustomCommandServer nodeB = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 2, 2));
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port()));
-                TestClient client = fleet.openClient()) {
-            assertThat(awaitReply(client, "FOO.SET k value", "-ERR command 'foo.set' is refused: nodes '"))
-                    .endsWith("disagree about where its keys are\r\n");
-        }
+        CustomCommandServer nodeA = fleet.add(new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1)));
+        CustomCommandServer nodeB = fleet.add(new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 2, 2)));
+        TestRouter router = fleet.startRouter(nodeA.port(), nodeB.port());
+        TestClient client = router.openClient();
+        assertThat(awaitReply(client, "FOO.SET k value", "-ERR command 'foo.set' is refused: nodes '"))
+                .endsWith("disagree about where its keys are\r\n");
     }
 
     @Test
     void commandsOfAJoiningNodeAreDiscovered() throws Exception {
-        try (CustomCommandServer nodeA = new CustomCommandServer("*0\r\n");
-                CustomCommandServer nodeB = new CustomCommandServer(
-                        "*2\r\n" + command("foo.set", 3, "write", 1, 1) + command("get", 3, "write", 2, 2));
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port()));
-                TestClient client = fleet.openClient()) {
-            assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
-            fleet.change(fleet.topology().plus(TestFleet.node('b', nodeB.port())));
-            awaitReply(client, "FOO.SET k value", "+FOO");
-            assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
-            await().untilAsserted(() -> assertThat(nodeA.questions()).isEqualTo(1));
-            assertThat(nodeB.questions()).isEqualTo(1);
-        }
+        CustomCommandServer nodeA = fleet.add(new CustomCommandServer("*0\r\n"));
+        CustomCommandServer nodeB = fleet.add(new CustomCommandServer(
+                "*2\r\n" + command("foo.set", 3, "write", 1, 1) + command("get", 3, "write", 2, 2)));
+        TestRouter router = fleet.startRouter(nodeA.port());
+        TestClient client = router.openClient();
+        assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
+        router.serve(router.topology().plus(TestFleet.node("b", nodeB.port())));
+        awaitReply(client, "FOO.SET k value", "+FOO");
+        assertThat(client.call("GET k")).isEqualTo("$-1\r\n");
+        await().untilAsserted(() -> assertThat(nodeA.questions()).isEqualTo(1));
+        assertThat(nodeB.questions()).isEqualTo(1);
     }
 
     @Test
     void malformedCommandReplyIsIgnored() throws Exception {
-        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1));
-                CustomCommandServer nodeB = new CustomCommandServer("garbage\r\n");
-                CustomCommandServer nodeC = new CustomCommandServer(":12\r\n");
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port(), nodeC.port()));
-                TestClient client = fleet.openClient()) {
-            for (String node : List.of("a", "b", "c")) {
-                awaitReply(client, "FOO.SET " + keyOf(fleet, node) + " value", "+FOO");
-                assertThat(client.call("GET " + keyOf(fleet, node))).isEqualTo("$-1\r\n");
-            }
+        CustomCommandServer nodeA = fleet.add(new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1)));
+        CustomCommandServer nodeB = fleet.add(new CustomCommandServer("garbage\r\n"));
+        CustomCommandServer nodeC = fleet.add(new CustomCommandServer(":12\r\n"));
+        TestRouter router = fleet.startRouter(nodeA.port(), nodeB.port(), nodeC.port());
+        TestClient client = router.openClient();
+        for (String node : List.of("a", "b", "c")) {
+            awaitReply(client, "FOO.SET " + keyOf(router, node) + " value", "+FOO");
+            assertThat(client.call("GET " + keyOf(router, node))).isEqualTo("$-1\r\n");
         }
     }
 
     @Test
     void aServerThatIsUpgradedInPlaceIsAskedAgain() throws Exception {
-        try (CustomCommandServer nodeA = new CustomCommandServer("*1\r\n" + command("foo.old", 2, "write", 1, 1));
-                CustomCommandServer nodeB = new CustomCommandServer("*0\r\n");
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeA.port(), nodeB.port()));
-                TestClient client = fleet.openClient()) {
-            nodeB.restart("8.10.0", "*0\r\n");
-            awaitReply(client, "FOO.OLD k", "+FOO");
-            assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
-            nodeA.restart("8.8.0", "*1\r\n" + command("foo.set", 3, "write", 1, 1));
-            awaitReply(client, "FOO.SET k value", "+FOO");
-            await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("8.8.0"));
-        }
+        CustomCommandServer nodeA = fleet.add(new CustomCommandServer("*1\r\n" + command("foo.old", 2, "write", 1, 1)));
+        CustomCommandServer nodeB = fleet.add(new CustomCommandServer("*0\r\n"));
+        TestRouter router = fleet.startRouter(nodeA.port(), nodeB.port());
+        TestClient client = router.openClient();
+        nodeB.restart("8.10.0", "*0\r\n");
+        awaitReply(client, "FOO.OLD k", "+FOO");
+        assertThat(client.call("FOO.SET k value")).startsWith("-ERR unknown command");
+        nodeA.restart("8.8.0", "*1\r\n" + command("foo.set", 3, "write", 1, 1));
+        awaitReply(client, "FOO.SET k value", "+FOO");
+        await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("8.8.0"));
     }
 }

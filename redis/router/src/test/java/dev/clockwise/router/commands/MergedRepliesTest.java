@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.testing.ScriptedNode;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,8 +26,8 @@ class MergedRepliesTest {
     private static final String UNEXPECTED_REPLY_ERROR =
             "-ERR unexpected reply from a node: the command may have been executed\r\n";
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     /** Replies as a healthy node. MGET returns each key as its own value, DEL finds every key, and KEYS is empty. */
     private static @Nullable String healthyReply(int connection, List<String> command) {
@@ -64,8 +64,8 @@ class MergedRepliesTest {
         });
     }
 
-    private static boolean isOnFirstNode(TestFleet fleet, String key) {
-        return fleet.router().fleet().table().placement().owner(key).id().equals("a");
+    private static boolean isOnFirstNode(TestRouter router, String key) {
+        return router.fleet().table().placement().owner(key).id().equals("a");
     }
 
     private static List<String> keys(int count) {
@@ -80,9 +80,9 @@ class MergedRepliesTest {
     }
 
     /** Returns the expected MGET reply, with the error in place of each value from the first node. */
-    private static String expectedMgetReply(TestFleet fleet, List<String> keys, String error) {
+    private static String expectedMgetReply(TestRouter router, List<String> keys, String error) {
         StringBuilder reply = new StringBuilder("*" + keys.size() + "\r\n");
-        keys.forEach(key -> reply.append(isOnFirstNode(fleet, key) ? error : value(key)));
+        keys.forEach(key -> reply.append(isOnFirstNode(router, key) ? error : value(key)));
         return reply.toString();
     }
 
@@ -93,67 +93,62 @@ class MergedRepliesTest {
     void malformedReplyOfOneNodeKeepsOtherValuesInOrder(String reply) throws Exception {
         // A | stands for CRLF. The header *1001 is followed by its elements, which outnumber the requested keys.
         String bytes = reply.replace("|", "\r\n") + (reply.endsWith("|") ? ":1\r\n".repeat(1001) : "\r\n");
-        try (ScriptedNode nodeWithFault = faultyNode(bytes);
-                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeWithFault.port(), healthyNode.port()));
-                TestClient client = fleet.openClient()) {
-            List<String> keys = keys(1000);
-            assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, UNEXPECTED_REPLY_ERROR));
-            assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
-        }
+        ScriptedNode nodeWithFault = fleet.add(faultyNode(bytes));
+        ScriptedNode healthyNode = fleet.add(new ScriptedNode(MergedRepliesTest::healthyReply));
+        TestRouter router = fleet.startRouter(nodeWithFault.port(), healthyNode.port());
+        TestClient client = router.openClient();
+        List<String> keys = keys(1000);
+        assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(router, keys, UNEXPECTED_REPLY_ERROR));
+        assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"+OK", "$1|1", "*1|:1", "$-1", "#t"})
     void nonIntegerReplyIsNotSummed(String reply) throws Exception {
-        try (ScriptedNode nodeWithFault = faultyNode(reply.replace("|", "\r\n") + "\r\n");
-                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeWithFault.port(), healthyNode.port()));
-                TestClient client = fleet.openClient()) {
-            for (String command : List.of("DEL", "UNLINK", "EXISTS", "TOUCH")) {
-                assertThat(call(client, command, keys(100))).as(command).isEqualTo(UNEXPECTED_REPLY_ERROR);
-            }
-            assertThat(client.call("DBSIZE")).isEqualTo(UNEXPECTED_REPLY_ERROR);
-            if (!reply.startsWith("*")) {
-                assertThat(client.call("KEYS *")).isEqualTo(UNEXPECTED_REPLY_ERROR);
-            }
-            assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
+        ScriptedNode nodeWithFault = fleet.add(faultyNode(reply.replace("|", "\r\n") + "\r\n"));
+        ScriptedNode healthyNode = fleet.add(new ScriptedNode(MergedRepliesTest::healthyReply));
+        TestRouter router = fleet.startRouter(nodeWithFault.port(), healthyNode.port());
+        TestClient client = router.openClient();
+        for (String command : List.of("DEL", "UNLINK", "EXISTS", "TOUCH")) {
+            assertThat(call(client, command, keys(100))).as(command).isEqualTo(UNEXPECTED_REPLY_ERROR);
         }
+        assertThat(client.call("DBSIZE")).isEqualTo(UNEXPECTED_REPLY_ERROR);
+        if (!reply.startsWith("*")) {
+            assertThat(client.call("KEYS *")).isEqualTo(UNEXPECTED_REPLY_ERROR);
+        }
+        assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
     }
 
     @Test
     void nodeErrorFailsItsKeysOrTheWholeCommand() throws Exception {
-        try (ScriptedNode nodeWithFault = faultyNode("-LOADING soon\r\n");
-                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
-                TestFleet fleet = TestFleet.of(folder, List.of(nodeWithFault.port(), healthyNode.port()));
-                TestClient client = fleet.openClient()) {
-            List<String> keys = keys(10_000);
-            assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(fleet, keys, "-LOADING soon\r\n"));
-            for (String command : List.of("EXISTS", "TOUCH")) {
-                assertThat(call(client, command, keys)).as(command).isEqualTo("-LOADING soon\r\n");
-            }
-            for (String command : List.of("DEL", "UNLINK", "MSET")) {
-                assertThat(call(client, command, keys))
-                        .as(command)
-                        .isEqualTo("-LOADING soon; 1 of 2 nodes succeeded\r\n");
-            }
-            assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
+        ScriptedNode nodeWithFault = fleet.add(faultyNode("-LOADING soon\r\n"));
+        ScriptedNode healthyNode = fleet.add(new ScriptedNode(MergedRepliesTest::healthyReply));
+        TestRouter router = fleet.startRouter(nodeWithFault.port(), healthyNode.port());
+        TestClient client = router.openClient();
+        List<String> keys = keys(10_000);
+        assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(router, keys, "-LOADING soon\r\n"));
+        for (String command : List.of("EXISTS", "TOUCH")) {
+            assertThat(call(client, command, keys)).as(command).isEqualTo("-LOADING soon\r\n");
         }
+        for (String command : List.of("DEL", "UNLINK", "MSET")) {
+            assertThat(call(client, command, keys)).as(command).isEqualTo("-LOADING soon; 1 of 2 nodes succeeded\r\n");
+        }
+        assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
     }
 
     @Test
     void onlyKeysOfAnUnresponsiveNodeGetErrors() throws Exception {
-        try (ScriptedNode silentNode = faultyNode(null);
-                ScriptedNode healthyNode = new ScriptedNode(MergedRepliesTest::healthyReply);
-                TestFleet fleet =
-                        TestFleet.of(folder, List.of(silentNode.port(), healthyNode.port()), Duration.ofMillis(300));
-                TestClient client = fleet.openClient()) {
-            List<String> keys = keys(10_000);
-            String reply = call(client, "MGET", keys);
-            String error = reply.substring(reply.indexOf('-'), reply.indexOf("\r\n", reply.indexOf('-')) + 2);
-            assertThat(error).startsWith("-OUTCOMEUNKNOWN node \"a\"");
-            assertThat(reply).isEqualTo(expectedMgetReply(fleet, keys, error));
-        }
+        ScriptedNode silentNode = fleet.add(faultyNode(null));
+        ScriptedNode healthyNode = fleet.add(new ScriptedNode(MergedRepliesTest::healthyReply));
+        TestRouter router = fleet.newRouter(silentNode.port(), healthyNode.port())
+                .timeout(Duration.ofMillis(300))
+                .start();
+        TestClient client = router.openClient();
+        List<String> keys = keys(10_000);
+        String reply = call(client, "MGET", keys);
+        String error = reply.substring(reply.indexOf('-'), reply.indexOf("\r\n", reply.indexOf('-')) + 2);
+        assertThat(error).startsWith("-OUTCOMEUNKNOWN node \"a\"");
+        assertThat(reply).isEqualTo(expectedMgetReply(router, keys, error));
     }
 
     /**
@@ -161,11 +156,11 @@ class MergedRepliesTest {
      */
     @Test
     void partialFailureReportsHowManyNodesSucceeded() throws Exception {
-        RedisServer stoppedServer = RedisServer.start();
+        RedisServer stoppedServer = fleet.startServer();
         stoppedServer.close();
-        try (RedisServer runningServer = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(stoppedServer.port(), runningServer.port()));
-                TestClient client = fleet.openClient()) {
+        try (RedisServer runningServer = fleet.startServer();
+                TestRouter router = fleet.startRouter(stoppedServer.port(), runningServer.port());
+                TestClient client = router.openClient()) {
             List<String> keys = keys(10);
             String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + stoppedServer.port() + " is down (";
             String partialSuccess = "; 1 of 2 nodes succeeded\r\n";

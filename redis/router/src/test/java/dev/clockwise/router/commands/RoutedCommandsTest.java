@@ -4,58 +4,50 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests client-visible command behavior through a router with three nodes. */
 @Tag("every-redis")
 class RoutedCommandsTest {
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final List<RedisServer> nodes = new ArrayList<>();
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    private TestFleet fleet;
+    private TestRouter router;
     private TestClient client;
 
     @BeforeEach
     void start() throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            RedisServer node = RedisServer.start();
+            RedisServer node = fleet.startServer();
             nodes.add(node);
             ports.add(node.port());
         }
-        fleet = TestFleet.of(folder, ports);
-        client = fleet.openClient();
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        client.close();
-        fleet.close();
-        nodes.forEach(RedisServer::close);
+        router = fleet.startRouter(TestFleet.nodes(ports));
+        client = router.openClient();
     }
 
     private String owner(String key) {
-        return fleet.router().fleet().table().placement().owner(key).id();
+        return router.fleet().table().placement().owner(key).id();
     }
 
     /** Returns a key that the node owns. */
@@ -220,7 +212,7 @@ class RoutedCommandsTest {
     @Test
     void httpRequestClosesTheConnection() throws IOException {
         for (String line : List.of("POST / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: x\r\n")) {
-            try (TestClient browser = fleet.openClient()) {
+            try (TestClient browser = router.openClient()) {
                 browser.send((line + "SET k 1\r\n").getBytes(StandardCharsets.US_ASCII));
                 String lastReply = "";
                 while (!lastReply.contains("not an HTTP port")) {
@@ -260,7 +252,7 @@ class RoutedCommandsTest {
     void watchedKeysThatChangeEndATransaction() throws IOException {
         client.call("SET {t}a 1");
         assertThat(client.call("WATCH {t}a")).isEqualTo("+OK\r\n");
-        try (TestClient otherClient = fleet.openClient()) {
+        try (TestClient otherClient = router.openClient()) {
             otherClient.call("SET {t}a 2");
         }
         assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
@@ -304,7 +296,7 @@ class RoutedCommandsTest {
         assertThat(client.call("GET " + keyOnB)).isEqualTo("$1\r\n2\r\n");
         nodes.set(0, RedisServer.start(port));
         String reply;
-        long deadline = System.nanoTime() + 20_000_000_000L;
+        long deadline = System.nanoTime() + Waits.TIMEOUT.toNanos();
         do {
             reply = client.call("SET " + keyOnA + " again");
         } while (reply.startsWith("-") && System.nanoTime() < deadline);
@@ -314,22 +306,22 @@ class RoutedCommandsTest {
 
     @Test
     void nodesJoinAndLeaveWhenTheFileIsReplaced() throws Exception {
-        RedisServer joiner = RedisServer.start();
+        RedisServer joiner = fleet.startServer();
         nodes.add(joiner);
-        Topology originalTopology = fleet.topology();
-        fleet.change(originalTopology.plus(TestFleet.node('d', joiner.port())));
+        Topology originalTopology = router.topology();
+        router.serve(originalTopology.plus(TestFleet.node("d", joiner.port())));
         String keyOnD = keyOf("d");
         assertThat(client.call("SET " + keyOnD + " here")).isEqualTo("+OK\r\n");
         try (TestClient node = joiner.connect()) {
             assertThat(node.call("GET " + keyOnD)).isEqualTo("$4\r\nhere\r\n");
         }
-        fleet.change(fleet.topology().minus("d"));
+        router.serve(router.topology().minus("d"));
         assertThat(client.call("GET " + keyOnD)).isEqualTo("$-1\r\n");
     }
 
     @Test
     void protocolErrorIsReportedWithoutAffectingOtherClients() throws IOException {
-        try (TestClient malformedClient = fleet.openClient()) {
+        try (TestClient malformedClient = router.openClient()) {
             malformedClient.send("*1\r\n$3\r\nGET\r\n*1\r\n:3\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(text(malformedClient.read())).isEqualTo("-ERR wrong number of arguments for 'get' command\r\n");
             assertThat(text(malformedClient.read())).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
@@ -357,19 +349,18 @@ class RoutedCommandsTest {
 
     @Test
     void commandsTimeOutOnAnUnresponsiveNode() throws Exception {
-        try (ServerSocket silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                TestFleet silentFleet = TestFleet.of(
-                        Files.createDirectory(folder.resolve("silent")),
-                        List.of(silentNode.getLocalPort()),
-                        Duration.ofMillis(300));
-                TestClient connection = silentFleet.openClient()) {
-            String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + silentNode.getLocalPort();
-            assertThat(connection.call("GET k")).startsWith(nodeDownPrefix);
-            assertThat(connection.call("BLPOP k 0")).startsWith(nodeDownPrefix);
-            assertThat(connection.call("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(connection.call("GET k")).isEqualTo("+QUEUED\r\n");
-            assertThat(connection.call("EXEC")).startsWith("-EXECABORT ").contains(nodeDownPrefix.substring(1));
-            assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
-        }
+        ServerSocket silentNode = fleet.add(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        TestRouter silentRouter = fleet.newFleet()
+                .newRouter(silentNode.getLocalPort())
+                .timeout(Duration.ofMillis(300))
+                .start();
+        TestClient connection = silentRouter.openClient();
+        String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + silentNode.getLocalPort();
+        assertThat(connection.call("GET k")).startsWith(nodeDownPrefix);
+        assertThat(connection.call("BLPOP k 0")).startsWith(nodeDownPrefix);
+        assertThat(connection.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(connection.call("GET k")).isEqualTo("+QUEUED\r\n");
+        assertThat(connection.call("EXEC")).startsWith("-EXECABORT ").contains(nodeDownPrefix.substring(1));
+        assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StrayKeysTest extends OnTwoServers {
 
     private TestClient start(int protocolVersion) throws Exception {
-        route(firstPort, secondPort);
+        router = fleet.startRouter(firstPort, secondPort);
         writeFenceAndStrayKeys(first, keyOf("b"));
         writeFenceAndStrayKeys(second, keyOf("a"));
         TestClient client = client();
@@ -85,7 +85,7 @@ class StrayKeysTest extends OnTwoServers {
 
     @Test
     void theFenceOfTheOnlyNodeIsHidden() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         assertThat(first.call("SET " + Fence.KEY + " 1")).isEqualTo(OK);
         TestClient client = client();
         assertThat(value(client, "KEYS *")).hasToString("[]");
@@ -95,9 +95,9 @@ class StrayKeysTest extends OnTwoServers {
 
     @Test
     void randomKeyIsNotNilWhileANodeDoesNotAnswer() throws Exception {
-        FaultProxy network = closedLater(FaultProxy.start(secondPort));
+        FaultProxy network = fleet.add(FaultProxy.start(secondPort));
         network.setFault(NetworkFault.REFUSING);
-        route(firstPort, network.port());
+        router = fleet.startRouter(firstPort, network.port());
         assertThat(client().call("RANDOMKEY")).startsWith("-NODEDOWN");
     }
 }

@@ -4,10 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +22,12 @@ class ClusterConformanceTest extends CommandConformance {
     private final List<TestClient> servers = new ArrayList<>();
 
     @Override
-    TestFleet startFleet(Path folder) throws Exception {
-        LocalCluster cluster = closeAfterAll(LocalCluster.start(3, 0, "--cluster-node-timeout", "60000"));
+    TestRouter startRouter() throws Exception {
+        LocalCluster cluster = fleet.startCluster(3, 0);
         for (LocalRedis primary : cluster.primaries()) {
-            servers.add(closeAfterAll(new TestClient(primary.port())));
+            servers.add(fleet.add(new TestClient(primary.port())));
         }
-        return closeAfterAll(TestFleet.ofCluster(folder, cluster.name(), null));
+        return fleet.newClusterRouter(cluster.name()).start();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.Property;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -18,10 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -31,14 +29,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The conformance suite of all backends: a client gets the same replies, byte for byte, through the router as from one
- * real Redis. To add a backend, extend this class and implement {@link #startFleet}.
+ * real Redis. To add a backend, extend this class and implement {@link #startRouter}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
@@ -95,15 +91,16 @@ abstract class CommandConformance {
             "WATCH #k0;INCR #k0;MULTI;INCR #k0;EXEC",
             "WATCH #k0;INCR #k0;UNWATCH;MULTI;INCR #k0;EXEC");
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @RegisterExtension
+    final TestFleet fleet = new TestFleet();
 
     private RedisServer redis;
-    private TestFleet fleet;
+    private TestRouter router;
     private TestClient direct;
     private TestClient routed;
 
-    /** Starts the backend's servers and a router, and registers them with {@link #closeAfterAll}. */
-    abstract TestFleet startFleet(Path folder) throws Exception;
+    /** Starts the backend's servers and a router in {@link #fleet}. */
+    abstract TestRouter startRouter() throws Exception;
 
     /** Returns the prefix of the error for keys that may not be used together. */
     String refusal() {
@@ -126,34 +123,16 @@ abstract class CommandConformance {
         return 5;
     }
 
-    final <T extends AutoCloseable> T closeAfterAll(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        redis = closeAfterAll(RedisServer.start());
-        fleet = startFleet(folder);
+    void start() throws Exception {
+        redis = fleet.startServer();
+        router = startRouter();
     }
 
     @BeforeEach
     void connect() throws IOException {
-        direct = redis.connect();
-        routed = fleet.openClient();
-    }
-
-    @AfterEach
-    void disconnect() throws IOException {
-        direct.close();
-        routed.close();
-    }
-
-    @AfterAll
-    void close() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
+        direct = fleet.add(redis.connect());
+        routed = router.openClient();
     }
 
     /** Runs with keys on several nodes, where multi-key commands may be refused, and with keys that share a hash tag. */
@@ -221,7 +200,7 @@ abstract class CommandConformance {
     @Test
     void keysOfDifferentNodesAreRefusedByCommandsThatCannotBeSplit() throws IOException {
         reset(2);
-        List<String> crossNodeKeys = fleet.keysWithDifferentOwners();
+        List<String> crossNodeKeys = router.keysWithDifferentOwners();
         String keys = String.join(" ", crossNodeKeys);
         for (String line : List.of("RENAME " + keys, "BRPOPLPUSH " + keys + " 1", "EVAL return(1) 2 " + keys)) {
             assertThat(routed.call(line)).as(line).startsWith(refusal());
@@ -252,7 +231,8 @@ abstract class CommandConformance {
         "XREAD BLOCK 0 STREAMS {t}k0 $, XADD {t}k0 1-1 f v"
     })
     void aBlockedCommandIsWokenByAnotherClient(String blocking, String write) throws IOException {
-        int ownerPort = NodeAddress.of(fleet.topology().node(fleet.owner("{t}")).orElseThrow())
+        int ownerPort = NodeAddress.of(
+                        router.topology().node(router.owner("{t}")).orElseThrow())
                 .port();
         for (int version = 2; version <= 3; version++) {
             reset(version);
@@ -305,7 +285,7 @@ abstract class CommandConformance {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void aSubscriberSeesWhatOneRedisSends(int version) {
-        PubSubComparison comparison = new PubSubComparison(redis, fleet, this::awaitPropagation);
+        PubSubComparison comparison = new PubSubComparison(redis, router, this::awaitPropagation);
         Property.checkSequence(
                 "channels in RESP" + version,
                 subscriberCases(),
@@ -334,7 +314,7 @@ abstract class CommandConformance {
 
     private void sendFromOtherClient(String line) throws IOException {
         try (TestClient otherDirect = redis.connect();
-                TestClient otherRouted = fleet.openClient()) {
+                TestClient otherRouted = router.openClient()) {
             assertThat(otherRouted.call(line)).as(line).isEqualTo(otherDirect.call(line));
         }
     }
@@ -386,7 +366,7 @@ abstract class CommandConformance {
         ByteArrayOutputStream pipeline = new ByteArrayOutputStream();
         lines.forEach(line -> pipeline.writeBytes(TestClient.request(TestClient.splitArguments(line))));
         try (TestClient reference = redis.connect();
-                TestClient client = fleet.openClient()) {
+                TestClient client = router.openClient()) {
             reset(version);
             for (TestClient each : List.of(reference, client)) {
                 each.call("HELLO " + version);

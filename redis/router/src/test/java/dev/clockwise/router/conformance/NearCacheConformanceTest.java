@@ -6,32 +6,31 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /** Runs the conformance suite with a near cache that holds the suite's keys. */
 class NearCacheConformanceTest extends CommandConformance {
 
     @Override
-    TestFleet startFleet(Path folder) throws Exception {
+    TestRouter startRouter() throws Exception {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < 3) {
-            ports.add(closeAfterAll(RedisServer.start()).port());
+            ports.add(fleet.startServer().port());
         }
-        TestFleet fleet = closeAfterAll(
-                TestFleet.withNearCache(folder, ports, NearCacheOptions.DEFAULT, UnaryOperator.identity()));
-        NearCache cache = requireNonNull(fleet.router().nearCache());
+        TestRouter router = fleet.newRouter(TestFleet.nodes(ports))
+                .nearCache(NearCacheOptions.DEFAULT)
+                .start();
+        NearCache cache = requireNonNull(router.redisRouter().nearCache());
         List<byte[]> keys = List.of(TestClient.splitArguments("k0 k1 k2 k3 {t}k0 {t}k1 {t}k2 {t}k3"));
         cache.setKeys(keys);
         await().until(() -> keys.stream().allMatch(cache::isCaching));
-        try (TestClient client = fleet.openClient()) {
+        try (TestClient client = router.openClient()) {
             await().until(() ->
                     client.call("GET k0").equals("$-1\r\n") && cache.meter().hits() > 0);
         }
-        return fleet;
+        return router;
     }
 }

@@ -2,7 +2,7 @@ package dev.clockwise.router.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
 /** Checks that a subscriber gets the same bytes through the router as from one real Redis. */
-record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublish) {
+record PubSubComparison(RedisServer redis, TestRouter router, Runnable afterPublish) {
 
     private static final int COMMANDS = 60;
 
@@ -80,9 +80,9 @@ record PubSubComparison(RedisServer redis, TestFleet fleet, Runnable afterPublis
 
     void compare(List<String> lines, int version) {
         try (TestClient direct = new TestClient(redis.port());
-                TestClient routed = fleet.openClient();
+                TestClient routed = router.openClient();
                 TestClient publisher = new TestClient(redis.port());
-                TestClient routedPublisher = fleet.openClient()) {
+                TestClient routedPublisher = router.openClient()) {
             assertThat(publisher.call("PUBSUB NUMPAT")).isEqualTo(":0\r\n");
             direct.call("HELLO " + version);
             routed.call("HELLO " + version);

@@ -5,11 +5,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.testing.ReplicatedFleet;
-import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,16 +19,15 @@ import org.jspecify.annotations.Nullable;
 class ReplicatedConformanceTest extends CommandConformance {
 
     private final Map<String, TestClient> servers = new TreeMap<>();
-    private @Nullable ReplicatedFleet replicatedFleet;
+    private @Nullable ReplicatedRouter router;
 
     @Override
-    TestFleet startFleet(Path folder) throws Exception {
-        replicatedFleet = closeAfterAll(ReplicatedFleet.of(folder, 3, 2));
-        for (Node node : replicatedFleet.router.topology().nodes()) {
-            servers.put(
-                    node.id(), closeAfterAll(replicatedFleet.server(node.id()).connect()));
+    TestRouter startRouter() throws Exception {
+        router = fleet.startReplicated(3, 2);
+        for (Node node : router.topology().nodes()) {
+            servers.put(node.id(), fleet.add(fleet.server(node.id()).connect()));
         }
-        return replicatedFleet.router;
+        return router;
     }
 
     /** Checks that each key is on its holders only, and that the replicas equal the primary. */
@@ -46,7 +44,7 @@ class ReplicatedConformanceTest extends CommandConformance {
             }
         }
         copiesByKey.forEach((key, copies) -> {
-            List<String> holders = requireNonNull(replicatedFleet).holders(key.getBytes(ISO_8859_1));
+            List<String> holders = requireNonNull(router).holders(key.getBytes(ISO_8859_1));
             assertThat(copies).as("copies of %s", key).hasSize(2).containsOnlyKeys(holders);
             assertThat(copies.get(holders.get(1))).as("replica of %s", key).isEqualTo(copies.get(holders.get(0)));
         });

@@ -1,14 +1,13 @@
 package dev.clockwise.router.conformance;
 
-import dev.clockwise.router.testing.TestFleet;
-import java.nio.file.Path;
+import dev.clockwise.router.testing.TestRouter;
 
 /** Runs the conformance suite on four standalone servers. */
 class StandaloneConformanceTest extends CommandConformance {
 
     @Override
-    TestFleet startFleet(Path folder) throws Exception {
-        return closeAfterAll(TestFleet.ofServers(folder, 4));
+    TestRouter startRouter() throws Exception {
+        return fleet.startRouter(fleet.startNodes(4));
     }
 
     /** Runs 4 sequences by default to keep CI fast, and 12 * N with {@code -Dclockwise.cases=N}. */

@@ -1,5 +1,6 @@
 package dev.clockwise.router.failover;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -34,13 +35,12 @@ class BusyNodeTest extends OnTwoServers {
                 states.add(now);
             }
         };
-        route(
-                replyTimeout,
-                options -> options.withPolicy(FailurePolicy.REROUTE)
+        router = fleet.newRouter(firstPort, secondPort)
+                .timeout(replyTimeout)
+                .options(options -> options.withPolicy(FailurePolicy.REROUTE)
                         .withChecks(new Checks(Checks.SHORTEST, 3, 3))
-                        .plus(events),
-                firstPort,
-                secondPort);
+                        .plus(events))
+                .start();
         assertThat(client().call("SET " + keyOf("a") + " before")).isEqualTo(OK);
     }
 
@@ -84,7 +84,7 @@ class BusyNodeTest extends OnTwoServers {
     @ValueSource(strings = {"SCRIPT", "FUNCTION"})
     void scriptStartedDirectlyOnANodeCanBeKilled(String kind) throws Exception {
         start(Duration.ofSeconds(5));
-        startEndlessScript(kind, closedLater(new TestClient(firstPort)));
+        startEndlessScript(kind, fleet.add(new TestClient(firstPort)));
         assertBusyAndNotDown();
         assertKilled(kind, client());
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
@@ -13,14 +14,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,33 +29,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DelayedWritesTest {
     private static final String OK = "+OK\r\n";
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private final RedisServer node = RedisServer.start();
+    private final RedisServer node = fleet.startServer();
     private final TestClient direct = node.connect();
     private final FaultProxy network = FaultProxy.start(node.port());
     private final List<TestClient> clients = new ArrayList<>();
 
     DelayedWritesTest() throws IOException, InterruptedException {}
 
-    @AfterEach
-    void stop() throws IOException {
-        for (TestClient client : clients) {
-            client.close();
-        }
-        network.close();
-        direct.close();
-        node.close();
-    }
-
-    private TestFleet startFleet() throws IOException {
+    private TestRouter startRouter() throws IOException {
         // A null period disables health checks.
-        return TestFleet.of(folder, List.of(network.port()), options -> options.withChecks(new Checks(null, 2, 2)));
+        return fleet.newRouter(network.port())
+                .timeout(Duration.ofSeconds(1))
+                .options(options -> options.withChecks(new Checks(null, 2, 2)))
+                .start();
     }
 
-    private TestClient client(TestFleet fleet) throws IOException {
-        TestClient client = fleet.openClient();
+    private TestClient client(TestRouter router) throws IOException {
+        TestClient client = router.openClient();
         clients.add(client);
         return client;
     }
@@ -65,18 +57,18 @@ class DelayedWritesTest {
         return new String(client.read(), StandardCharsets.UTF_8);
     }
 
-    private TestClient openTransaction(TestFleet fleet, String value) throws IOException {
-        TestClient client = client(fleet);
+    private TestClient openTransaction(TestRouter router, String value) throws IOException {
+        TestClient client = client(router);
         assertThat(client.call("WATCH other")).as("it gets its connection").isEqualTo(OK);
         assertThat(client.call("MULTI")).isEqualTo(OK);
         assertThat(client.call("SET k " + value)).isEqualTo("+QUEUED\r\n");
         return client;
     }
 
-    private List<TestClient> openStalledTransactions(TestFleet fleet, int count) throws IOException {
+    private List<TestClient> openStalledTransactions(TestRouter router, int count) throws IOException {
         List<TestClient> stalledClients = new ArrayList<>();
         while (stalledClients.size() < count) {
-            stalledClients.add(openTransaction(fleet, "old"));
+            stalledClients.add(openTransaction(router, "old"));
         }
         network.setFaultOnExisting(NetworkFault.STALLED);
         return stalledClients;
@@ -102,54 +94,49 @@ class DelayedWritesTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void delayedTransactionsDoNotOverwriteANewerWrite(int protocolVersion) throws Exception {
-        try (TestFleet fleet = startFleet()) {
-            execAndAssertOutcomeUnknown(openStalledTransactions(fleet, 40));
-            TestClient client = client(fleet);
-            client.call("HELLO " + protocolVersion);
-            await().until(() -> client.call("SET k new").equals(OK));
-            assertDelayedWritesHaveNoEffect();
-        }
+        TestRouter router = startRouter();
+        execAndAssertOutcomeUnknown(openStalledTransactions(router, 40));
+        TestClient client = client(router);
+        client.call("HELLO " + protocolVersion);
+        await().until(() -> client.call("SET k new").equals(OK));
+        assertDelayedWritesHaveNoEffect();
     }
 
     @Test
     void delayedWriteIsFencedAfterAnAddressChange() throws Exception {
-        try (TestFleet fleet = startFleet()) {
-            List<TestClient> stalledClients = openStalledTransactions(fleet, 1);
-            network.setFault(NetworkFault.STALLED);
-            execAndAssertOutcomeUnknown(stalledClients);
-            fleet.change(fleet.topology().with(TestFleet.node('a', node.port())));
-            TestClient client = client(fleet);
-            await().until(() -> client.call("SET k new").equals(OK));
-            assertDelayedWritesHaveNoEffect();
-        }
+        TestRouter router = startRouter();
+        List<TestClient> stalledClients = openStalledTransactions(router, 1);
+        network.setFault(NetworkFault.STALLED);
+        execAndAssertOutcomeUnknown(stalledClients);
+        router.serve(router.topology().with(TestFleet.node("a", node.port())));
+        TestClient client = client(router);
+        await().until(() -> client.call("SET k new").equals(OK));
+        assertDelayedWritesHaveNoEffect();
     }
 
     @Test
     void transactionOnAnotherEventLoopWaitsUntilTheStalledConnectionIsKilled() throws Exception {
-        try (TestFleet fleet = startFleet()) {
-            List<TestClient> stalledClients = openStalledTransactions(fleet, 1);
-            TestClient client = openTransaction(fleet, "new");
-            execAndAssertOutcomeUnknown(stalledClients);
-            assertThat(client.call("EXEC")).isEqualTo("*1\r\n" + OK);
-            assertDelayedWritesHaveNoEffect();
-        }
+        TestRouter router = startRouter();
+        List<TestClient> stalledClients = openStalledTransactions(router, 1);
+        TestClient client = openTransaction(router, "new");
+        execAndAssertOutcomeUnknown(stalledClients);
+        assertThat(client.call("EXEC")).isEqualTo("*1\r\n" + OK);
+        assertDelayedWritesHaveNoEffect();
     }
 
     @Test
     void aWriteTimesOutOnAConnectionThatStillBringsReplies() throws Exception {
-        try (TestFleet fleet = startFleet()) {
-            TestClient slowClient = client(fleet);
-            assertThat(slowClient.call("SETRANGE big 3000000 x")).startsWith(":");
-            String connectionId =
-                    direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
-            assertThat(connectionId).startsWith("\nid=");
-            // Delay each chunk by 100 ms, with practically no bandwidth limit.
-            network.setFaultOnExisting(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
-            slowClient.send("GETSET", "big", "old");
-            assertThat(read(slowClient)).startsWith("-OUTCOMEUNKNOWN");
-            assertThat(openTransaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
-            assertThat(direct.call("CLIENT LIST")).doesNotContain(connectionId);
-        }
+        TestRouter router = startRouter();
+        TestClient slowClient = client(router);
+        assertThat(slowClient.call("SETRANGE big 3000000 x")).startsWith(":");
+        String connectionId = direct.call("CLIENT LIST").replaceAll("(?s).*\n(id=\\d+ )[^\n]*cmd=setrange.*", "\n$1");
+        assertThat(connectionId).startsWith("\nid=");
+        // Delay each chunk by 100 ms, with practically no bandwidth limit.
+        network.setFaultOnExisting(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
+        slowClient.send("GETSET", "big", "old");
+        assertThat(read(slowClient)).startsWith("-OUTCOMEUNKNOWN");
+        assertThat(openTransaction(router, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
+        assertThat(direct.call("CLIENT LIST")).doesNotContain(connectionId);
     }
 
     private void forbidKill() throws IOException {
@@ -161,61 +148,57 @@ class DelayedWritesTest {
     @Test
     void aNodeThatRefusesTheKillServesOnlyWhenTheConnectionIsGone() throws Exception {
         forbidKill();
-        try (TestFleet fleet = startFleet()) {
-            execAndAssertOutcomeUnknown(openStalledTransactions(fleet, 1));
-            TestClient client = client(fleet);
-            client.call("HELLO 3");
-            assertThat(client.call("SET k new")).startsWith("-NODEDOWN").contains("+client|kill");
-            network.setFault(NetworkFault.NONE);
-            await().until(() -> client.call("SET k new").equals(OK));
-            assertDelayedWritesHaveNoEffect();
-        }
+        TestRouter router = startRouter();
+        execAndAssertOutcomeUnknown(openStalledTransactions(router, 1));
+        TestClient client = client(router);
+        client.call("HELLO 3");
+        assertThat(client.call("SET k new")).startsWith("-NODEDOWN").contains("+client|kill");
+        network.setFault(NetworkFault.NONE);
+        await().until(() -> client.call("SET k new").equals(OK));
+        assertDelayedWritesHaveNoEffect();
     }
 
     @Test
     void aClientThatLeavesWhileBlockedStallsNobody() throws Exception {
         forbidKill();
-        try (TestFleet fleet = startFleet()) {
-            Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
-            // With a linger time of 0, closing the socket sends a TCP reset.
-            socket.setSoLinger(true, 0);
-            try (TestClient blockedClient = new TestClient(socket)) {
-                blockedClient.send("BLPOP", "q", "0");
-                await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
-                network.setFaultOnExisting(NetworkFault.STALLED);
-            }
-            await().until(() -> fleet.router().clients().all().isEmpty());
-            assertThat(openTransaction(fleet, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
+        TestRouter router = startRouter();
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
+        // With a linger time of 0, closing the socket sends a TCP reset.
+        socket.setSoLinger(true, 0);
+        try (TestClient blockedClient = new TestClient(socket)) {
+            blockedClient.send("BLPOP", "q", "0");
+            await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
+            network.setFaultOnExisting(NetworkFault.STALLED);
         }
+        await().until(() -> router.redisRouter().clients().all().isEmpty());
+        assertThat(openTransaction(router, "new").call("EXEC")).isEqualTo("*1\r\n" + OK);
     }
 
     @Test
     void aNodeThatTakesNoMoreConnectionsStillServes() throws Exception {
-        try (TestFleet fleet = startFleet()) {
-            List<TestClient> stalledClients = openStalledTransactions(fleet, 1);
-            TestClient client = client(fleet);
-            client.call("HELLO 3");
-            assertThat(client.call("SET k first")).isEqualTo(OK);
-            assertThat(direct.call("CONFIG SET maxclients 1")).isEqualTo(OK);
-            execAndAssertOutcomeUnknown(stalledClients);
-            assertThat(client.call("SET k new")).isEqualTo(OK);
-            assertDelayedWritesHaveNoEffect();
-        }
+        TestRouter router = startRouter();
+        List<TestClient> stalledClients = openStalledTransactions(router, 1);
+        TestClient client = client(router);
+        client.call("HELLO 3");
+        assertThat(client.call("SET k first")).isEqualTo(OK);
+        assertThat(direct.call("CONFIG SET maxclients 1")).isEqualTo(OK);
+        execAndAssertOutcomeUnknown(stalledClients);
+        assertThat(client.call("SET k new")).isEqualTo(OK);
+        assertDelayedWritesHaveNoEffect();
     }
 
     @Test
     void theCommandOfAClientThatLeftDuringAnOutageTakesNoLaterJob() throws Exception {
-        try (TestFleet fleet = startFleet()) {
-            Socket socket = new Socket(InetAddress.getLoopbackAddress(), fleet.port());
-            socket.setSoLinger(true, 0);
-            try (TestClient blockedClient = new TestClient(socket)) {
-                blockedClient.send("BLPOP", "q", "0");
-                await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
-                network.setFaultOnExisting(NetworkFault.STALLED);
-            }
-            await().until(() -> !direct.call("CLIENT LIST").contains("cmd=blpop"));
-            assertThat(direct.call("RPUSH q job")).isEqualTo(":1\r\n");
-            assertThat(direct.call("LLEN q")).isEqualTo(":1\r\n");
+        TestRouter router = startRouter();
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), router.port());
+        socket.setSoLinger(true, 0);
+        try (TestClient blockedClient = new TestClient(socket)) {
+            blockedClient.send("BLPOP", "q", "0");
+            await().until(() -> direct.call("CLIENT LIST").contains("cmd=blpop"));
+            network.setFaultOnExisting(NetworkFault.STALLED);
         }
+        await().until(() -> !direct.call("CLIENT LIST").contains("cmd=blpop"));
+        assertThat(direct.call("RPUSH q job")).isEqualTo(":1\r\n");
+        assertThat(direct.call("LLEN q")).isEqualTo(":1\r\n");
     }
 }

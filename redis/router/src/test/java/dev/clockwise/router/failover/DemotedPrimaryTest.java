@@ -1,22 +1,20 @@
 package dev.clockwise.router.failover;
 
-import static dev.clockwise.router.testing.OnTwoServers.eventually;
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests a node whose DNS name or virtual IP points to another server after a failover. A proxy simulates the address.
@@ -25,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DemotedPrimaryTest {
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private RedisServer oldPrimary;
     private RedisServer successor;
@@ -34,16 +32,9 @@ class DemotedPrimaryTest {
 
     @BeforeEach
     void start() throws Exception {
-        oldPrimary = RedisServer.start();
-        successor = RedisServer.start();
-        addressProxy = FaultProxy.start(oldPrimary.port());
-    }
-
-    @AfterEach
-    void stop() {
-        addressProxy.close();
-        oldPrimary.close();
-        successor.close();
+        oldPrimary = fleet.startServer();
+        successor = fleet.startServer();
+        addressProxy = fleet.add(FaultProxy.start(oldPrimary.port()));
     }
 
     private static String call(RedisServer server, String line) throws IOException {
@@ -55,100 +46,95 @@ class DemotedPrimaryTest {
     @Test
     void aRefusedWriteEndsTheConnectionsOfAllLoops() throws Exception {
         // A null period disables health checks, so that they cannot detect the demotion first.
-        try (TestFleet fleet = TestFleet.of(
-                        folder,
-                        List.of(addressProxy.port()),
-                        Duration.ofSeconds(30),
-                        options -> options.withChecks(new Checks(null, 3, 3)));
-                TestClient writer = fleet.openClient();
-                TestClient reader = fleet.openClient()) {
-            writer.call("SET k old");
-            assertThat(reader.call("GET k")).endsWith("old\r\n");
-            call(successor, "SET k new");
-            call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
-            addressProxy.setTarget(successor.port());
+        TestRouter router = fleet.newRouter(addressProxy.port())
+                .options(options -> options.withChecks(new Checks(null, 3, 3)))
+                .start();
+        TestClient writer = router.openClient();
+        TestClient reader = router.openClient();
+        writer.call("SET k old");
+        assertThat(reader.call("GET k")).endsWith("old\r\n");
+        call(successor, "SET k new");
+        call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
+        addressProxy.setTarget(successor.port());
 
-            assertThat(writer.call("SET k late")).startsWith("-READONLY");
+        assertThat(writer.call("SET k late")).startsWith("-READONLY");
 
-            eventually(() -> assertThat(writer.call("SET k newer")).isEqualTo("+OK\r\n"));
-            eventually(() -> assertThat(call(oldPrimary, "CLIENT LIST")).doesNotContain("name=test"));
-            assertThat(reader.call("GET k")).endsWith("newer\r\n");
-        }
+        eventually(() -> assertThat(writer.call("SET k newer")).isEqualTo("+OK\r\n"));
+        eventually(() -> assertThat(call(oldPrimary, "CLIENT LIST")).doesNotContain("name=test"));
+        assertThat(reader.call("GET k")).endsWith("newer\r\n");
     }
 
     @Test
     void aReplicaIsDownUntilTheAddressLeadsToAPrimary() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()));
-                TestClient reader = fleet.openClient()) {
-            assertThat(reader.call("GET k")).isEqualTo("$-1\r\n");
-            call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
+        TestRouter router = fleet.startRouter(addressProxy.port());
+        TestClient reader = router.openClient();
+        assertThat(reader.call("GET k")).isEqualTo("$-1\r\n");
+        call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
 
-            eventually(() ->
-                    assertThat(reader.call("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
-            addressProxy.setTarget(successor.port());
+        eventually(
+                () -> assertThat(reader.call("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
+        addressProxy.setTarget(successor.port());
 
-            eventually(() -> assertThat(reader.call("SET k v")).isEqualTo("+OK\r\n"));
-        }
+        eventually(() -> assertThat(reader.call("SET k v")).isEqualTo("+OK\r\n"));
     }
 
     @Test
     void allConnectionsSwitchWhenOneDetectsANewPrimary() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()));
-                TestClient producer = fleet.openClient();
-                TestClient consumer = fleet.openClient()) {
-            producer.call("SET where old");
-            fleet.awaitRepliesFrom("a");
-            call(successor, "SET where new");
-            addressProxy.setTarget(successor.port());
+        TestRouter router = fleet.startRouter(addressProxy.port());
+        TestClient producer = router.openClient();
+        TestClient consumer = router.openClient();
+        producer.call("SET where old");
+        router.awaitRepliesFrom("a");
+        call(successor, "SET where new");
+        addressProxy.setTarget(successor.port());
 
-            consumer.send("BLPOP", "jobs", "0");
+        consumer.send("BLPOP", "jobs", "0");
 
-            eventually(() -> assertThat(producer.call("GET where")).endsWith("new\r\n"));
-            producer.call("RPUSH jobs one");
-            assertThat(consumer.read()).asString().endsWith("one\r\n");
-        }
+        eventually(() -> assertThat(producer.call("GET where")).endsWith("new\r\n"));
+        producer.call("RPUSH jobs one");
+        assertThat(consumer.read()).asString().endsWith("one\r\n");
     }
 
     @Test
     void blockedCommandsEndWhenTheirServerGoesSilent() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()), Duration.ofSeconds(1));
-                TestClient listConsumer = fleet.openClient();
-                TestClient streamConsumer = fleet.openClient()) {
-            listConsumer.send("BLPOP", "jobs", "0");
-            streamConsumer.send("XREAD", "BLOCK", "0", "STREAMS", "events", "$");
-            eventually(() -> assertThat(call(oldPrimary, "INFO clients")).contains("blocked_clients:2"));
+        TestRouter router = fleet.newRouter(addressProxy.port())
+                .timeout(Duration.ofSeconds(1))
+                .start();
+        TestClient listConsumer = router.openClient();
+        TestClient streamConsumer = router.openClient();
+        listConsumer.send("BLPOP", "jobs", "0");
+        streamConsumer.send("XREAD", "BLOCK", "0", "STREAMS", "events", "$");
+        eventually(() -> assertThat(call(oldPrimary, "INFO clients")).contains("blocked_clients:2"));
 
-            oldPrimary.signal("STOP");
+        oldPrimary.signal("STOP");
 
-            assertThat(listConsumer.read())
-                    .asString()
-                    .startsWith("-OUTCOMEUNKNOWN")
-                    .contains("the server stopped responding");
-            assertThat(streamConsumer.read()).asString().startsWith("-OUTCOMEUNKNOWN");
-        }
+        assertThat(listConsumer.read())
+                .asString()
+                .startsWith("-OUTCOMEUNKNOWN")
+                .contains("the server stopped responding");
+        assertThat(streamConsumer.read()).asString().startsWith("-OUTCOMEUNKNOWN");
     }
 
     @Test
     void blockedCommandsEndWhenTheAddressLeadsToAnotherServer() throws Exception {
-        try (TestFleet fleet = TestFleet.of(folder, List.of(addressProxy.port()));
-                TestClient blockedClient = fleet.openClient();
-                TestClient direct = oldPrimary.connect()) {
-            blockedClient.send("BLPOP", "jobs", "0");
-            eventually(() -> assertThat(direct.call("INFO clients")).contains("blocked_clients:1"));
-            fleet.awaitRepliesFrom("a");
+        TestRouter router = fleet.startRouter(addressProxy.port());
+        TestClient blockedClient = router.openClient();
+        TestClient direct = fleet.add(oldPrimary.connect());
+        blockedClient.send("BLPOP", "jobs", "0");
+        eventually(() -> assertThat(direct.call("INFO clients")).contains("blocked_clients:1"));
+        router.awaitRepliesFrom("a");
 
-            addressProxy.setTarget(successor.port());
-            // Kill the router's other connections, so that it reconnects and reaches the new server.
-            for (String line : direct.call("CLIENT LIST").split("\n", -1)) {
-                if (line.contains("name=test") && !line.contains("cmd=blpop")) {
-                    direct.call("CLIENT KILL ID " + line.replaceFirst("^id=(\\d+).*", "$1"));
-                }
+        addressProxy.setTarget(successor.port());
+        // Kill the router's other connections, so that it reconnects and reaches the new server.
+        for (String line : direct.call("CLIENT LIST").split("\n", -1)) {
+            if (line.contains("name=test") && !line.contains("cmd=blpop")) {
+                direct.call("CLIENT KILL ID " + line.replaceFirst("^id=(\\d+).*", "$1"));
             }
-
-            assertThat(blockedClient.read())
-                    .asString()
-                    .startsWith("-OUTCOMEUNKNOWN")
-                    .contains("points to another server");
         }
+
+        assertThat(blockedClient.read())
+                .asString()
+                .startsWith("-OUTCOMEUNKNOWN")
+                .contains("points to another server");
     }
 }

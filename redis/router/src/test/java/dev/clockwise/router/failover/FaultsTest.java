@@ -9,23 +9,21 @@ import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.Load;
 import dev.clockwise.router.testing.LoadRules;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,45 +34,36 @@ import org.junit.jupiter.params.provider.MethodSource;
  * applied exactly once, unsent writes never, and service must resume after the fault. The faulty node is a, which the
  * router reaches through a proxy.
  */
-@Timeout(120)
 @Tag("long")
 class FaultsTest {
 
     private static final int CLIENTS = 5;
-    private static final Duration TIMEOUT = Load.BOUND;
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(400);
     private static final List<String> ONE_OF_EACH_KIND =
             List.of("refusing", "mute", "too slow", "reset amid a reply", "stalled amid a reply", "answering HTTP");
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private RedisServer serverA;
     private RedisServer serverB;
     private RedisServer serverC;
     private FaultProxy proxy;
-    private TestFleet fleet;
+    private TestRouter router;
 
     @BeforeEach
     void start() throws Exception {
-        serverA = RedisServer.start();
-        serverB = RedisServer.start();
-        serverC = RedisServer.start();
-        proxy = FaultProxy.start(serverA.port());
-        fleet = TestFleet.of(folder, List.of(proxy.port(), serverB.port(), serverC.port()), REPLY_TIMEOUT);
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        for (AutoCloseable resource : new AutoCloseable[] {fleet, proxy, serverA, serverB, serverC}) {
-            if (resource != null) {
-                resource.close();
-            }
-        }
+        serverA = fleet.startServer();
+        serverB = fleet.startServer();
+        serverC = fleet.startServer();
+        proxy = fleet.add(FaultProxy.start(serverA.port()));
+        router = fleet.newRouter(proxy.port(), serverB.port(), serverC.port())
+                .timeout(REPLY_TIMEOUT)
+                .start();
     }
 
     private LoadRules rules(boolean mayLoseData) {
-        return new LoadRules(fleet.router().fleet(), Set.of("a"), mayLoseData);
+        return new LoadRules(router.fleet(), Set.of("a"), mayLoseData);
     }
 
     /** Injects or clears a fault. */
@@ -84,7 +73,7 @@ class FaultsTest {
 
     private void assertRecoversUnderLoad(
             String name, boolean mayLoseData, FaultAction injectFault, FaultAction clearFault) throws Exception {
-        try (Load load = Load.start(fleet, rules(mayLoseData), CLIENTS)) {
+        try (Load load = Load.start(router, rules(mayLoseData), CLIENTS)) {
             load.served();
             injectFault.run();
             // Keep the fault until each client has completed three more batches.
@@ -100,7 +89,7 @@ class FaultsTest {
 
     /** Returns whether every node is up, so that no key is rerouted. */
     private boolean allAreUp() {
-        return fleet.router().fleet().statuses().stream().allMatch(status -> status.state() == NodeState.UP);
+        return router.fleet().statuses().stream().allMatch(status -> status.state() == NodeState.UP);
     }
 
     static Stream<Arguments> faults() {
@@ -158,16 +147,15 @@ class FaultsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("plainFaults")
     void reroutingRouterRecoversFromNetworkFaults(String name, NetworkFault fault) throws Exception {
-        fleet.close();
-        fleet = TestFleet.of(
-                folder,
-                List.of(proxy.port(), serverB.port(), serverC.port()),
-                REPLY_TIMEOUT,
-                options ->
-                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
+        router.close();
+        router = fleet.newRouter(proxy.port(), serverB.port(), serverC.port())
+                .timeout(REPLY_TIMEOUT)
+                .options(options ->
+                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)))
+                .start();
         assertRecoversUnderLoad(name + ", rerouted", true, () -> proxy.setFault(fault), () -> {
             proxy.setFault(NetworkFault.NONE);
-            await("all nodes up").atMost(TIMEOUT).until(this::allAreUp);
+            await("all nodes up").until(this::allAreUp);
         });
     }
 
@@ -181,7 +169,7 @@ class FaultsTest {
     @Test
     void routerRecoversFromAKilledNode() throws Exception {
         assertRecoversUnderLoad("killed", true, () -> serverA.close(), () -> {
-            serverA = RedisServer.start();
+            serverA = fleet.startServer();
             proxy.setTarget(serverA.port());
         });
     }
@@ -208,16 +196,15 @@ class FaultsTest {
     @Test
     void blockedClientGetsAnErrorWhenItsNodeIsLost() throws Exception {
         String key = keyOf("a");
-        try (TestClient blockedClient = fleet.openClient();
-                TestClient producer = fleet.openClient()) {
+        try (TestClient blockedClient = router.openClient();
+                TestClient producer = router.openClient()) {
             blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
-            await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
+            await().until(() -> blockedClients() == 1);
             proxy.resetAll();
             assertThat(text(blockedClient.read())).startsWith("-OUTCOMEUNKNOWN node \"a\" at ");
             blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
-            await().atMost(TIMEOUT).until(() -> blockedClients() == 1);
-            await().atMost(TIMEOUT)
-                    .until(() -> producer.call("RPUSH " + key + " v").startsWith(":"));
+            await().until(() -> blockedClients() == 1);
+            await().until(() -> producer.call("RPUSH " + key + " v").startsWith(":"));
             assertThat(text(blockedClient.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
         }
     }
@@ -232,7 +219,7 @@ class FaultsTest {
 
     private String keyOf(String node) {
         for (int i = 0; ; i++) {
-            if (fleet.router().fleet().table().placement().owner("k" + i).id().equals(node)) {
+            if (router.fleet().table().placement().owner("k" + i).id().equals(node)) {
                 return "k" + i;
             }
         }
@@ -246,14 +233,14 @@ class FaultsTest {
     @Test
     void transactionWithAFailedCommandIsNotExecuted() throws Exception {
         String key = keyOf("a");
-        try (TestClient client = fleet.openClient()) {
+        try (TestClient client = router.openClient()) {
             proxy.setFault(NetworkFault.STALLED);
             assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
             assertThat(client.call("SET " + key + " 1")).isEqualTo("+QUEUED\r\n");
             assertThat(client.call("RPUSH {" + key + "}l v")).isEqualTo("+QUEUED\r\n");
             assertThat(client.call("EXEC")).startsWith("-EXECABORT ").contains("node \"a\"");
             proxy.setFault(NetworkFault.NONE);
-            await().atMost(TIMEOUT).until(() -> client.call("EXISTS " + key + " {" + key + "}l"), ":0\r\n"::equals);
+            await().until(() -> client.call("EXISTS " + key + " {" + key + "}l"), ":0\r\n"::equals);
             assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
             assertThat(client.call("SET " + key + " 2")).isEqualTo("+QUEUED\r\n");
             assertThat(client.call("EXEC")).isEqualTo("*1\r\n+OK\r\n");

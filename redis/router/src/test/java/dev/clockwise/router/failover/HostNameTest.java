@@ -1,7 +1,6 @@
 package dev.clockwise.router.failover;
 
-import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
-import static dev.clockwise.router.testing.WatchedPrimary.ask;
+import static dev.clockwise.testkit.TestClient.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +13,6 @@ import dev.clockwise.router.connection.Dialer;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
@@ -23,20 +21,18 @@ import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.router.testing.MockDns;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
-import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.testkit.TestClient;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +41,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests DNS changes for a node's host name. Two servers use the same port at different loopback addresses. The key
@@ -60,11 +55,8 @@ class HostNameTest {
     private static final Duration FAST_REFRESH = Duration.ofMillis(30);
     private static final Duration NEVER = Duration.ofHours(1);
 
-    @TempDir
-    private Path folder = Path.of("");
-
     @RegisterExtension
-    private final Resources resources = new Resources();
+    private final TestFleet fleet = new TestFleet();
 
     private final List<Integer> ports = FreePorts.take(2);
     private final int port = ports.get(0);
@@ -75,25 +67,25 @@ class HostNameTest {
 
     @BeforeEach
     void startServers() throws Exception {
-        oldServer = resources.add(RedisServer.start());
-        newServer = resources.add(RedisServer.start());
-        ask(oldServer, "SET server old");
-        ask(newServer, "SET server new");
+        oldServer = fleet.startServer();
+        newServer = fleet.startServer();
+        oldServer.call("SET server old");
+        newServer.call("SET server new");
         accept(oldServer);
         accept(newServer);
-        oldAddress = resources.add(FaultProxy.start(new InetSocketAddress(OLD_IP, port), oldServer.port()));
-        newAddress = resources.add(FaultProxy.start(new InetSocketAddress(NEW_IP, port), newServer.port()));
+        oldAddress = fleet.add(FaultProxy.start(new InetSocketAddress(OLD_IP, port), oldServer.port()));
+        newAddress = fleet.add(FaultProxy.start(new InetSocketAddress(NEW_IP, port), newServer.port()));
         Warnings.take();
     }
 
     /** Marks a nonempty server as the fleet's, as {@code clockwise accept} does. */
     private static void accept(RedisServer server) throws IOException {
-        String runId = ask(server, "INFO server").replaceFirst("(?s).*run_id:(\\w+).*", "$1");
-        ask(server, "HSET clockwise:replication " + "accepted" + " " + runId);
+        String runId = server.call("INFO server").replaceFirst("(?s).*run_id:(\\w+).*", "$1");
+        server.call("HSET clockwise:replication " + "accepted" + " " + runId);
     }
 
     private MockDns startDns(Duration interval, String... addresses) throws IOException {
-        MockDns dns = resources.add(new MockDns(folder, interval));
+        MockDns dns = fleet.add(new MockDns(fleet.folder(), interval));
         dns.set(NAME, addresses);
         return dns;
     }
@@ -102,16 +94,16 @@ class HostNameTest {
         return Node.of("a").withAddress("redis://" + NAME + ":" + port);
     }
 
-    private TestFleet startRouter(String expectedServer) throws IOException {
-        TestFleet fleet = resources.add(TestFleet.ofNodes(folder, List.of(node())));
-        assertServedBy(fleet, expectedServer);
-        return fleet;
+    private TestRouter startRouter(String expectedServer) throws IOException {
+        TestRouter router = fleet.startRouter(List.of(node()));
+        assertServedBy(router, expectedServer);
+        return router;
     }
 
     /** Checks the shared and the dedicated connections of both event loops. */
-    private static void assertServedBy(TestFleet fleet, String server) throws IOException {
+    private static void assertServedBy(TestRouter router, String server) throws IOException {
         for (int loop = 0; loop < 2; loop++) {
-            try (TestClient client = fleet.openClient()) {
+            try (TestClient client = router.openClient()) {
                 assertThat(client.call("GET server")).isEqualTo(bulk(server));
                 client.call("MULTI");
                 client.call("GET server");
@@ -120,17 +112,17 @@ class HostNameTest {
         }
     }
 
-    private static void awaitServedBy(TestFleet fleet, String server) {
-        await().untilAsserted(() -> assertServedBy(fleet, server));
+    private static void awaitServedBy(TestRouter router, String server) {
+        await().untilAsserted(() -> assertServedBy(router, server));
     }
 
     @Test
     void editedHostsFileIsFollowed() throws Exception {
         MockDns dns = startDns(FAST_REFRESH);
         dns.writeHostsFile(OLD_IP + " " + NAME + "\n");
-        TestFleet fleet = startRouter("old");
+        TestRouter router = startRouter("old");
         dns.writeHostsFile("# moved\r\n" + NEW_IP + " A.Test\r\n");
-        awaitServedBy(fleet, "new");
+        awaitServedBy(router, "new");
         await().until(() -> oldAddress.openConnections() == 0);
     }
 
@@ -144,7 +136,7 @@ class HostNameTest {
 
     @Test
     void replicaAmongTheAddressesIsSkipped() throws Exception {
-        ask(oldServer, "REPLICAOF 127.0.0.1 " + ports.get(1));
+        oldServer.call("REPLICAOF 127.0.0.1 " + ports.get(1));
         startDns(NEVER, OLD_IP, NEW_IP);
         startRouter("new");
     }
@@ -152,35 +144,35 @@ class HostNameTest {
     @Test
     void rotatingAndFlappingAnswersKeepAllConnectionsOnOneServer() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP, NEW_IP);
-        TestFleet fleet = startRouter("old");
+        TestRouter router = startRouter("old");
         dns.setByQuery(NAME, query -> query % 3 == 0 ? List.of(OLD_IP, NEW_IP) : List.of(NEW_IP));
         dns.awaitQueries(10);
         oldAddress.resetAll();
-        awaitServedBy(fleet, "old");
+        awaitServedBy(router, "old");
         assertThat(newAddress.acceptedCount()).isZero();
     }
 
     @Test
     void lastAnswerStaysInUseWhileDnsFails() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
-        TestFleet fleet = startRouter("old");
-        TestClient subscriber = resources.add(fleet.openClient());
+        TestRouter router = startRouter("old");
+        TestClient subscriber = router.openClient();
         subscriber.call("SUBSCRIBE news");
         // Remove all addresses of the name.
         dns.set(NAME);
         dns.awaitQueries(5);
         assertThat(Warnings.take()).singleElement().asString().contains("cannot resolve " + NAME);
-        assertThat(ask(oldServer, "PUBLISH news hello")).isEqualTo(":1\r\n");
+        assertThat(oldServer.call("PUBLISH news hello")).isEqualTo(":1\r\n");
         dns.stopAnswering();
         oldAddress.resetAll();
-        awaitServedBy(fleet, "old");
+        awaitServedBy(router, "old");
     }
 
     @Test
     void shutdownFailsTheCallsThatWaitForDns() throws Exception {
         MockDns dns = startDns(NEVER, OLD_IP);
         dns.stopAnswering();
-        EventLoops loops = resources.add(EventLoops.start("test", 1));
+        EventLoops loops = fleet.add(EventLoops.start("test", 1));
         EventLoop loop = loops.loops().get(0);
         Dialer dialer = Sentinels.newDialer(loops, loop, NodeOptions.of("test"), Handshake.Step.NONE);
         NodeConnection connection = loop.submit(
@@ -198,56 +190,56 @@ class HostNameTest {
     @Test
     void deadAddressIsLeftAfterOneAnswer() throws Exception {
         MockDns dns = startDns(NEVER, OLD_IP);
-        TestFleet fleet = startRouter("old");
+        TestRouter router = startRouter("old");
         dns.set(NAME, NEW_IP);
         oldAddress.close();
-        awaitServedBy(fleet, "new");
+        awaitServedBy(router, "new");
     }
 
     @Test
     void addressTakenOverByAnotherServerIsLeftAfterOneAnswer() throws Exception {
         MockDns dns = startDns(NEVER, OLD_IP);
-        TestFleet fleet = startRouter("old");
-        oldAddress.setTarget(resources.add(RedisServer.start()).port());
+        TestRouter router = startRouter("old");
+        oldAddress.setTarget(fleet.startServer().port());
         dns.set(NAME, NEW_IP);
         oldAddress.resetAll();
-        awaitServedBy(fleet, "new");
+        awaitServedBy(router, "new");
     }
 
     @Test
     void workingAddressIsKeptUntilItsReplacementPassesTheHandshake() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
-        TestFleet fleet = startRouter("old");
-        ask(newServer, "REPLICAOF 127.0.0.1 " + ports.get(1));
+        TestRouter router = startRouter("old");
+        newServer.call("REPLICAOF 127.0.0.1 " + ports.get(1));
         dns.set(NAME, NEW_IP);
         Warnings.await(NEW_IP, "it is a replica", OLD_IP + " stays in use");
-        assertServedBy(fleet, "old");
-        HealthMonitor monitor = HealthMonitor.startFor(fleet.router(), fleet.source());
+        assertServedBy(router, "old");
+        HealthMonitor monitor = HealthMonitor.startFor(router.redisRouter(), router.source());
         await().untilAsserted(() -> assertThat(monitor.health().problems())
                 .anyMatch(problem -> problem.cause() == HealthCause.STALE_ADDRESS
                         && problem.detail().contains(NEW_IP)));
-        ask(newServer, "REPLICAOF NO ONE");
-        awaitServedBy(fleet, "new");
+        newServer.call("REPLICAOF NO ONE");
+        awaitServedBy(router, "new");
         assertThat(monitor.health().problems()).noneMatch(problem -> problem.cause() == HealthCause.STALE_ADDRESS);
     }
 
     @Test
     void workingAddressIsNotLeftForANonemptyServerWithoutAMark() throws Exception {
-        ask(newServer, "DEL clockwise:replication");
+        newServer.call("DEL clockwise:replication");
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
-        TestFleet fleet = startRouter("old");
+        TestRouter router = startRouter("old");
         dns.set(NAME, NEW_IP);
         Warnings.await(NEW_IP, OLD_IP + " stays in use");
-        assertServedBy(fleet, "old");
+        assertServedBy(router, "old");
     }
 
     @Test
     void switchFailsNoWriteAndNeverReturnsToTheOldServer() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
-        TestFleet fleet = startRouter("old");
+        TestRouter router = startRouter("old");
         // Start the new server's counter far ahead, so that each reply identifies its server.
-        ask(newServer, "SET counter 1000000000");
-        List<TestClient> clients = List.of(resources.add(fleet.openClient()), resources.add(fleet.openClient()));
+        newServer.call("SET counter 1000000000");
+        List<TestClient> clients = List.of(router.openClient(), router.openClient());
         dns.set(NAME, NEW_IP);
         long lastCount = 0;
         while (lastCount < 1_000_001_000) {
@@ -266,15 +258,15 @@ class HostNameTest {
     @Test
     void switchMovesBlockedCommandsAndEndsWatchesAndSubscriptions() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
-        TestFleet fleet = startRouter("old");
-        TestClient worker = resources.add(fleet.openClient());
-        TestClient watcher = resources.add(fleet.openClient());
-        TestClient subscriber = resources.add(fleet.openClient());
+        TestRouter router = startRouter("old");
+        TestClient worker = router.openClient();
+        TestClient watcher = router.openClient();
+        TestClient subscriber = router.openClient();
         worker.send("BLPOP", "jobs", "0");
         assertThat(watcher.call("WATCH k")).isEqualTo(OK);
         subscriber.call("SUBSCRIBE news");
-        await().until(() -> ask(oldServer, "INFO clients").contains("blocked_clients:1"));
-        ask(newServer, "RPUSH jobs first");
+        await().until(() -> oldServer.call("INFO clients").contains("blocked_clients:1"));
+        newServer.call("RPUSH jobs first");
 
         dns.set(NAME, NEW_IP);
 
@@ -288,38 +280,39 @@ class HostNameTest {
     @Test
     void nearCacheDropsTheValuesOfTheOldServer() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
-        TestFleet fleet = resources.add(TestFleet.withNearCache(
-                folder, List.of(oldServer.port()), new NearCacheOptions(NEVER, 100_000), options -> options));
-        fleet.change(fleet.topology().with(node()));
-        NearCache cache = Objects.requireNonNull(fleet.router().nearCache());
+        TestRouter router = fleet.newRouter(oldServer.port())
+                .nearCache(new NearCacheOptions(NEVER, 100_000))
+                .start();
+        router.serve(router.topology().with(node()));
+        NearCache cache = Objects.requireNonNull(router.redisRouter().nearCache());
         cache.setKeys(List.of("server".getBytes(UTF_8)));
         await().until(() -> cache.isCaching("server".getBytes(UTF_8)));
         await().untilAsserted(() -> {
-            assertServedBy(fleet, "old");
-            assertThat(ask(oldServer, "INFO stats")).contains("tracking_total_keys:1");
+            assertServedBy(router, "old");
+            assertThat(oldServer.call("INFO stats")).contains("tracking_total_keys:1");
         });
         dns.set(NAME, NEW_IP);
-        awaitServedBy(fleet, "new");
+        awaitServedBy(router, "new");
     }
 
     @Test
     @Tag("long")
     void replicatedNodeIsResyncedAtItsNewAddressOnceTheOldServerStops() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
-        ReplicatedFleet fleet = resources.add(new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT));
+        ReplicatedRouter router = fleet.startReplicated(2, 1);
         oldAddress.setTarget(fleet.server("a").port());
-        fleet.router.change(fleet.router.topology().with(node()));
-        fleet.startReplication(topology -> topology.withReplicas(2));
-        ask(newServer, "FLUSHALL");
+        router.serve(router.topology().with(node()));
+        router.startReplication(topology -> topology.withReplicas(2));
+        newServer.call("FLUSHALL");
         dns.set(NAME, NEW_IP);
         Warnings.await(OLD_IP + " stays in use");
-        fleet.fill(20, "v");
-        fleet.assertPlaced(20, "v");
+        router.fill(20, "v");
+        router.assertPlaced(20, "v");
 
         fleet.kill("a");
 
-        await().until(() -> ask(newServer, "KEYS k*").startsWith("*20"));
-        fleet.awaitAllInSync();
+        await().until(() -> newServer.call("KEYS k*").startsWith("*20"));
+        router.awaitAllInSync();
     }
 
     @Test
@@ -327,20 +320,19 @@ class HostNameTest {
     void namesOfASentinelAndItsPrimaryAreFollowed() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, "127.0.0.1");
         dns.writeHostsFile("127.0.0.1 localhost");
-        int sentinelPort =
-                resources.add(new SentinelServer(ports.get(1), oldServer, 0)).port();
-        TestClient sentinel = resources.add(new TestClient(sentinelPort));
+        int sentinelPort = fleet.startSentinel(ports.get(1), oldServer).port();
+        TestClient sentinel = fleet.add(new TestClient(sentinelPort));
         assertThat(sentinel.call("SENTINEL CONFIG SET resolve-hostnames yes")).isEqualTo(OK);
         assertThat(sentinel.call("SENTINEL CONFIG SET announce-hostnames yes")).isEqualTo(OK);
         assertThat(sentinel.call("SENTINEL MONITOR named localhost " + newServer.port() + " 1"))
                 .isEqualTo(OK);
-        TestFleet fleet = resources.add(TestFleet.ofNodes(
-                folder, List.of(Node.of("a").withAddress("redis-sentinel://" + NAME + ":" + sentinelPort + "/named"))));
-        assertServedBy(fleet, "new");
+        TestRouter router = fleet.startRouter(
+                List.of(Node.of("a").withAddress("redis-sentinel://" + NAME + ":" + sentinelPort + "/named")));
+        assertServedBy(router, "new");
 
         awaitFollowed(dns, NAME, sentinelPort);
         awaitFollowed(dns, "localhost", newServer.port());
-        assertServedBy(fleet, "new");
+        assertServedBy(router, "new");
     }
 
     @Test
@@ -348,18 +340,18 @@ class HostNameTest {
     void announcedNameOfAClusterMemberIsFollowed() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs cluster-announce-hostname");
         MockDns dns = startDns(FAST_REFRESH, "127.0.0.1");
-        LocalCluster cluster = resources.add(LocalCluster.start(
-                1, 0, "--cluster-announce-hostname", NAME, "--cluster-preferred-endpoint-type", "hostname"));
-        TestFleet fleet = resources.add(TestFleet.ofCluster(folder, cluster.name(), null));
-        assertThat(resources.add(fleet.openClient()).call("SET server cluster")).isEqualTo(OK);
+        LocalCluster cluster = fleet.startCluster(
+                1, 0, "--cluster-announce-hostname", NAME, "--cluster-preferred-endpoint-type", "hostname");
+        TestRouter router = fleet.newClusterRouter(cluster.name()).start();
+        assertThat(router.openClient().call("SET server cluster")).isEqualTo(OK);
 
         awaitFollowed(dns, NAME, cluster.primaries().get(0).port());
-        assertServedBy(fleet, "cluster");
+        assertServedBy(router, "cluster");
     }
 
     /** Gives a running server a new address, and waits until the router connects to it. */
     private void awaitFollowed(MockDns dns, String name, int serverPort) throws IOException {
-        FaultProxy address = resources.add(FaultProxy.start(new InetSocketAddress(NEW_IP, serverPort), serverPort));
+        FaultProxy address = fleet.add(FaultProxy.start(new InetSocketAddress(NEW_IP, serverPort), serverPort));
         dns.writeHostsFile(NEW_IP + " " + name);
         await().during(FAST_REFRESH.multipliedBy(10)).until(() -> address.openConnections() > 0);
     }

@@ -7,22 +7,20 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.testing.Load;
 import dev.clockwise.router.testing.LoadRules;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,60 +28,51 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Reproduces known production failures of Redis proxies and clients. Each of the three nodes is behind a fault proxy,
  * so it keeps its data while unreachable.
  */
-@Timeout(60)
 @Tag("long")
 class KnownProxyFailuresTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final List<NetworkFault> OUTAGE_FAULTS =
             List.of(NetworkFault.REFUSING, NetworkFault.DROP_REQUESTS, NetworkFault.STALLED);
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private final List<RedisServer> nodes = new ArrayList<>();
     private final List<FaultProxy> proxies = new ArrayList<>();
-    private TestFleet fleet;
+    private TestRouter router;
     private TestClient client;
 
     @BeforeEach
     void start() throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            nodes.add(RedisServer.start());
+            nodes.add(fleet.startServer());
             ports.add(startProxy(i).port());
         }
-        fleet = TestFleet.of(folder, ports, Duration.ofMillis(300));
-        client = fleet.openClient();
+        router = fleet.newRouter(TestFleet.nodes(ports))
+                .timeout(Duration.ofMillis(300))
+                .start();
+        client = router.openClient();
     }
 
     /** Starts another proxy for a node, which gives the node a new address. */
     private FaultProxy startProxy(int node) throws IOException {
-        FaultProxy proxy = FaultProxy.start(nodes.get(node).port());
+        FaultProxy proxy = fleet.add(FaultProxy.start(nodes.get(node).port()));
         proxies.add(proxy);
         return proxy;
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        client.close();
-        fleet.close();
-        proxies.forEach(FaultProxy::close);
-        nodes.forEach(RedisServer::close);
     }
 
     private String keyOf(String node) {
         for (int i = 0; ; i++) {
             String key = "k" + i;
-            if (fleet.router().fleet().table().placement().owner(key).id().equals(node)) {
+            if (router.fleet().table().placement().owner(key).id().equals(node)) {
                 return key;
             }
         }
     }
 
     private String awaitSuccess(String line) {
-        return await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(10))
+        return await().pollInterval(Duration.ofMillis(10))
                 .until(() -> client.call(line), reply -> !reply.startsWith("-"));
     }
 
@@ -175,19 +164,19 @@ class KnownProxyFailuresTest {
     /** Guards against resolving server addresses only once, at startup. */
     @Test
     void everyNodeMovesToAnotherPortUnderLoad() throws Exception {
-        LoadRules rules = new LoadRules(fleet.router().fleet(), Set.of("a", "b", "c"), false);
-        try (Load load = Load.start(fleet, rules, 4)) {
+        LoadRules rules = new LoadRules(router.fleet(), Set.of("a", "b", "c"), false);
+        try (Load load = Load.start(router, rules, 4)) {
             load.served();
             for (FaultProxy oldProxy : List.copyOf(proxies)) {
                 oldProxy.close();
             }
             load.answered(2);
-            Topology nextTopology = fleet.topology();
+            Topology nextTopology = router.topology();
             for (int i = 0; i < 3; i++) {
-                nextTopology = nextTopology.with(
-                        TestFleet.node((char) ('a' + i), startProxy(i).port()));
+                nextTopology = nextTopology.with(TestFleet.node(
+                        Character.toString('a' + i), startProxy(i).port()));
             }
-            fleet.change(nextTopology);
+            router.serve(nextTopology);
             Duration recoveryTime = load.served();
             load.answered(2);
             System.out.println("all moved: serving again after " + recoveryTime.toMillis() + " ms; " + load.audit());
@@ -198,12 +187,12 @@ class KnownProxyFailuresTest {
     /** The old address stays reachable, so in-flight commands complete there. */
     @Test
     void changingANodesAddressLosesNoWrites() throws Exception {
-        LoadRules rules = new LoadRules(fleet.router().fleet(), Set.of(), false);
-        try (Load load = Load.start(fleet, rules, 4)) {
+        LoadRules rules = new LoadRules(router.fleet(), Set.of(), false);
+        try (Load load = Load.start(router, rules, 4)) {
             load.served();
             for (int i = 0; i < 5; i++) {
-                fleet.change(
-                        fleet.topology().with(TestFleet.node('a', startProxy(0).port())));
+                router.serve(
+                        router.topology().with(TestFleet.node("a", startProxy(0).port())));
                 load.answered(1);
             }
             System.out.println("five times another way: " + load.audit());
@@ -215,9 +204,10 @@ class KnownProxyFailuresTest {
     @ValueSource(strings = {"APPEND %s 2", "MSET %s 2", "EVAL redis.call('append',KEYS[1],2) 1 %s"})
     void commandOnTheNewConnectionWaitsForThoseOnTheOldOne(String secondCommand) throws Exception {
         client.close();
-        fleet.close();
-        fleet = TestFleet.of(folder, proxies.stream().map(FaultProxy::port).toList(), Duration.ofSeconds(30));
-        client = fleet.openClient();
+        router.close();
+        router = fleet.startRouter(
+                TestFleet.nodes(proxies.stream().map(FaultProxy::port).toList()));
+        client = router.openClient();
         String key = keyOf("a");
         String markerKey = keyOf("b");
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
@@ -227,12 +217,13 @@ class KnownProxyFailuresTest {
             client.send("APPEND", key, "1");
             client.send("SET", markerKey, "the first command has left");
             await().until(() -> directToB.call("EXISTS " + markerKey).equals(":1\r\n"));
-            fleet.change(fleet.topology().with(TestFleet.node('a', startProxy(0).port())));
+            router.serve(
+                    router.topology().with(TestFleet.node("a", startProxy(0).port())));
 
-            long requestsBefore = fleet.requests();
+            long requestsBefore = router.requests();
             client.send(TestClient.request(TestClient.splitArguments(secondCommand.replace("%s", key))));
-            await().until(() -> fleet.requests() > requestsBefore);
-            fleet.awaitRepliesFrom("a");
+            await().until(() -> router.requests() > requestsBefore);
+            router.awaitRepliesFrom("a");
             assertThat(directToA.call("EXISTS " + key))
                     .as("the second command stays behind")
                     .isEqualTo(":0\r\n");

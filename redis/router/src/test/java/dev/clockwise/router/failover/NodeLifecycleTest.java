@@ -11,15 +11,16 @@ import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.MockDns;
 import dev.clockwise.router.testing.ScriptedNode;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
-import java.nio.file.Path;
+import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests how the router connects to nodes, disconnects from them, and tracks their health. Each of its two event loops
@@ -30,8 +31,8 @@ class NodeLifecycleTest {
     private static final String NULL = "$-1\r\n";
     private static final Checks FAST_CHECKS = new Checks(Duration.ofMillis(100), 2, 2);
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     /** Replies like a minimal Redis, except that {@code SET lost} gets no reply. */
     private static @Nullable String answer(int connection, List<String> command) {
@@ -51,8 +52,10 @@ class NodeLifecycleTest {
     @Test
     void brokenConnectionIsKilledBeforeTheNextOneServes() throws Exception {
         try (ScriptedNode node = new ScriptedNode(NodeLifecycleTest::answer);
-                TestFleet fleet = TestFleet.of(folder, List.of(node.port()), Duration.ofMillis(300));
-                TestClient client = fleet.openClient()) {
+                TestRouter router = fleet.newRouter(node.port())
+                        .timeout(Duration.ofMillis(300))
+                        .start();
+                TestClient client = router.openClient()) {
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
             String brokenConnection = node.asked().stream()
                     .filter(line -> line.endsWith(" SET k 1"))
@@ -77,73 +80,64 @@ class NodeLifecycleTest {
 
     @Test
     void missingNodePasswordIsReported() throws Exception {
-        try (RedisServer node = RedisServer.start()) {
-            try (TestClient direct = node.connect()) {
-                assertThat(direct.call("CONFIG SET requirepass sesame")).isEqualTo("+OK\r\n");
-            }
-            try (TestFleet fleet = TestFleet.of(folder, List.of(node.port()));
-                    TestClient client = fleet.openClient()) {
-                await().untilAsserted(() -> assertThat(client.call("SET k 1"))
-                        .contains(
-                                "it requires a password: write redis://:PASSWORD@HOST:PORT",
-                                "nodes.passwordFile",
-                                "--nodes-password-file"));
-            }
+        RedisServer node = fleet.startServer();
+        try (TestClient direct = node.connect()) {
+            assertThat(direct.call("CONFIG SET requirepass sesame")).isEqualTo("+OK\r\n");
+        }
+        try (TestRouter router = fleet.startRouter(node.port());
+                TestClient client = router.openClient()) {
+            await().untilAsserted(() -> assertThat(client.call("SET k 1"))
+                    .contains(
+                            "it requires a password: write redis://:PASSWORD@HOST:PORT",
+                            "nodes.passwordFile",
+                            "--nodes-password-file"));
         }
     }
 
     @Test
     void clientsCannotAccessTheFenceKey() throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port(), serverB.port()));
-                TestClient client = fleet.openClient()) {
-            for (String command : List.of(
-                    "SET KEY 9",
-                    "GET KEY",
-                    "MSET a 1 KEY 2 b 3",
-                    "DEL KEY",
-                    "RENAME a KEY",
-                    "BLPOP KEY 1",
-                    "SET KEY 1")) {
-                assertThat(client.call(command.replace("KEY", Fence.KEY)))
-                        .as(command)
-                        .startsWith("-ERR key 'clockwise:fence' is reserved");
-            }
-            assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
-            assertThat(client.call("SET " + Fence.KEY + " 1")).startsWith("-ERR key 'clockwise:fence' is reserved");
-            assertThat(client.call("EXEC")).startsWith("-EXECABORT");
-            assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        TestRouter router = fleet.startRouter(serverA.port(), serverB.port());
+        TestClient client = router.openClient();
+        for (String command : List.of(
+                "SET KEY 9", "GET KEY", "MSET a 1 KEY 2 b 3", "DEL KEY", "RENAME a KEY", "BLPOP KEY 1", "SET KEY 1")) {
+            assertThat(client.call(command.replace("KEY", Fence.KEY)))
+                    .as(command)
+                    .startsWith("-ERR key 'clockwise:fence' is reserved");
         }
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SET " + Fence.KEY + " 1")).startsWith("-ERR key 'clockwise:fence' is reserved");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
     }
 
     @Test
     void aNodeOfANewTopologyIsConnectedToBeforeItServes() throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
-                TestClient direct = serverB.connect()) {
-            fleet.change(fleet.topology().plus(TestFleet.node('b', serverB.port())));
-            String clientList = direct.call("CLIENT LIST");
-            assertThat(clientList.lines().filter(line -> line.contains(" name=test/")))
-                    .as(clientList)
-                    .hasSizeGreaterThanOrEqualTo(2); // command discovery briefly adds a connection
-        }
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        TestRouter router = fleet.startRouter(serverA.port());
+        TestClient direct = fleet.add(serverB.connect());
+        router.serve(router.topology().plus(TestFleet.node("b", serverB.port())));
+        String clientList = direct.call("CLIENT LIST");
+        assertThat(clientList.lines().filter(line -> line.contains(" name=test/")))
+                .as(clientList)
+                .hasSizeGreaterThanOrEqualTo(2); // command discovery briefly adds a connection
     }
 
     /** The third topology arrives while the second is still waiting for an unresponsive node, and supersedes it. */
     @Test
     void nodeOfASupersededTopologyIsConnectedOnlyOnce() throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
+        try (RedisServer serverA = fleet.startServer();
+                RedisServer serverB = fleet.startServer();
                 ScriptedNode silentNode = new ScriptedNode((connection, command) -> null);
-                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
+                TestRouter router = fleet.startRouter(serverA.port());
                 TestClient direct = serverB.connect()) {
-            Topology withNodeB = fleet.topology().plus(TestFleet.node('b', serverB.port()));
-            Topology supersededTopology = withNodeB.plus(TestFleet.node('c', silentNode.port()));
-            fleet.startChange(supersededTopology);
+            Topology withNodeB = router.topology().plus(TestFleet.node("b", serverB.port()));
+            Topology supersededTopology = withNodeB.plus(TestFleet.node("c", silentNode.port()));
+            router.publish(Revision.of(supersededTopology));
             await().until(() -> silentNode.asked().size() > 1);
-            fleet.change(supersededTopology.minus("c"));
+            router.serve(supersededTopology.minus("c"));
             await().untilAsserted(() -> assertThat(direct.call("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(" name=test/"))
                     .hasSize(2));
@@ -162,8 +156,8 @@ class NodeLifecycleTest {
                         new ScriptedNode((connection, command) -> command.get(0).equals("INFO")
                                 ? "$12\r\ndb0:keys=1,b\r\n"
                                 : NodeLifecycleTest.answer(connection, command));
-                TestFleet fleet = TestFleet.of(folder, List.of(faultyNode.port(), otherNode.port()));
-                TestClient client = fleet.openClient()) {
+                TestRouter router = fleet.startRouter(faultyNode.port(), otherNode.port());
+                TestClient client = router.openClient()) {
             assertThat(client.call("SCAN 0")).startsWith("-ERR unexpected reply from a node");
             assertThat(client.call("INFO")).startsWith("$").contains("db0:keys=2\r\n");
             assertThat(client.call("GET k")).isEqualTo(NULL);
@@ -172,58 +166,57 @@ class NodeLifecycleTest {
 
     @Test
     void unresponsiveNewNodeDelaysTheTopologyOnlyBriefly() throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                ScriptedNode silentNode = new ScriptedNode((connection, command) -> null);
-                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
-                TestClient client = fleet.openClient()) {
-            fleet.change(fleet.topology().plus(TestFleet.node('b', silentNode.port())));
-            assertThat(fleet.router().fleet().table().topology().nodes()).hasSize(2);
-            assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
-        }
+        RedisServer serverA = fleet.startServer();
+        ScriptedNode silentNode = fleet.add(new ScriptedNode((connection, command) -> null));
+        TestRouter router = fleet.startRouter(serverA.port());
+        TestClient client = router.openClient();
+        router.serve(router.topology().plus(TestFleet.node("b", silentNode.port())));
+        assertThat(router.fleet().table().topology().nodes()).hasSize(2);
+        assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
     }
 
     @Test
     void hostNamesAreResolved() throws Exception {
-        try (MockDns dns = new MockDns(folder, Duration.ofSeconds(3));
-                RedisServer serverA = RedisServer.start();
-                TestFleet fleet = TestFleet.of(folder, List.of(serverA.port()));
-                TestClient client = fleet.openClient()) {
-            dns.writeHostsFile("127.0.0.1 localhost");
-            Node nodeWithHostName = Node.of("a").withAddress("redis://localhost:" + serverA.port());
-            fleet.change(fleet.topology().with(nodeWithHostName));
-            assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
-            Node unresolvableNode = Node.of("a").withAddress("redis://no-such-name.invalid:" + serverA.port());
-            fleet.change(fleet.topology().with(unresolvableNode));
-            assertThat(client.call("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
-        }
+        MockDns dns = fleet.add(new MockDns(fleet.folder(), Duration.ofSeconds(3)));
+        RedisServer serverA = fleet.startServer();
+        TestRouter router = fleet.startRouter(serverA.port());
+        TestClient client = router.openClient();
+        dns.writeHostsFile("127.0.0.1 localhost");
+        Node nodeWithHostName = Node.of("a").withAddress("redis://localhost:" + serverA.port());
+        router.serve(router.topology().with(nodeWithHostName));
+        assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
+        Node unresolvableNode = Node.of("a").withAddress("redis://no-such-name.invalid:" + serverA.port());
+        router.serve(router.topology().with(unresolvableNode));
+        assertThat(client.call("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
     }
 
     @Test
     void healthChecksMarkANodeDownAndUpAgain() throws Exception {
-        RedisServer originalServer = RedisServer.start();
+        RedisServer originalServer = fleet.startServer();
         int port = originalServer.port();
-        try (TestFleet fleet = TestFleet.of(folder, List.of(port), options -> options.withChecks(FAST_CHECKS))) {
-            originalServer.close();
-            fleet.await("a", NodeState.DOWN);
-            await().untilAsserted(() ->
-                    assertThat(fleet.router().fleet().statuses().get(0).why()).contains("Connection refused"));
-            try (RedisServer restartedServer = RedisServer.start(port)) {
-                fleet.await("a", NodeState.UP);
-                assertThat(restartedServer.port()).isEqualTo(port);
-            }
+        TestRouter router = fleet.newRouter(port)
+                .options(options -> options.withChecks(FAST_CHECKS))
+                .start();
+        originalServer.close();
+        router.await("a", NodeState.DOWN);
+        await().untilAsserted(
+                        () -> assertThat(router.fleet().statuses().get(0).why()).contains("Connection refused"));
+        try (RedisServer restartedServer = RedisServer.start(port)) {
+            router.await("a", NodeState.UP);
+            assertThat(restartedServer.port()).isEqualTo(port);
         }
     }
 
     @Test
     void aNodeThatAnswersChecksWithErrorsIsDown() throws Exception {
-        try (ScriptedNode loadingNode =
-                        new ScriptedNode((connection, command) -> command.get(0).equals("PING")
-                                ? "-LOADING Redis is loading the dataset in memory\r\n"
-                                : answer(connection, command));
-                TestFleet fleet =
-                        TestFleet.of(folder, List.of(loadingNode.port()), options -> options.withChecks(FAST_CHECKS))) {
-            fleet.await("a", NodeState.DOWN);
-            assertThat(fleet.router().fleet().statuses().get(0).why()).contains("LOADING");
-        }
+        ScriptedNode loadingNode = fleet.add(
+                new ScriptedNode((connection, command) -> command.get(0).equals("PING")
+                        ? "-LOADING Redis is loading the dataset in memory\r\n"
+                        : answer(connection, command)));
+        TestRouter router = fleet.newRouter(loadingNode.port())
+                .options(options -> options.withChecks(FAST_CHECKS))
+                .start();
+        router.await("a", NodeState.DOWN);
+        assertThat(router.fleet().statuses().get(0).why()).contains("LOADING");
     }
 }

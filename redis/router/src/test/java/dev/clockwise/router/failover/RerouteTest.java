@@ -7,20 +7,19 @@ import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the reroute policy by suspending and resuming nodes, and checking both replies and stored keys. */
 @Tag("long")
@@ -30,43 +29,33 @@ class RerouteTest {
     private static final String OK = "+OK\r\n";
     private static final String NULL = "$-1\r\n";
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final List<RedisServer> servers = new ArrayList<>();
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    private TestFleet fleet;
+    private TestRouter router;
     private TestClient client;
 
     @BeforeEach
     void start() throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            RedisServer server = RedisServer.start();
+            RedisServer server = fleet.startServer();
             servers.add(server);
             ports.add(server.port());
         }
-        fleet = TestFleet.of(
-                folder,
-                ports,
-                options ->
-                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
-        client = fleet.openClient();
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        client.close();
-        fleet.close();
-        for (RedisServer server : servers) {
-            server.signal("CONT");
-            server.close();
-        }
+        router = fleet.newRouter(TestFleet.nodes(ports))
+                .timeout(Duration.ofSeconds(1))
+                .options(options ->
+                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)))
+                .start();
+        client = router.openClient();
     }
 
     private void stopOwner() throws Exception {
         servers.get(0).signal("STOP");
-        fleet.await("a", NodeState.DOWN);
+        router.await("a", NodeState.DOWN);
     }
 
     private void resumeOwner() throws Exception {
@@ -76,13 +65,13 @@ class RerouteTest {
 
     /** With these short health checks, a node can be up before the reconnect delay of another event loop has passed. */
     private void awaitRecovery(String id) throws InterruptedException {
-        fleet.await(id, NodeState.UP);
-        await().ignoreException(CompletionException.class).untilAsserted(() -> fleet.awaitRepliesFrom(id));
+        router.await(id, NodeState.UP);
+        await().ignoreException(CompletionException.class).untilAsserted(() -> router.awaitRepliesFrom(id));
     }
 
     private String keyOnNodeA() {
         for (int i = 0; ; i++) {
-            if (fleet.router().fleet().table().placement().owner("k" + i).id().equals("a")) {
+            if (router.fleet().table().placement().owner("k" + i).id().equals("a")) {
                 return "k" + i;
             }
         }
@@ -149,14 +138,14 @@ class RerouteTest {
         stopOwner();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         long ttlMillis = number(client.call("PTTL " + key));
-        assertThat(ttlMillis).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
+        assertThat(ttlMillis).isBetween(0L, FailurePolicy.STAND_IN_LIFE.toMillis());
         assertThat(client.call("SET " + key + " 1 PX 100")).isEqualTo(OK);
         // PTTL returns -2 if the key has already expired.
         assertThat(number(client.call("PTTL " + key))).isBetween(-2L, 100L);
         assertThat(client.call("SET " + key + " 1 EX 1000")).isEqualTo(OK);
-        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
+        assertThat(number(client.call("PTTL " + key))).isBetween(0L, FailurePolicy.STAND_IN_LIFE.toMillis());
         assertThat(client.call("MSET " + key + " 2 x 3 y 4")).isEqualTo(OK);
-        assertThat(number(client.call("PTTL " + key))).isBetween(0L, TestFleet.FALLBACK_TTL.toMillis());
+        assertThat(number(client.call("PTTL " + key))).isBetween(0L, FailurePolicy.STAND_IN_LIFE.toMillis());
     }
 
     private static long number(String reply) {
@@ -185,7 +174,7 @@ class RerouteTest {
         String fallbackId = fallbackOf(key);
         RedisServer fallback = servers.get(fallbackId.charAt(0) - 'a');
         fallback.signal("STOP");
-        fleet.await(fallbackId, NodeState.DOWN);
+        router.await(fallbackId, NodeState.DOWN);
         resumeOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
@@ -208,7 +197,7 @@ class RerouteTest {
         RedisServer fallback = servers.get(fallbackId.charAt(0) - 'a');
         for (int turn = 0; turn < 2; turn++) {
             fallback.signal("STOP");
-            fleet.await(fallbackId, NodeState.DOWN);
+            router.await(fallbackId, NodeState.DOWN);
             assertThat(client.call("GET " + key))
                     .as("another stands in, turn %s", turn)
                     .isEqualTo(NULL);
@@ -235,8 +224,8 @@ class RerouteTest {
         for (int i = 1; i < 3; i++) {
             servers.get(i).signal("STOP");
         }
-        fleet.await("b", NodeState.DOWN);
-        fleet.await("c", NodeState.DOWN);
+        router.await("b", NodeState.DOWN);
+        router.await("c", NodeState.DOWN);
         servers.get(0).signal("CONT");
         String reply = client.call("GET " + key);
         while (reply.startsWith("-NODEDOWN")) {
@@ -246,8 +235,8 @@ class RerouteTest {
     }
 
     private String fallbackOf(String key) {
-        return fleet.router()
-                .selectReadNode(fleet.router().fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
+        return router.redisRouter()
+                .selectReadNode(router.fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
                 .id();
     }
 

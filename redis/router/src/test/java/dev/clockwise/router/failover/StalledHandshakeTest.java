@@ -9,18 +9,18 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.ScriptedNode;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,75 +28,72 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StalledHandshakeTest {
     private static final Duration NEVER = Duration.ofMinutes(5);
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private TestFleet startRouter(List<Integer> ports, Duration replyTimeout) throws IOException {
-        return TestFleet.of(
-                folder,
-                ports,
-                replyTimeout,
-                options -> new FleetOptions(
+    private TestRouter startRouter(List<Integer> ports, Duration replyTimeout) throws IOException {
+        return fleet.newRouter(TestFleet.nodes(ports))
+                .withoutWaiting()
+                .timeout(replyTimeout)
+                .options(options -> new FleetOptions(
                         options.nodes().withConnectTimeout(NEVER),
                         options.policy(),
                         new Checks(Checks.SHORTEST, 3, 3),
-                        options.events()));
+                        options.events()))
+                .start();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void nodeHealthChangeDoesNotRestartTheConnectionAttemptOfATransaction(boolean watch) throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                FaultProxy proxyToA = FaultProxy.start(serverA.port());
-                FaultProxy proxyToB = FaultProxy.start(serverB.port());
-                TestFleet fleet = startRouter(List.of(proxyToA.port(), proxyToB.port()), NEVER);
-                TestClient client = fleet.openClient()) {
-            String key = IntStream.range(0, 100)
-                    .mapToObj(i -> "k" + i)
-                    .filter(candidate -> fleet.owner(candidate).equals("a"))
-                    .findFirst()
-                    .orElseThrow();
-            fleet.awaitRepliesFrom("a");
-            int sharedConnections = proxyToA.acceptedCount();
-            proxyToA.setFault(NetworkFault.STALLED);
-            if (watch) {
-                client.send("WATCH", key);
-            } else {
-                client.call("MULTI");
-                client.call("EVAL return(1) 1 " + key); // a script needs a dedicated connection
-                client.send("EXEC");
-            }
-            await().until(() -> proxyToA.acceptedCount() == sharedConnections + 1);
-
-            proxyToB.setFault(NetworkFault.REFUSING);
-            fleet.await("b", NodeState.DOWN);
-            fleet.router()
-                    .fleet()
-                    .inEachLoop(loop ->
-                            CompletableFuture.completedFuture(loop.table()).thenAccept(adopted -> {}))
-                    .join();
-            proxyToA.setFault(NetworkFault.NONE);
-
-            assertThat(new String(client.read(), UTF_8)).isEqualTo(watch ? "+OK\r\n" : "*1\r\n:1\r\n");
-            assertThat(proxyToA.acceptedCount()).as("connections to node a").isEqualTo(sharedConnections + 1);
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        FaultProxy proxyToA = fleet.add(FaultProxy.start(serverA.port()));
+        FaultProxy proxyToB = fleet.add(FaultProxy.start(serverB.port()));
+        TestRouter router = startRouter(List.of(proxyToA.port(), proxyToB.port()), NEVER);
+        TestClient client = router.openClient();
+        String key = IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(candidate -> router.owner(candidate).equals("a"))
+                .findFirst()
+                .orElseThrow();
+        router.awaitRepliesFrom("a");
+        int sharedConnections = proxyToA.acceptedCount();
+        proxyToA.setFault(NetworkFault.STALLED);
+        if (watch) {
+            client.send("WATCH", key);
+        } else {
+            client.call("MULTI");
+            client.call("EVAL return(1) 1 " + key); // a script needs a dedicated connection
+            client.send("EXEC");
         }
+        await().until(() -> proxyToA.acceptedCount() == sharedConnections + 1);
+
+        proxyToB.setFault(NetworkFault.REFUSING);
+        router.await("b", NodeState.DOWN);
+        router.fleet()
+                .inEachLoop(
+                        loop -> CompletableFuture.completedFuture(loop.table()).thenAccept(adopted -> {}))
+                .join();
+        proxyToA.setFault(NetworkFault.NONE);
+
+        assertThat(new String(client.read(), UTF_8)).isEqualTo(watch ? "+OK\r\n" : "*1\r\n:1\r\n");
+        assertThat(proxyToA.acceptedCount()).as("connections to node a").isEqualTo(sharedConnections + 1);
     }
 
     @Test
     void commandQueuedDuringAHandshakeFailsAtTheReplyTimeout() throws Exception {
-        try (ScriptedNode node = new ScriptedNode((connection, command) -> null);
-                TestFleet fleet = startRouter(List.of(node.port()), Duration.ofMillis(100));
-                TestClient client = fleet.openClient()) {
-            await("the handshake of each event loop")
-                    .until(() -> node.asked().stream()
-                                    .filter(command -> command.endsWith("CLIENT INFO"))
-                                    .count()
-                            >= fleet.router().fleet().loops().size());
+        ScriptedNode node = fleet.add(new ScriptedNode((connection, command) -> null));
+        TestRouter router = startRouter(List.of(node.port()), Duration.ofMillis(100));
+        TestClient client = router.openClient();
+        await("the handshake of each event loop")
+                .until(() -> node.asked().stream()
+                                .filter(command -> command.endsWith("CLIENT INFO"))
+                                .count()
+                        >= router.fleet().loops().size());
 
-            // The second command cannot rely on a timer that was set before the handshake began.
-            assertThat(client.call("GET k")).startsWith("-NODEDOWN");
-            assertThat(client.call("GET k")).startsWith("-NODEDOWN");
-        }
+        // The second command cannot rely on a timer that was set before the handshake began.
+        assertThat(client.call("GET k")).startsWith("-NODEDOWN");
+        assertThat(client.call("GET k")).startsWith("-NODEDOWN");
     }
 }

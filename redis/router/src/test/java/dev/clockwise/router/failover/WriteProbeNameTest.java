@@ -12,6 +12,7 @@ import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
@@ -28,7 +29,7 @@ class WriteProbeNameTest {
     @Test
     void probeIsNamedEvenIfItsLoginOutlastsTheReplyTimeout() throws Exception {
         FleetOptions options = FleetOptions.of(
-                NodeOptions.of("embedded").withReplyTimeout(REPLY_TIMEOUT).withConnectTimeout(Duration.ofSeconds(10)));
+                NodeOptions.of("embedded").withReplyTimeout(REPLY_TIMEOUT).withConnectTimeout(Waits.TIMEOUT));
         try (RedisServer server = RedisServer.start();
                 TestClient admin = server.connect();
                 FaultProxy proxy = FaultProxy.start(server.port())) {
@@ -50,9 +51,7 @@ class WriteProbeNameTest {
 
     /** Returns the line of {@code CLIENT LIST} for the connection that sends the probes. */
     private static String awaitProbe(TestClient admin) {
-        return await().atMost(Duration.ofSeconds(30))
-                .until(() -> findProbe(admin), Optional::isPresent)
-                .orElseThrow();
+        return await().until(() -> findProbe(admin), Optional::isPresent).orElseThrow();
     }
 
     private static Optional<String> findProbe(TestClient admin) throws IOException {

@@ -4,15 +4,18 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.router.transport.EventLoops;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An exception must not end a periodic task, or keep other watchers from a new topology. */
 class PeriodicTasksTest {
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @Test
     void repeatedTaskRunsAgainAfterItThrows() {
@@ -26,16 +29,15 @@ class PeriodicTasksTest {
     }
 
     @Test
-    void watcherThatThrowsDoesNotHideATopologyFromTheNextOne(@TempDir Path folder) throws Exception {
-        try (TestFleet fleet = TestFleet.ofServers(folder, 2)) {
-            AtomicInteger activeNodeCount = new AtomicInteger();
-            FleetLoop loop = fleet.router().fleet().controlLoop();
-            loop.watch(table -> {
-                throw new IllegalStateException("a defect");
-            });
-            loop.watch(table -> activeNodeCount.set(table.active().size()));
-            fleet.serve(fleet.revision().then(fleet.topology().minus("b")));
-            await().until(() -> activeNodeCount.get() == 1);
-        }
+    void watcherThatThrowsDoesNotHideATopologyFromTheNextOne() throws Exception {
+        TestRouter router = fleet.startRouter(fleet.startNodes(2));
+        AtomicInteger activeNodeCount = new AtomicInteger();
+        FleetLoop loop = router.fleet().controlLoop();
+        loop.watch(table -> {
+            throw new IllegalStateException("a defect");
+        });
+        loop.watch(table -> activeNodeCount.set(table.active().size()));
+        router.serve(router.revision().then(router.topology().minus("b")));
+        await().until(() -> activeNodeCount.get() == 1);
     }
 }

@@ -1,31 +1,29 @@
 package dev.clockwise.router.hot;
 
+import static dev.clockwise.testkit.TestClient.bulk;
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,49 +36,33 @@ class NearCacheTest {
 
     private static final Duration LEASE = Duration.ofSeconds(1);
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private RedisServer server;
     private FaultProxy proxy;
-    private TestFleet fleet;
+    private TestRouter router;
     private NearCache cache;
     private TestClient client;
     private TestClient direct;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        server = RedisServer.start();
-        proxy = FaultProxy.start(server.port());
-        fleet = TestFleet.withNearCache(
-                folder, List.of(proxy.port()), new NearCacheOptions(LEASE, 100_000), UnaryOperator.identity());
-        cache = requireNonNull(fleet.router().nearCache());
-        client = fleet.openClient();
-        direct = server.connect();
+    void start() throws Exception {
+        server = fleet.startServer();
+        proxy = fleet.add(FaultProxy.start(server.port()));
+        router = fleet.newRouter(proxy.port())
+                .nearCache(new NearCacheOptions(LEASE, 100_000))
+                .start();
+        cache = requireNonNull(router.redisRouter().nearCache());
+        client = router.openClient();
+        direct = fleet.add(server.connect());
         direct.call("SET k old");
         direct.call("HSET h f v");
         setHotKeys("k", "h");
     }
 
-    @AfterEach
-    void stop() throws IOException {
-        client.close();
-        direct.close();
-        fleet.close();
-        proxy.close();
-        server.close();
-    }
-
     private void setHotKeys(String... keys) {
         cache.setKeys(Stream.of(keys).map(key -> key.getBytes(UTF_8)).toList());
-    }
-
-    private static void until(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(30))
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(2))
-                .until(condition);
-    }
-
-    private static String bulk(String text) {
-        return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
     /** Repeats a read until it is a cache hit, and returns the reply. */
@@ -173,7 +155,7 @@ class NearCacheTest {
     void clientSeesAnotherClientsAcknowledgedWrite(String lines) throws IOException {
         awaitCacheHit(client, "GET k");
         freezeTracking();
-        try (TestClient writer = fleet.openClient()) {
+        try (TestClient writer = router.openClient()) {
             for (String line : lines.split(";", -1)) {
                 writer.call(line);
             }
@@ -199,7 +181,7 @@ class NearCacheTest {
         awaitCacheHit(client, "HGET h f");
         client.call("GET k");
         setHotKeys("h", "k");
-        try (TestClient otherClient = fleet.openClient()) {
+        try (TestClient otherClient = router.openClient()) {
             awaitCacheHit(otherClient, "GET k");
         }
         freezeTracking();
@@ -215,11 +197,10 @@ class NearCacheTest {
 
         HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
         CacheableRead get = new CacheableRead("get", null);
-        long now = fleet.router().fleet().controlLoop().nanoTime();
+        long now = router.fleet().controlLoop().nanoTime();
         long mark = now - TimeUnit.HOURS.toNanos(1);
         until(() -> cache.find(key, get, mark, now) != null);
-        assertThat(cache.find(
-                        key, get, mark, fleet.router().fleet().controlLoop().nanoTime() + 10 * LEASE.toNanos()))
+        assertThat(cache.find(key, get, mark, router.fleet().controlLoop().nanoTime() + 10 * LEASE.toNanos()))
                 .isNull();
     }
 
@@ -268,14 +249,13 @@ class NearCacheTest {
     @Test
     void ownerChangeInvalidatesTheEntry() throws Exception {
         awaitCacheHit(client, "GET k");
-        try (RedisServer newServer = RedisServer.start();
-                TestClient newOwner = newServer.connect()) {
-            newOwner.call("SET k moved");
-            fleet.change(
-                    fleet.topology().with(TestFleet.node('a', newServer.port())).withEpoch(2));
-            assertThat(client.call("GET k")).isEqualTo(bulk("moved"));
-            assertThat(awaitCacheHit(client, "GET k")).isEqualTo(bulk("moved"));
-        }
+        RedisServer newServer = fleet.startServer();
+        TestClient newOwner = fleet.add(newServer.connect());
+        newOwner.call("SET k moved");
+        router.serve(
+                router.topology().with(TestFleet.node("a", newServer.port())).withEpoch(2));
+        assertThat(client.call("GET k")).isEqualTo(bulk("moved"));
+        assertThat(awaitCacheHit(client, "GET k")).isEqualTo(bulk("moved"));
     }
 
     @Test

@@ -15,16 +15,14 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
-import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -32,7 +30,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,13 +41,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StandaloneIdentityTest {
 
     private static final FleetOptions OPTIONS =
-            FleetOptions.of(NodeOptions.of("test")).withChecks(new Checks(Checks.SHORTEST, 2, 2));
+            TestFleet.routerOptions("test").withChecks(new Checks(Checks.SHORTEST, 2, 2));
 
     @RegisterExtension
-    final Resources resources = new Resources();
-
-    @TempDir
-    Path folder;
+    private final TestFleet fleet = new TestFleet();
 
     private RedisServer serverA;
     private RedisServer serverB;
@@ -59,10 +53,10 @@ class StandaloneIdentityTest {
 
     @BeforeEach
     void startServersWithUnmarkedData() throws Exception {
-        serverA = startNonempty("--dir", folder.toString());
+        serverA = startNonempty("--dir", fleet.folder().toString());
         serverB = startNonempty();
-        addressA = resources.add(FaultProxy.start(serverA.port()));
-        addressB = resources.add(FaultProxy.start(serverB.port()));
+        addressA = fleet.add(FaultProxy.start(serverA.port()));
+        addressB = fleet.add(FaultProxy.start(serverB.port()));
     }
 
     @Test
@@ -78,26 +72,27 @@ class StandaloneIdentityTest {
         }
         assertThat(call(serverB, "KEYS k*")).isEqualTo("*0\r\n");
 
-        awaitWrite(connect(OPTIONS, node('a', addressB), node('b', addressA)), "a", serverA);
+        awaitWrite(connect(OPTIONS, node("a", addressB), node("b", addressA)), "a", serverA);
         redirect(addressA, serverA.port());
         awaitWrite(runningRouter, "a", serverA);
     }
 
     @Test
     void swappedServerStaysRejectedWhenANodeIsAdded() throws Exception {
-        TestFleet fleet = resources.add(TestFleet.of(
-                folder, List.of(addressA.port(), addressB.port()), options -> options.withChecks(OPTIONS.checks())));
+        TestRouter router = fleet.newRouter(addressA.port(), addressB.port())
+                .options(options -> options.withChecks(OPTIONS.checks()))
+                .start();
         awaitMark(serverA, "a");
         awaitMark(serverB, "b");
         redirect(addressA, serverB.port());
         redirect(addressB, serverA.port());
-        fleet.await("a", NodeState.DOWN);
+        router.await("a", NodeState.DOWN);
 
-        RedisServer serverC = resources.add(RedisServer.start());
-        fleet.change(fleet.topology().plus(TestFleet.node('c', serverC.port())));
+        RedisServer serverC = fleet.startServer();
+        router.serve(router.topology().plus(TestFleet.node("c", serverC.port())));
 
         awaitMark(serverC, "c");
-        assertThatThrownBy(() -> fleet.awaitRepliesFrom("a")).hasMessageContaining("has the data of node \"b\"");
+        assertThatThrownBy(() -> router.awaitRepliesFrom("a")).hasMessageContaining("has the data of node \"b\"");
     }
 
     @ParameterizedTest
@@ -114,20 +109,17 @@ class StandaloneIdentityTest {
 
     @Test
     void mistypedAddressDoesNotMakeAnUnrelatedServerTrusted() throws Exception {
-        TestFleet fleet = resources.add(TestFleet.of(
-                folder, List.of(addressA.port(), addressB.port()), options -> options.withChecks(OPTIONS.checks())));
+        TestRouter router = fleet.newRouter(addressA.port(), addressB.port())
+                .options(options -> options.withChecks(OPTIONS.checks()))
+                .start();
         awaitMark(serverA, "a");
         RedisServer foreignServer = startNonempty();
 
-        fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('b', foreignServer.port()))));
+        router.serve(router.revision().then(router.topology().with(TestFleet.node("b", foreignServer.port()))));
 
         await().until(() ->
                 call(foreignServer, "EXISTS " + ReservedKeys.REPLICATION).equals(":1\r\n"));
-        assertThat(fleet.router()
-                        .fleet()
-                        .identities()
-                        .problems(fleet.router().fleet().table()))
-                .hasSize(1);
+        assertThat(router.fleet().identities().problems(router.fleet().table())).hasSize(1);
     }
 
     @Test
@@ -157,11 +149,11 @@ class StandaloneIdentityTest {
     void promotedReplicaAndEmptyServerAreVerifiedByEveryRouter() throws Exception {
         List<Router> routers = List.of(connectAndAwaitMarks(OPTIONS), connect(OPTIONS));
         call(serverA, "CONFIG SET repl-diskless-sync-delay 0");
-        RedisServer replica = resources.add(RedisServer.start("--replicaof", "127.0.0.1", "" + serverA.port()));
+        RedisServer replica = fleet.startServer("--replicaof", "127.0.0.1", "" + serverA.port());
         awaitMark(replica, "a");
         call(replica, "REPLICAOF NO ONE");
 
-        for (RedisServer nextServer : List.of(replica, resources.add(RedisServer.start()))) {
+        for (RedisServer nextServer : List.of(replica, fleet.startServer())) {
             redirect(addressA, nextServer.port());
             for (Router router : routers) {
                 awaitWrite(router, "a", nextServer);
@@ -173,7 +165,7 @@ class StandaloneIdentityTest {
     @Test
     void emptyServerThatWasBrieflyReachedThroughAnotherNodesAddressIsNotRejected() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
-        RedisServer restartedB = resources.add(RedisServer.start());
+        RedisServer restartedB = fleet.startServer();
         redirect(addressA, restartedB.port());
         awaitWrite(router, "a", restartedB);
         awaitHealthChecks(restartedB);
@@ -200,7 +192,7 @@ class StandaloneIdentityTest {
     @Test
     void topologiesWithOverlappingIdsMayShareServers() throws Exception {
         connectAndAwaitMarks(OPTIONS);
-        Router routerWithOtherIds = connect(OPTIONS, node('b', addressA), node('c', addressB));
+        Router routerWithOtherIds = connect(OPTIONS, node("b", addressA), node("c", addressB));
         awaitMark(serverA, "b");
 
         awaitWrite(routerWithOtherIds, "b", serverA);
@@ -226,7 +218,7 @@ class StandaloneIdentityTest {
     void serverOfAnotherFleetWithTheSameIdsIsReported() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
         RedisServer otherFleetServer = startNonempty();
-        connect(OPTIONS, TestFleet.node('a', otherFleetServer.port()), TestFleet.node('b', otherFleetServer.port()));
+        connect(OPTIONS, TestFleet.node("a", otherFleetServer.port()), TestFleet.node("b", otherFleetServer.port()));
         awaitMark(otherFleetServer, "a");
 
         redirect(addressA, otherFleetServer.port());
@@ -238,7 +230,7 @@ class StandaloneIdentityTest {
     void startingRouterReportsTheServerWhoseFleetIdDiffersFromTheOthers() throws Exception {
         RedisServer serverC = startNonempty();
         RedisServer otherFleetServer = startNonempty();
-        Node[] nodes = {node('a', addressA), node('b', addressB), TestFleet.node('c', serverC.port())};
+        Node[] nodes = {node("a", addressA), node("b", addressB), TestFleet.node("c", serverC.port())};
         Router firstRouter = connect(OPTIONS, nodes);
         Router otherFleetRouter = connect(
                 OPTIONS,
@@ -246,8 +238,8 @@ class StandaloneIdentityTest {
         awaitMark(serverB, "b");
         awaitMark(serverC, "c");
         awaitMark(otherFleetServer, "a");
-        resources.close(firstRouter);
-        resources.close(otherFleetRouter);
+        firstRouter.close();
+        otherFleetRouter.close();
 
         redirect(addressA, otherFleetServer.port());
 
@@ -257,7 +249,7 @@ class StandaloneIdentityTest {
     @Test
     void sharingOneServerWithAnotherTopologyDoesNotVerifyItsOtherServers() throws Exception {
         RedisServer unsharedServer = startNonempty();
-        connect(OPTIONS, node('x', addressB), TestFleet.node('y', unsharedServer.port()));
+        connect(OPTIONS, node("x", addressB), TestFleet.node("y", unsharedServer.port()));
         awaitMark(serverB, "x");
         awaitMark(unsharedServer, "y");
         Router router = connectAndAwaitMarks(OPTIONS);
@@ -273,7 +265,7 @@ class StandaloneIdentityTest {
     @Test
     void nodesThatEndUpOnTheSameEmptyServerAreReported() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
-        RedisServer restartedB = resources.add(RedisServer.start());
+        RedisServer restartedB = fleet.startServer();
         redirect(addressA, restartedB.port());
         redirect(addressB, restartedB.port());
         awaitCauses(router, HealthCause.UNVERIFIED_SERVER, HealthCause.UNVERIFIED_SERVER);
@@ -299,7 +291,7 @@ class StandaloneIdentityTest {
         assertThat(call(foreignServer, "DBSIZE")).isEqualTo(":1\r\n");
         awaitWrite(router, "a", serverB);
 
-        RedisServer restoredServer = resources.add(RedisServer.start("--dir", folder.toString()));
+        RedisServer restoredServer = fleet.startServer("--dir", fleet.folder().toString());
         redirect(addressA, restoredServer.port());
         awaitWrite(router, "a", restoredServer);
         assertThat(call(restoredServer, "EXISTS existing")).isEqualTo(":0\r\n");
@@ -320,21 +312,21 @@ class StandaloneIdentityTest {
     }
 
     private RedisServer startNonempty(String... options) throws Exception {
-        RedisServer server = resources.add(RedisServer.start(options));
+        RedisServer server = fleet.add(RedisServer.start(options));
         call(server, "SET existing 1");
         return server;
     }
 
-    private static Node node(char id, FaultProxy address) {
+    private static Node node(String id, FaultProxy address) {
         return TestFleet.node(id, address.port());
     }
 
     private Router connect(FleetOptions options) {
-        return connect(options, node('a', addressA), node('b', addressB));
+        return connect(options, node("a", addressA), node("b", addressB));
     }
 
     private Router connect(FleetOptions options, Node... nodes) {
-        return resources.add(Router.connect(new FixedTopologySource(Topology.of(nodes)), options));
+        return fleet.add(Router.connect(new FixedTopologySource(Topology.of(nodes)), options));
     }
 
     private Router connectAndAwaitMarks(FleetOptions options) {

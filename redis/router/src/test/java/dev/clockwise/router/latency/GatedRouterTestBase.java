@@ -22,14 +22,12 @@ import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Base class for tests of a single-threaded router on a {@link GatedNetwork}. */
 @SuppressWarnings("NullAway.Init") // each test starts a router
@@ -38,7 +36,8 @@ abstract class GatedRouterTestBase {
     static final FleetOptions OPTIONS = FleetOptions.of(NodeOptions.of("gated").withReplyTimeout(Duration.ofHours(1)))
             .withChecks(new Checks(null, 3, 3));
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @RegisterExtension
+    final TestFleet fleet = new TestFleet();
 
     GatedNetwork network;
     RedisRouter router;
@@ -48,24 +47,12 @@ abstract class GatedRouterTestBase {
 
     private RedisCommands commands;
 
-    final <T extends AutoCloseable> T closeAfterTest(T resource) {
-        resources.push(resource);
-        return resource;
-    }
-
-    @AfterEach
-    final void closeResources() throws Exception {
-        while (!resources.isEmpty()) {
-            resources.pop().close();
-        }
-    }
-
     final TopologySource startServers(int count, String... options) throws Exception {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < count) {
-            ports.add(closeAfterTest(RedisServer.start(options)).port());
+            ports.add(fleet.add(RedisServer.start(options)).port());
         }
-        direct = closeAfterTest(new TestClient(ports.get(0)));
+        direct = fleet.add(new TestClient(ports.get(0)));
         return new FixedTopologySource(Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(ports)));
     }
 
@@ -76,9 +63,9 @@ abstract class GatedRouterTestBase {
     /** Starts a router that splits transactions, and lets it connect. */
     final void startRouter(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache)
             throws IOException {
-        closeAfterTest(source);
-        network = closeAfterTest(new GatedNetwork());
-        router = closeAfterTest(
+        fleet.add(source);
+        network = fleet.add(new GatedNetwork());
+        router = fleet.add(
                 new RedisRouter(source, network, options, FailurePolicy.STAND_IN_LIFE, KeySampleSink.NONE, nearCache));
         Compatibility splitting = new Compatibility(MultiKeyRule.SAME_TAG, true, false);
         commands = router.newCommandHandler(
@@ -87,7 +74,7 @@ abstract class GatedRouterTestBase {
     }
 
     final GatedClient newClient() {
-        return closeAfterTest(new GatedClient(network, commands));
+        return fleet.add(new GatedClient(network, commands));
     }
 
     /** Repeats commands, with the number of the repetition in place of {@code #}. */

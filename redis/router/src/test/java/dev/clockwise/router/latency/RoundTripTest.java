@@ -3,22 +3,19 @@ package dev.clockwise.router.latency;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.hot.NearCacheOptions;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Counts the round trips and connections that common patterns need. In repeated commands, {@code #} stands for the
@@ -27,9 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RoundTripTest extends GatedRouterTestBase {
     private static final String TRANSACTION = "MULTI;INCR n#;EXPIRE n# 100;EXEC;";
     private static final String WATCHED_TRANSACTION = "WATCH w;MULTI;INCR w;EXEC;";
-
-    @TempDir
-    private Path folder = Path.of("");
 
     @Test
     void standaloneWritesTakeOneRoundTrip() throws Exception {
@@ -40,11 +34,11 @@ class RoundTripTest extends GatedRouterTestBase {
 
     @Test
     void replicatedWritesTakeTwoRoundTrips() throws Exception {
-        ReplicatedFleet fleet = closeAfterTest(ReplicatedFleet.of(folder, 3, 2));
-        startRouter(TopologySource.open(fleet.router.file().toString()));
+        ReplicatedRouter router = fleet.startReplicated(3, 2);
+        startRouter(TopologySource.open(fleet.topologyFile().toString()));
         assertCommonPatterns(2);
         assertSplitTransactions(2);
-        for (String holder : fleet.holders("a7")) {
+        for (String holder : router.holders("a7")) {
             assertThat(fleet.callNode(holder, "GET a7")).isEqualTo("$1\r\n1\r\n");
         }
     }
@@ -52,7 +46,7 @@ class RoundTripTest extends GatedRouterTestBase {
     @Test
     @Tag("long")
     void clusterWritesTakeOneRoundTrip() throws Exception {
-        startRouter(ClusterSource.open(closeAfterTest(LocalCluster.start(3, 0)).name()));
+        startRouter(ClusterSource.open(fleet.startCluster(3, 0).name()));
         assertCommonPatterns(1);
         assertThat(newClient().roundTrips(repeat(2, "SET k# v;SCRIPT LOAD return(#);") + "GET k0;"))
                 .isOne();
@@ -157,8 +151,8 @@ class RoundTripTest extends GatedRouterTestBase {
 
     @Test
     void pipelinedTransactionsWaitForTheReplicationBacklog() throws Exception {
-        ReplicatedFleet fleet = closeAfterTest(ReplicatedFleet.of(folder, 2, 2));
-        startRouter(TopologySource.open(fleet.router.file().toString()));
+        ReplicatedRouter router = fleet.startReplicated(2, 2);
+        startRouter(TopologySource.open(fleet.topologyFile().toString()));
         GatedClient client = newClient();
         client.send(repeat(25, "MULTI;DEL" + repeat(4000, " {t}#") + ";EXEC;"));
         assertThat(client.replies()).filteredOn("*1 :0"::equals).hasSize(25);
@@ -166,9 +160,9 @@ class RoundTripTest extends GatedRouterTestBase {
 
     @Test
     void onlyWritesWaitForReplicaReads() throws Exception {
-        ReplicatedFleet fleet = closeAfterTest(ReplicatedFleet.of(folder, 2, 2));
+        ReplicatedRouter router = fleet.startReplicated(2, 2);
         startRouter(
-                TopologySource.open(fleet.router.file().toString()),
+                TopologySource.open(fleet.topologyFile().toString()),
                 OPTIONS.withReadPolicy(ReadPolicy.of(ReadPolicy.From.ANY)),
                 null);
         GatedClient client = newClient();

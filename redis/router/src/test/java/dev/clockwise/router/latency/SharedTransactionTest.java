@@ -1,5 +1,6 @@
 package dev.clockwise.router.latency;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.OnTwoServers;
@@ -100,9 +101,9 @@ class SharedTransactionTest extends GatedRouterTestBase {
     void fullOrBusyServerAbortsTransactionsAndKeepsTheConnection() throws Exception {
         startRouter(startServers(1, "--lua-time-limit", "10"));
         int connections = network.openedConnections();
-        TestClient scriptClient = closeAfterTest(new TestClient((int) OnTwoServers.count(direct, "tcp_port")));
+        TestClient scriptClient = fleet.add(new TestClient((int) OnTwoServers.count(direct, "tcp_port")));
         scriptClient.send("EVAL", "while true do end", "0");
-        OnTwoServers.eventually(() -> assertThat(direct.call("PING")).startsWith("-BUSY"));
+        eventually(() -> assertThat(direct.call("PING")).startsWith("-BUSY"));
         GatedClient client = newClient();
         client.send(TRANSACTION);
         assertThat(client.replies().get(3)).startsWith("-EXECABORT").contains("BUSY");

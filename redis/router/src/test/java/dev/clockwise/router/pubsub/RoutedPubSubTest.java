@@ -5,21 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,12 +27,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("every-redis")
 class RoutedPubSubTest {
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final List<RedisServer> nodes = new ArrayList<>();
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    private TestFleet fleet;
+    private TestRouter router;
     private TestClient client;
     private TestClient publisher;
 
@@ -40,27 +40,19 @@ class RoutedPubSubTest {
     void start() throws Exception {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            RedisServer node = RedisServer.start();
+            RedisServer node = fleet.startServer();
             nodes.add(node);
             ports.add(node.port());
         }
-        fleet = TestFleet.of(folder, ports);
-        client = fleet.openClient();
-        publisher = fleet.openClient();
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        client.close();
-        publisher.close();
-        fleet.close();
-        nodes.forEach(RedisServer::close);
+        router = fleet.startRouter(TestFleet.nodes(ports));
+        client = router.openClient();
+        publisher = router.openClient();
     }
 
     /** Returns a channel that the node owns. */
     private String channelOf(String node) {
         for (int i = 0; ; i++) {
-            if (fleet.router().fleet().table().placement().owner("c" + i).id().equals(node)) {
+            if (router.fleet().table().placement().owner("c" + i).id().equals(node)) {
                 return "c" + i;
             }
         }
@@ -184,9 +176,9 @@ class RoutedPubSubTest {
         String channelOnA = channelOf("a");
         String channelOnB = channelOf("b");
         int port = nodes.get(1).port();
-        try (TestClient subscriberOfB = fleet.openClient();
-                TestClient patternSubscriber = fleet.openClient();
-                TestClient lateSubscriber = fleet.openClient()) {
+        try (TestClient subscriberOfB = router.openClient();
+                TestClient patternSubscriber = router.openClient();
+                TestClient lateSubscriber = router.openClient()) {
             client.call("SUBSCRIBE " + channelOnA);
             subscriberOfB.call("SUBSCRIBE " + channelOnB);
             patternSubscriber.call("PSUBSCRIBE *");
@@ -200,16 +192,15 @@ class RoutedPubSubTest {
             assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "hello"));
         }
         nodes.set(1, RedisServer.start(port));
-        try (TestClient newSubscriber = fleet.openClient()) {
-            assertThat(newSubscriber.call("SUBSCRIBE " + channelOnB)).isEqualTo(array("subscribe", channelOnB, ":1"));
-            awaitReply(":1\r\n", "PUBLISH " + channelOnB + " hello");
-            assertThat(readFrame(newSubscriber)).isEqualTo(array("message", channelOnB, "hello"));
-        }
+        TestClient newSubscriber = router.openClient();
+        assertThat(newSubscriber.call("SUBSCRIBE " + channelOnB)).isEqualTo(array("subscribe", channelOnB, ":1"));
+        awaitReply(":1\r\n", "PUBLISH " + channelOnB + " hello");
+        assertThat(readFrame(newSubscriber)).isEqualTo(array("message", channelOnB, "hello"));
     }
 
     /** Repeats a command on the publisher until it returns the expected reply, for up to 20 seconds. */
     private void awaitReply(String reply, String line) throws IOException {
-        long deadline = System.nanoTime() + 20_000_000_000L;
+        long deadline = System.nanoTime() + Waits.TIMEOUT.toNanos();
         String lastReply = "";
         while (System.nanoTime() < deadline && !lastReply.equals(reply)) {
             lastReply = publisher.call(line);
@@ -219,10 +210,10 @@ class RoutedPubSubTest {
 
     @Test
     void aChannelThatMovesKeepsItsListenersAndEachMessageComesOnce() throws Exception {
-        RedisServer joiningServer = RedisServer.start();
+        RedisServer joiningServer = fleet.startServer();
         nodes.add(joiningServer);
-        Topology oldTopology = fleet.topology();
-        Topology newTopology = oldTopology.plus(TestFleet.node('d', joiningServer.port()));
+        Topology oldTopology = router.topology();
+        Topology newTopology = oldTopology.plus(TestFleet.node("d", joiningServer.port()));
         int channels = 40;
         StringBuilder subscribeCommand = new StringBuilder("SUBSCRIBE");
         for (int i = 0; i < channels; i++) {
@@ -249,7 +240,7 @@ class RoutedPubSubTest {
             }
         });
         publisherThread.start();
-        fleet.change(newTopology);
+        router.serve(newTopology);
         topologyChanged.set(true);
         publisherThread.join();
         List<String> receivedMessages = new ArrayList<>();
@@ -259,7 +250,7 @@ class RoutedPubSubTest {
         assertThat(receivedMessages).containsExactlyInAnyOrderElementsOf(sentMessages);
         List<String> movedChannels = new ArrayList<>();
         for (int i = 0; i < channels; i++) {
-            if (fleet.router().fleet().table().placement().owner("c" + i).id().equals("d")) {
+            if (router.fleet().table().placement().owner("c" + i).id().equals("d")) {
                 movedChannels.add("c" + i);
             }
         }
@@ -280,17 +271,18 @@ class RoutedPubSubTest {
     @ValueSource(strings = {"axc", "bac", "abcd"})
     void messagesComeOnceWhenServersChangeTheirIds(String ids) throws Exception {
         List<String> channels = List.of(channelOf("a"), channelOf("b"), channelOf("c"));
-        try (TestClient patternSubscriber = fleet.openClient()) {
+        try (TestClient patternSubscriber = router.openClient()) {
             patternSubscriber.call("PSUBSCRIBE c*");
             for (String channel : channels) {
                 client.call("SUBSCRIBE " + channel);
             }
             List<Node> renamedNodes = new ArrayList<>();
             for (int i = 0; i < ids.length(); i++) {
-                renamedNodes.add(TestFleet.node(ids.charAt(i), nodes.get(i % 3).port()));
+                renamedNodes.add(
+                        TestFleet.node(ids.substring(i, i + 1), nodes.get(i % 3).port()));
             }
-            Topology oldTopology = fleet.topology();
-            fleet.change(Topology.of(oldTopology.rule(), renamedNodes).withEpoch(oldTopology.nextEpoch()));
+            Topology oldTopology = router.topology();
+            router.serve(Topology.of(oldTopology.rule(), renamedNodes).withEpoch(oldTopology.nextEpoch()));
             for (int round = 0; round < 5; round++) {
                 for (String channel : channels) {
                     publisher.call("PUBLISH " + channel + " " + round);
@@ -305,8 +297,8 @@ class RoutedPubSubTest {
     void stoppingARemovedNodeDoesNotAffectSubscribers() throws Exception {
         String channelOnA = channelOf("a");
         client.call("SUBSCRIBE " + channelOnA);
-        Topology topology = fleet.topology();
-        fleet.change(topology.minus("a"));
+        Topology topology = router.topology();
+        router.serve(topology.minus("a"));
         awaitReply(":1\r\n", "PUBLISH " + channelOnA + " hello");
         assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "hello"));
         nodes.get(0).close();
@@ -321,7 +313,7 @@ class RoutedPubSubTest {
         List<TestClient> subscribers = new ArrayList<>();
         try {
             for (int i = 0; i < 1000; i++) {
-                TestClient subscriber = fleet.openClient();
+                TestClient subscriber = router.openClient();
                 subscribers.add(subscriber);
                 if (i % 2 == 0) {
                     subscriber.call("HELLO 3");
@@ -377,7 +369,7 @@ class RoutedPubSubTest {
         assertThat(client.call("QUIT")).isEqualTo("+OK\r\n");
         assertThat(client.isClosed()).isTrue();
         awaitReply(":0\r\n", "PUBLISH " + channelOnA + " nobody");
-        try (TestClient otherSubscriber = fleet.openClient()) {
+        try (TestClient otherSubscriber = router.openClient()) {
             otherSubscriber.call("SUBSCRIBE " + channelOnA);
             assertThat(publisher.call("PUBLISH " + channelOnA + " one")).isEqualTo(":1\r\n");
         }

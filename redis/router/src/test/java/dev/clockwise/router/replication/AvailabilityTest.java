@@ -1,25 +1,28 @@
 package dev.clockwise.router.replication;
 
-import static dev.clockwise.router.testing.ReplicatedFleet.await;
-import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static dev.clockwise.testkit.TestClient.bulk;
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Member.State;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,125 +33,125 @@ class AvailabilityTest {
     private static final int KEYS = 300;
     private static final String NIL = "$-1\r\n";
 
-    @TempDir
-    Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @Test
     void keysStayAvailableWhileAZoneIsDownAndItsNodesAreResynced() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
-                TestClient client = fleet.router.openClient()) {
-            fleet.fill(KEYS, "old");
-            fleet.kill("a");
-            fleet.kill("d");
-            fleet.awaitState("a", State.OUT_OF_SYNC);
-            fleet.awaitState("d", State.OUT_OF_SYNC);
+        ReplicatedRouter router =
+                fleet.newRouter(ReplicatedRouter.inZones(fleet.startNodes(6))).startReplicated(2);
+        TestClient client = router.openClient();
+        router.fill(KEYS, "old");
+        fleet.kill("a");
+        fleet.kill("d");
+        router.awaitState("a", State.OUT_OF_SYNC);
+        router.awaitState("d", State.OUT_OF_SYNC);
 
-            fleet.fill(KEYS, "new");
-            assertThat(client.call("KEYS k*")).startsWith("*" + KEYS + "\r\n");
-            assertThat(fleet.router.router().replicationMeter().problem()).isNull();
-            assertThat(fleet.router.revision().replication().orElseThrow().outages())
-                    .isEmpty();
+        router.fill(KEYS, "new");
+        assertThat(client.call("KEYS k*")).startsWith("*" + KEYS + "\r\n");
+        assertThat(router.redisRouter().replicationMeter().problem()).isNull();
+        assertThat(router.revision().replication().orElseThrow().outages()).isEmpty();
 
-            fleet.start("d");
-            fleet.awaitState("d", State.IN_SYNC);
-            fleet.start("a");
-            fleet.awaitAllInSync();
-            fleet.assertPlaced(KEYS, "new");
-        }
+        fleet.restart("d");
+        router.awaitState("d", State.IN_SYNC);
+        fleet.restart("a");
+        router.awaitAllInSync();
+        router.assertPlaced(KEYS, "new");
     }
 
     @Test
     @Tag("long")
     void onlyKeysWithoutACopyFailAndTheyReturnWithTheirLastHolder() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2);
-                TestClient client = fleet.router.openClient()) {
-            fleet.fill(KEYS, "old");
-            fleet.kill("a");
-            fleet.awaitState("a", State.OUT_OF_SYNC);
-            fleet.fill(KEYS, "new");
-            fleet.server("b").signal("STOP");
-            try {
-                fleet.awaitState("b", State.OUT_OF_SYNC);
-                fleet.start("a");
-                fleet.awaitState("a", State.IN_SYNC);
+        ReplicatedRouter router = fleet.newRouter(fleet.startNodes(4))
+                .timeout(Duration.ofSeconds(2))
+                .startReplicated(2);
+        TestClient client = router.openClient();
+        router.fill(KEYS, "old");
+        fleet.kill("a");
+        router.awaitState("a", State.OUT_OF_SYNC);
+        router.fill(KEYS, "new");
+        fleet.server("b").signal("STOP");
+        try {
+            router.awaitState("b", State.OUT_OF_SYNC);
+            fleet.restart("a");
+            router.awaitState("a", State.IN_SYNC);
 
-                for (int i = 0; i < KEYS; i++) {
-                    String reply = client.call("GETSET k" + i + " new" + i);
-                    if (Set.of("a", "b").containsAll(fleet.holders("k" + i))) {
-                        assertThat(reply).startsWith("-NODEDOWN node \"b\"").contains("last in-sync copy");
-                    } else {
-                        assertThat(reply).isEqualTo(bulk("new" + i));
-                    }
+            for (int i = 0; i < KEYS; i++) {
+                String reply = client.call("GETSET k" + i + " new" + i);
+                if (Set.of("a", "b").containsAll(router.holders("k" + i))) {
+                    assertThat(reply).startsWith("-NODEDOWN node \"b\"").contains("last in-sync copy");
+                } else {
+                    assertThat(reply).isEqualTo(bulk("new" + i));
                 }
-                assertThat(client.call("INFO server")).startsWith("$");
-                assertThat(client.call("KEYS *")).startsWith("-TRYAGAIN");
-            } finally {
-                fleet.server("b").signal("CONT");
             }
-
-            fleet.awaitAllInSync();
-            fleet.assertPlaced(KEYS, "new");
+            assertThat(client.call("INFO server")).startsWith("$");
+            assertThat(client.call("KEYS *")).startsWith("-TRYAGAIN");
+        } finally {
+            fleet.server("b").signal("CONT");
         }
+
+        router.awaitAllInSync();
+        router.assertPlaced(KEYS, "new");
     }
 
     @Test
     @Tag("long")
     void keysWithALiveCopyAreWrittenAfterMostNodesHaveCrashed() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.inZones(folder, 6, 2);
-                TestClient client = fleet.router.openClient()) {
-            String key = fleet.keyStoredOn("k", "a", "c");
-            client.call("SET " + key + " 1");
-            List<String> crashedNodes = List.of("a", "b", "d", "e");
-            crashedNodes.forEach(fleet::kill);
-            crashedNodes.forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
+        ReplicatedRouter router =
+                fleet.newRouter(ReplicatedRouter.inZones(fleet.startNodes(6))).startReplicated(2);
+        TestClient client = router.openClient();
+        String key = router.keyStoredOn("k", "a", "c");
+        client.call("SET " + key + " 1");
+        List<String> crashedNodes = List.of("a", "b", "d", "e");
+        crashedNodes.forEach(fleet::kill);
+        crashedNodes.forEach(id -> router.awaitState(id, State.OUT_OF_SYNC));
 
-            assertThat(client.call("INCR " + key)).isEqualTo(":2\r\n");
-        }
+        assertThat(client.call("INCR " + key)).isEqualTo(":2\r\n");
     }
 
     @Test
     @Tag("long")
     void routerThatReachesOnlyAMinorityStartsNoFailover() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2)) {
-            long version = fleet.router.revision().version();
-            fleet.server("a").signal("STOP");
-            fleet.server("b").signal("STOP");
-            try {
-                await(() -> String.valueOf(
-                                fleet.router.router().replicationMeter().problem())
-                        .contains("reaches 1 of 3 in-sync nodes"));
-                assertThat(fleet.router.revision().version()).isEqualTo(version);
-            } finally {
-                fleet.server("a").signal("CONT");
-                fleet.server("b").signal("CONT");
-            }
+        ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
+                .timeout(Duration.ofSeconds(2))
+                .startReplicated(2);
+        long version = router.revision().version();
+        fleet.server("a").signal("STOP");
+        fleet.server("b").signal("STOP");
+        try {
+            until(() -> String.valueOf(router.redisRouter().replicationMeter().problem())
+                    .contains("reaches 1 of 3 in-sync nodes"));
+            assertThat(router.revision().version()).isEqualTo(version);
+        } finally {
+            fleet.server("a").signal("CONT");
+            fleet.server("b").signal("CONT");
         }
     }
 
     @Test
     @Tag("long")
     void nodesRejoinWhileTheLastInSyncNodeStaysSilent() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient client = fleet.router.openClient()) {
-            String key = fleet.keyStoredOn("k", "a", "b");
-            client.call("SET " + key + " 1");
-            for (String id : List.of("a", "b")) {
-                fleet.server(id).signal("STOP");
-                fleet.awaitState(id, State.OUT_OF_SYNC);
-            }
-            fleet.server("c").signal("STOP");
-            try {
-                await(() -> String.valueOf(
-                                fleet.router.router().replicationMeter().problem())
-                        .contains("reaches 0 of 1"));
-                fleet.server("a").signal("CONT");
-                fleet.server("b").signal("CONT");
+        ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
+                .timeout(Duration.ofSeconds(2))
+                .startReplicated(2);
+        TestClient client = router.openClient();
+        String key = router.keyStoredOn("k", "a", "b");
+        client.call("SET " + key + " 1");
+        for (String id : List.of("a", "b")) {
+            fleet.server(id).signal("STOP");
+            router.awaitState(id, State.OUT_OF_SYNC);
+        }
+        fleet.server("c").signal("STOP");
+        try {
+            until(() -> String.valueOf(router.redisRouter().replicationMeter().problem())
+                    .contains("reaches 0 of 1"));
+            fleet.server("a").signal("CONT");
+            fleet.server("b").signal("CONT");
 
-                await(() -> client.call("GET " + key).equals(bulk("1")));
-                assertThat(client.call("INCR " + key)).isEqualTo(":2\r\n");
-            } finally {
-                fleet.server("c").signal("CONT");
-            }
+            until(() -> client.call("GET " + key).equals(bulk("1")));
+            assertThat(client.call("INCR " + key)).isEqualTo(":2\r\n");
+        } finally {
+            fleet.server("c").signal("CONT");
         }
     }
 
@@ -157,19 +160,19 @@ class AvailabilityTest {
     @Tag("long")
     void failoverThatMakesKeysUnavailableWaitsForTheRouterListOfEveryReachableNode() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "an ACL can deny a subcommand since Redis 7.0");
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
+        try (ReplicatedRouter router = fleet.startReplicated(4, 2)) {
             fleet.kill("a");
-            fleet.awaitState("a", State.OUT_OF_SYNC);
+            router.awaitState("a", State.OUT_OF_SYNC);
             assertThat(fleet.callNode("d", "ACL SETUSER default -client|list")).isEqualTo("+OK\r\n");
             fleet.kill("b");
 
-            await(() -> !fleet.member("b").isInSync()
-                    || String.valueOf(fleet.router.router().replicationMeter().problem())
+            until(() -> !router.member("b").isInSync()
+                    || String.valueOf(router.redisRouter().replicationMeter().problem())
                             .contains("cannot be listed"));
-            assertThat(fleet.member("b").isInSync()).isTrue();
+            assertThat(router.member("b").isInSync()).isTrue();
 
             fleet.callNode("d", "ACL SETUSER default +@all");
-            fleet.awaitState("b", State.OUT_OF_SYNC);
+            router.awaitState("b", State.OUT_OF_SYNC);
         }
     }
 
@@ -177,98 +180,99 @@ class AvailabilityTest {
     @Test
     @Tag("long")
     void aFailoverThatMakesKeysUnavailableWaitsForTheLastOldRouter() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 4, 2)) {
+        try (ReplicatedRouter router = fleet.startReplicated(4, 2)) {
             try (TestClient oldRouter = fleet.server("c").connect()) {
                 oldRouter.call("CLIENT SETNAME old/0123abcd,version:1");
-                await(() -> oldRouter.call("CLIENT INFO").matches("(?s).* age=[2-9].*"));
+                until(() -> oldRouter.call("CLIENT INFO").matches("(?s).* age=[2-9].*"));
                 fleet.kill("a");
-                fleet.awaitState("a", State.OUT_OF_SYNC);
+                router.awaitState("a", State.OUT_OF_SYNC);
                 fleet.kill("b");
 
-                await(() -> oldRouter.call("PING").startsWith("+")
+                until(() -> oldRouter.call("PING").startsWith("+")
                         && String.valueOf(
-                                        fleet.router.router().replicationMeter().problem())
+                                        router.redisRouter().replicationMeter().problem())
                                 .contains("router old/0123abcd, which runs an older release"));
-                assertThat(fleet.member("b").isInSync()).isTrue();
+                assertThat(router.member("b").isInSync()).isTrue();
             }
-            fleet.awaitState("b", State.OUT_OF_SYNC);
+            router.awaitState("b", State.OUT_OF_SYNC);
         }
     }
 
     @Test
     @Tag("long")
     void inACacheLostKeysBecomeMissesAndNoOldValueReturns(@TempDir Path snapshotDirectory) throws Exception {
-        try (ReplicatedFleet fleet =
-                        ReplicatedFleet.of(folder, 4, 2, ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS));
-                TestClient client = fleet.router.openClient()) {
-            fleet.fill(KEYS, "old");
-            fleet.snapshot("a", snapshotDirectory);
-            fleet.fill(KEYS, "new");
-            String lostKey = fleet.keyStoredOn("k", "a", "b");
-            List.of("a", "b").forEach(fleet::kill);
-            List.of("a", "b").forEach(id -> fleet.awaitState(id, State.OUT_OF_SYNC));
-            assertThat(client.call("GET " + lostKey)).startsWith("-NODEDOWN");
+        ReplicatedRouter router = fleet.newRouter(fleet.startNodes(4))
+                .options(options -> options.withReplication(ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS)))
+                .startReplicated(2);
+        TestClient client = router.openClient();
+        router.fill(KEYS, "old");
+        fleet.snapshot("a", snapshotDirectory);
+        router.fill(KEYS, "new");
+        String lostKey = router.keyStoredOn("k", "a", "b");
+        List.of("a", "b").forEach(fleet::kill);
+        List.of("a", "b").forEach(id -> router.awaitState(id, State.OUT_OF_SYNC));
+        assertThat(client.call("GET " + lostKey)).startsWith("-NODEDOWN");
 
-            fleet.start("a", "--dir", snapshotDirectory.toString());
-            await(() -> !client.call("GET " + lostKey).startsWith("-"));
+        fleet.restart("a", "--dir", snapshotDirectory.toString());
+        until(() -> !client.call("GET " + lostKey).startsWith("-"));
 
-            for (int i = 0; i < KEYS; i++) {
-                boolean isLost = Set.of("a", "b").containsAll(fleet.holders("k" + i));
-                assertThat(client.call("GET k" + i)).isEqualTo(isLost ? NIL : bulk("new" + i));
-            }
-            fleet.fill(KEYS, "later");
-            fleet.start("b");
-            fleet.awaitAllInSync();
-            fleet.assertPlaced(KEYS, "later");
+        for (int i = 0; i < KEYS; i++) {
+            boolean isLost = Set.of("a", "b").containsAll(router.holders("k" + i));
+            assertThat(client.call("GET k" + i)).isEqualTo(isLost ? NIL : bulk("new" + i));
         }
+        router.fill(KEYS, "later");
+        fleet.restart("b");
+        router.awaitAllInSync();
+        router.assertPlaced(KEYS, "later");
     }
 
     @Test
     @Tag("long")
     void aCacheWhoseServersHaveAllRestartedServesAgainByItself() throws Exception {
-        try (ReplicatedFleet fleet =
-                ReplicatedFleet.of(folder, 3, 2, ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS))) {
-            List<String> ids = List.of("a", "b", "c");
-            List<Member> originalMembers = ids.stream().map(fleet::member).toList();
-            ids.forEach(fleet::kill);
-            for (String id : ids) {
-                fleet.start(id);
-            }
-
-            await(() -> ids.stream().map(fleet::member).noneMatch(originalMembers::contains));
-            fleet.awaitAllInSync();
-            fleet.fill(KEYS, "v");
-            fleet.assertPlaced(KEYS, "v");
+        ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
+                .options(options -> options.withReplication(ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS)))
+                .startReplicated(2);
+        List<String> ids = List.of("a", "b", "c");
+        List<Member> originalMembers = ids.stream().map(router::member).toList();
+        ids.forEach(fleet::kill);
+        for (String id : ids) {
+            fleet.restart(id);
         }
+
+        until(() -> ids.stream().map(router::member).noneMatch(originalMembers::contains));
+        router.awaitAllInSync();
+        router.fill(KEYS, "v");
+        router.assertPlaced(KEYS, "v");
     }
 
     @Test
     @Tag("long")
     void readsAtAHungPrimaryAreAnsweredByAReplicaUnlessTheirCostIsUnbounded() throws Exception {
-        try (ReplicatedFleet fleet = ReplicatedFleet.of(folder, 3, 2);
-                TestClient singleKeyClient = fleet.router.openClient();
-                TestClient multiNodeClient = fleet.router.openClient();
-                TestClient costlyReadClient = fleet.router.openClient()) {
-            String key = fleet.keyStoredOn("k", "a", "b");
-            String keyOnC = fleet.keyStoredOn("k", "c");
-            singleKeyClient.call("MSET " + key + " 1 " + keyOnC + " 2");
-            fleet.server("a").signal("STOP");
-            try {
-                costlyReadClient.send("LCS", key, key);
-                singleKeyClient.send("GET", key);
-                singleKeyClient.send("STRLEN", key);
-                multiNodeClient.send(Stream.concat(Stream.of("MGET", keyOnC), Collections.nCopies(600, key).stream())
-                        .toArray(String[]::new));
+        ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
+                .timeout(Duration.ofSeconds(2))
+                .startReplicated(2);
+        TestClient singleKeyClient = router.openClient();
+        TestClient multiNodeClient = router.openClient();
+        TestClient costlyReadClient = router.openClient();
+        String key = router.keyStoredOn("k", "a", "b");
+        String keyOnC = router.keyStoredOn("k", "c");
+        singleKeyClient.call("MSET " + key + " 1 " + keyOnC + " 2");
+        fleet.server("a").signal("STOP");
+        try {
+            costlyReadClient.send("LCS", key, key);
+            singleKeyClient.send("GET", key);
+            singleKeyClient.send("STRLEN", key);
+            multiNodeClient.send(Stream.concat(Stream.of("MGET", keyOnC), Collections.nCopies(600, key).stream())
+                    .toArray(String[]::new));
 
-                assertThat(new String(singleKeyClient.read(), ISO_8859_1)).isEqualTo(bulk("1"));
-                assertThat(new String(singleKeyClient.read(), ISO_8859_1)).isEqualTo(":1\r\n");
-                assertThat(new String(multiNodeClient.read(), ISO_8859_1))
-                        .isEqualTo("*601\r\n" + bulk("2") + bulk("1").repeat(600));
-                assertThat(new String(costlyReadClient.read(), ISO_8859_1)).startsWith("-");
-                assertThat(fleet.callNode("b", "INFO commandstats")).doesNotContain("cmdstat_lcs");
-            } finally {
-                fleet.server("a").signal("CONT");
-            }
+            assertThat(new String(singleKeyClient.read(), ISO_8859_1)).isEqualTo(bulk("1"));
+            assertThat(new String(singleKeyClient.read(), ISO_8859_1)).isEqualTo(":1\r\n");
+            assertThat(new String(multiNodeClient.read(), ISO_8859_1))
+                    .isEqualTo("*601\r\n" + bulk("2") + bulk("1").repeat(600));
+            assertThat(new String(costlyReadClient.read(), ISO_8859_1)).startsWith("-");
+            assertThat(fleet.callNode("b", "INFO commandstats")).doesNotContain("cmdstat_lcs");
+        } finally {
+            fleet.server("a").signal("CONT");
         }
     }
 }

@@ -1,18 +1,18 @@
 package dev.clockwise.router.replication;
 
-import static dev.clockwise.router.testing.ReplicatedFleet.await;
-import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static dev.clockwise.testkit.TestClient.bulk;
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -20,11 +20,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,16 +34,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("every-redis")
 class ReplicatedCommandsTest {
 
-    private static ReplicatedFleet fleet;
+    @RegisterExtension
+    private static final TestFleet fleet = new TestFleet();
+
+    private static ReplicatedRouter router;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        fleet = ReplicatedFleet.of(folder, 3, 2, new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 100_000));
-    }
-
-    @AfterAll
-    static void stop() {
-        fleet.close();
+    static void start() throws Exception {
+        router = fleet.newRouter(fleet.startNodes(3))
+                .options(options ->
+                        options.withReplication(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 100_000)))
+                .startReplicated(2);
     }
 
     /**
@@ -53,7 +53,7 @@ class ReplicatedCommandsTest {
     private static String readAllCopies(String key, String line) throws IOException {
         Set<String> replies = new HashSet<>();
         for (String id : List.of("a", "b", "c")) {
-            if (fleet.holders(key).contains(id)) {
+            if (router.holders(key).contains(id)) {
                 replies.add(fleet.callNode(id, line));
             } else {
                 assertThat(fleet.callNode(id, "EXISTS " + key)).isEqualTo(":0\r\n");
@@ -78,79 +78,75 @@ class ReplicatedCommandsTest {
             })
     void writeOfEachTypeIsReplicatedBeforeItsReply(String key, String write, String read, String expectedValue)
             throws IOException {
-        try (TestClient client = fleet.router.openClient()) {
-            assertThat(client.call(write)).doesNotStartWith("-");
-            assertThat(readAllCopies(key, read)).contains(bulk(expectedValue));
-            assertThat(client.call("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
-            assertThat(fleet.callNode(fleet.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
-            assertThat(client.call("PERSIST " + key)).isEqualTo(":1\r\n");
-            assertThat(readAllCopies(key, "PTTL " + key)).isEqualTo(":-1\r\n");
-            assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
-            assertThat(readAllCopies(key, "EXISTS " + key)).isEqualTo(":0\r\n");
-        }
+        TestClient client = router.openClient();
+        assertThat(client.call(write)).doesNotStartWith("-");
+        assertThat(readAllCopies(key, read)).contains(bulk(expectedValue));
+        assertThat(client.call("PEXPIRE " + key + " 900000")).isEqualTo(":1\r\n");
+        assertThat(fleet.callNode(router.holders(key).get(1), "PTTL " + key)).matches(":(8[0-9]{5}|900000)\r\n");
+        assertThat(client.call("PERSIST " + key)).isEqualTo(":1\r\n");
+        assertThat(readAllCopies(key, "PTTL " + key)).isEqualTo(":-1\r\n");
+        assertThat(client.call("DEL " + key)).isEqualTo(":1\r\n");
+        assertThat(readAllCopies(key, "EXISTS " + key)).isEqualTo(":0\r\n");
     }
 
     @Test
     void aCommandOnManyKeysReachesTheReplicasOfEachInBothProtocols() throws IOException {
-        try (TestClient client = fleet.router.openClient()) {
+        try (TestClient client = router.openClient()) {
             client.call("HELLO 3");
             String pairs =
                     IntStream.range(0, 1500).mapToObj(i -> "k" + i + " m" + i).collect(Collectors.joining(" "));
             assertThat(client.call("MSET " + pairs)).isEqualTo("+OK\r\n");
         }
-        fleet.assertPlaced(1500, "m");
-        fleet.fill(1500, "p");
-        fleet.assertPlaced(1500, "p");
+        router.assertPlaced(1500, "m");
+        router.fill(1500, "p");
+        router.assertPlaced(1500, "p");
     }
 
     @Test
     void largeValuesAreReplicatedInSeveralBatches() throws IOException {
         String value = "x".repeat(90_000);
-        try (TestClient client = fleet.router.openClient()) {
-            String pairs = IntStream.range(0, 30)
-                    .mapToObj(i -> "{large}" + i + " " + value)
-                    .collect(Collectors.joining(" "));
-            assertThat(client.call("MSET " + pairs)).isEqualTo("+OK\r\n");
-            for (int i = 0; i < 30; i++) {
-                assertThat(readAllCopies("{large}" + i, "STRLEN {large}" + i)).isEqualTo(":90000\r\n");
-            }
+        TestClient client = router.openClient();
+        String pairs = IntStream.range(0, 30)
+                .mapToObj(i -> "{large}" + i + " " + value)
+                .collect(Collectors.joining(" "));
+        assertThat(client.call("MSET " + pairs)).isEqualTo("+OK\r\n");
+        for (int i = 0; i < 30; i++) {
+            assertThat(readAllCopies("{large}" + i, "STRLEN {large}" + i)).isEqualTo(":90000\r\n");
         }
     }
 
     @Test
     void aTransactionAndABlockedCommandAreCopied() throws IOException {
-        try (TestClient client = fleet.router.openClient();
-                TestClient worker = fleet.router.openClient()) {
-            worker.send("BLMOVE", "{q}jobs", "{q}taken", "LEFT", "RIGHT", "0");
-            await(() -> fleet.callNode(fleet.holders("{q}jobs").get(0), "INFO clients")
-                    .contains("blocked_clients:1"));
-            for (String line : List.of("WATCH {q}count", "MULTI", "INCR {q}count", "RPUSH {q}jobs one two")) {
-                assertThat(client.call(line)).startsWith("+");
-            }
-            assertThat(client.call("EXEC")).isEqualTo("*2\r\n:1\r\n:2\r\n");
-            assertThat(readAllCopies("{q}count", "GET {q}count")).isEqualTo(bulk("1"));
-            assertThat(new String(worker.read(), ISO_8859_1)).isEqualTo(bulk("one"));
-            assertThat(readAllCopies("{q}jobs", "LRANGE {q}jobs 0 -1")).isEqualTo("*1\r\n" + bulk("two"));
-            assertThat(readAllCopies("{q}taken", "LRANGE {q}taken 0 -1")).isEqualTo("*1\r\n" + bulk("one"));
+        TestClient client = router.openClient();
+        TestClient worker = router.openClient();
+        worker.send("BLMOVE", "{q}jobs", "{q}taken", "LEFT", "RIGHT", "0");
+        until(() ->
+                fleet.callNode(router.holders("{q}jobs").get(0), "INFO clients").contains("blocked_clients:1"));
+        for (String line : List.of("WATCH {q}count", "MULTI", "INCR {q}count", "RPUSH {q}jobs one two")) {
+            assertThat(client.call(line)).startsWith("+");
         }
+        assertThat(client.call("EXEC")).isEqualTo("*2\r\n:1\r\n:2\r\n");
+        assertThat(readAllCopies("{q}count", "GET {q}count")).isEqualTo(bulk("1"));
+        assertThat(new String(worker.read(), ISO_8859_1)).isEqualTo(bulk("one"));
+        assertThat(readAllCopies("{q}jobs", "LRANGE {q}jobs 0 -1")).isEqualTo("*1\r\n" + bulk("two"));
+        assertThat(readAllCopies("{q}taken", "LRANGE {q}taken 0 -1")).isEqualTo("*1\r\n" + bulk("one"));
     }
 
     @Test
     void writesGoOnAfterTheScriptCacheWasFlushed() throws IOException {
-        try (TestClient client = fleet.router.openClient()) {
-            assertThat(client.call("SET flushed 1")).isEqualTo("+OK\r\n");
-            assertThat(client.call("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
-            assertThat(client.call("INCR flushed")).isEqualTo(":2\r\n");
-            assertThat(readAllCopies("flushed", "GET flushed")).isEqualTo(bulk("2"));
-        }
+        TestClient client = router.openClient();
+        assertThat(client.call("SET flushed 1")).isEqualTo("+OK\r\n");
+        assertThat(client.call("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
+        assertThat(client.call("INCR flushed")).isEqualTo(":2\r\n");
+        assertThat(readAllCopies("flushed", "GET flushed")).isEqualTo(bulk("2"));
     }
 
     @Test
     void keysAreListedOnceAndFlushKeepsNodesInSync() throws IOException {
-        long version = fleet.router.revision().version();
-        try (TestClient client = fleet.router.openClient()) {
+        long version = router.revision().version();
+        try (TestClient client = router.openClient()) {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
-            fleet.fill(700, "v");
+            router.fill(700, "v");
             assertThat(client.call("DBSIZE")).isEqualTo(":700\r\n");
             assertThat(client.call("KEYS *")).startsWith("*700\r\n").doesNotContain("clockwise");
             assertThat(client.call("GET clockwise:replication"))
@@ -160,23 +156,22 @@ class ReplicatedCommandsTest {
             assertThat(client.call("SET after flush")).isEqualTo("+OK\r\n");
         }
         assertThat(readAllCopies("k1", "EXISTS k1")).isEqualTo(":0\r\n");
-        assertThat(fleet.router.revision().version()).isEqualTo(version);
+        assertThat(router.revision().version()).isEqualTo(version);
     }
 
     @Test
     void aKeyAboveTheLimitIsCopiedButMayNotGrow() throws IOException {
         String part = "x".repeat(60_000);
-        try (TestClient client = fleet.router.openClient()) {
-            assertThat(client.call("SET huge " + part + part))
-                    .startsWith("-KEYTOOLARGE a value for key huge has 120000 bytes, but the limit for a"
-                            + " replicated key is 100000");
-            client.call("APPEND growing " + part);
-            assertThat(client.call("APPEND growing " + part)).isEqualTo(":120000\r\n");
-            assertThat(readAllCopies("growing", "STRLEN growing")).isEqualTo(":120000\r\n");
-            assertThat(client.call("APPEND growing x")).startsWith("-KEYTOOLARGE key growing has 120000 bytes");
-            assertThat(client.call("SET growing small")).isEqualTo("+OK\r\n");
-            assertThat(client.call("APPEND growing x")).isEqualTo(":6\r\n");
-        }
+        TestClient client = router.openClient();
+        assertThat(client.call("SET huge " + part + part))
+                .startsWith("-KEYTOOLARGE a value for key huge has 120000 bytes, but the limit for a"
+                        + " replicated key is 100000");
+        client.call("APPEND growing " + part);
+        assertThat(client.call("APPEND growing " + part)).isEqualTo(":120000\r\n");
+        assertThat(readAllCopies("growing", "STRLEN growing")).isEqualTo(":120000\r\n");
+        assertThat(client.call("APPEND growing x")).startsWith("-KEYTOOLARGE key growing has 120000 bytes");
+        assertThat(client.call("SET growing small")).isEqualTo("+OK\r\n");
+        assertThat(client.call("APPEND growing x")).isEqualTo(":6\r\n");
     }
 
     @ParameterizedTest
@@ -197,18 +192,17 @@ class ReplicatedCommandsTest {
         // Each element has 30,000 random characters (150,000 bits in base 32), so four exceed the limit.
         Supplier<String> nextGrowCommand =
                 () -> growCommand + " {big}1 " + new BigInteger(150_000, random).toString(32);
-        try (TestClient client = fleet.router.openClient()) {
-            client.call("DEL {big}1 {big}2");
-            for (int i = 0; i < 4; i++) {
-                assertThat(client.call(nextGrowCommand.get())).startsWith(":");
-            }
-            assertThat(client.call(nextGrowCommand.get())).startsWith("-KEYTOOLARGE");
-            if (growCommand.equals("RPUSH")) {
-                assertThat(client.call("LMOVE {big}2 {big}1 LEFT LEFT")).startsWith("-KEYTOOLARGE");
-            }
-
-            assertThat(client.call(allowedCommand)).doesNotStartWith("-");
+        TestClient client = router.openClient();
+        client.call("DEL {big}1 {big}2");
+        for (int i = 0; i < 4; i++) {
+            assertThat(client.call(nextGrowCommand.get())).startsWith(":");
         }
+        assertThat(client.call(nextGrowCommand.get())).startsWith("-KEYTOOLARGE");
+        if (growCommand.equals("RPUSH")) {
+            assertThat(client.call("LMOVE {big}2 {big}1 LEFT LEFT")).startsWith("-KEYTOOLARGE");
+        }
+
+        assertThat(client.call(allowedCommand)).doesNotStartWith("-");
     }
 
     @Test
@@ -216,13 +210,12 @@ class ReplicatedCommandsTest {
         for (String id : List.of("a", "b", "c")) {
             fleet.callNode(id, "CONFIG SET notify-keyspace-events KA");
         }
-        try (TestClient client = fleet.router.openClient();
-                TestClient subscriber = fleet.router.openClient()) {
-            subscriber.call("PSUBSCRIBE __keyspace@0__:*");
-            client.call("HSET {n}1 f v");
-            client.call("HSET {n}2 f v");
-            assertThat(new String(subscriber.read(), ISO_8859_1)).contains("{n}1", "hset");
-            assertThat(new String(subscriber.read(), ISO_8859_1)).contains("{n}2", "hset");
-        }
+        TestClient client = router.openClient();
+        TestClient subscriber = router.openClient();
+        subscriber.call("PSUBSCRIBE __keyspace@0__:*");
+        client.call("HSET {n}1 f v");
+        client.call("HSET {n}2 f v");
+        assertThat(new String(subscriber.read(), ISO_8859_1)).contains("{n}1", "hset");
+        assertThat(new String(subscriber.read(), ISO_8859_1)).contains("{n}2", "hset");
     }
 }

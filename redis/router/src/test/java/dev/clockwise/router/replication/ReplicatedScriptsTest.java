@@ -1,26 +1,23 @@
 package dev.clockwise.router.replication;
 
-import static dev.clockwise.router.testing.ReplicatedFleet.ask;
-import static dev.clockwise.router.testing.ReplicatedFleet.await;
-import static dev.clockwise.router.testing.ReplicatedFleet.bulk;
+import static dev.clockwise.testkit.TestClient.bulk;
+import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.router.Router;
-import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,23 +30,20 @@ class ReplicatedScriptsTest {
             rcall('HSET', ARGV[1] .. id, 'data', ARGV[2])
             return id""";
 
-    private static ReplicatedFleet fleet;
+    @RegisterExtension
+    private static final TestFleet fleet = new TestFleet();
+
+    private static ReplicatedRouter router;
     private static RedisServer referenceServer;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        fleet = ReplicatedFleet.of(folder, 3, 2);
-        referenceServer = RedisServer.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        fleet.close();
-        referenceServer.close();
+    static void start() throws Exception {
+        router = fleet.startReplicated(3, 2);
+        referenceServer = fleet.startServer();
     }
 
     private static String callReplica(String key, String line) throws IOException {
-        return fleet.callNode(fleet.holders(key).get(1), line);
+        return fleet.callNode(router.holders(key).get(1), line);
     }
 
     private static String sha(String reply) {
@@ -94,20 +88,20 @@ class ReplicatedScriptsTest {
                 "6.2 has no varargs in scripts, and cannot report a thrown table");
         for (String protocol : List.of("2", "3")) {
             for (String script : List.of(body, "redis.call('SET', '{s}undeclared', 'v') " + body)) {
-                try (TestClient routedClient = fleet.router.openClient();
+                try (TestClient routedClient = router.openClient();
                         TestClient direct = referenceServer.connect()) {
                     List<List<String>> replies = new ArrayList<>();
                     for (TestClient client : List.of(routedClient, direct)) {
                         client.call("HELLO " + protocol);
                         client.call("HSET {s}hash f v");
-                        String loadReply = ask(client, "SCRIPT", "LOAD", script);
+                        String loadReply = client.ask("SCRIPT", "LOAD", script);
                         List<String> clientReplies =
-                                new ArrayList<>(List.of(loadReply, ask(client, "EVAL", script, "1", "{s}", "x")));
+                                new ArrayList<>(List.of(loadReply, client.ask("EVAL", script, "1", "{s}", "x")));
                         if (!loadReply.startsWith("-")) {
-                            clientReplies.add(ask(client, "EVALSHA", sha(loadReply), "1", "{s}", "x"));
+                            clientReplies.add(client.ask("EVALSHA", sha(loadReply), "1", "{s}", "x"));
                             client.call("MULTI");
-                            ask(client, "EVAL", script, "1", "{s}", "x");
-                            ask(client, "EVALSHA", sha(loadReply), "1", "{s}", "x");
+                            client.ask("EVAL", script, "1", "{s}", "x");
+                            client.ask("EVALSHA", sha(loadReply), "1", "{s}", "x");
                             clientReplies.add(client.call("EXEC"));
                         }
                         replies.add(clientReplies);
@@ -122,68 +116,62 @@ class ReplicatedScriptsTest {
 
     @Test
     void undeclaredWritesAndDeletesAreAtTheReplicaWhenTheScriptIsAnswered() throws IOException {
-        try (TestClient client = fleet.router.openClient()) {
-            assertThat(ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "one"))
-                    .isEqualTo(":1\r\n");
-            assertThat(callReplica("{q}", "HGET {q}job1 data")).isEqualTo(bulk("one"));
+        TestClient client = router.openClient();
+        assertThat(client.ask("EVAL", ENQUEUE, "1", "{q}id", "{q}job", "one")).isEqualTo(":1\r\n");
+        assertThat(callReplica("{q}", "HGET {q}job1 data")).isEqualTo(bulk("one"));
 
-            client.call("MULTI");
-            ask(client, "EVAL", ENQUEUE, "1", "{q}id", "{q}job", "two");
-            assertThat(client.call("EXEC")).isEqualTo("*1\r\n:2\r\n");
-            assertThat(callReplica("{q}", "HGET {q}job2 data")).isEqualTo(bulk("two"));
+        client.call("MULTI");
+        client.ask("EVAL", ENQUEUE, "1", "{q}id", "{q}job", "two");
+        assertThat(client.call("EXEC")).isEqualTo("*1\r\n:2\r\n");
+        assertThat(callReplica("{q}", "HGET {q}job2 data")).isEqualTo(bulk("two"));
 
-            String failingScript =
-                    "redis.call('DEL', '{q}none', '{q}job1') redis.pcall('RENAME', '{q}job2', '{q}\\0\\255,;') error('late')";
-            assertThat(ask(client, "EVAL", failingScript, "1", "{q}id"))
-                    .startsWith("-ERR")
-                    .contains("late");
-            assertThat(callReplica("{q}", "EXISTS {q}job1 {q}job2")).isEqualTo(":0\r\n");
-            assertThat(callReplica("{q}", "KEYS {q}*,;")).startsWith("*1\r\n");
-        }
+        String failingScript =
+                "redis.call('DEL', '{q}none', '{q}job1') redis.pcall('RENAME', '{q}job2', '{q}\\0\\255,;') error('late')";
+        assertThat(client.ask("EVAL", failingScript, "1", "{q}id"))
+                .startsWith("-ERR")
+                .contains("late");
+        assertThat(callReplica("{q}", "EXISTS {q}job1 {q}job2")).isEqualTo(":0\r\n");
+        assertThat(callReplica("{q}", "KEYS {q}*,;")).startsWith("*1\r\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"error()", "error('zero \\0 byte')", "error({})", "error(7)"})
     void writesBeforeAnyKindOfErrorAreReplicated(String failure) throws IOException {
-        try (TestClient client = fleet.router.openClient()) {
-            String script = "redis.call('MSET', '{e}one', ARGV[1], '{e} +%', ARGV[1]) " + failure;
+        TestClient client = router.openClient();
+        String script = "redis.call('MSET', '{e}one', ARGV[1], '{e} +%', ARGV[1]) " + failure;
 
-            assertThat(ask(client, "EVAL", script, "1", "{e}", failure)).startsWith("-");
-            try (TestClient replica = fleet.server(fleet.holders("{e}").get(1)).connect()) {
-                assertThat(ask(replica, "MGET", "{e}one", "{e} +%"))
-                        .isEqualTo("*2\r\n" + bulk(failure).repeat(2));
-            }
+        assertThat(client.ask("EVAL", script, "1", "{e}", failure)).startsWith("-");
+        try (TestClient replica = fleet.server(router.holders("{e}").get(1)).connect()) {
+            assertThat(replica.ask("MGET", "{e}one", "{e} +%"))
+                    .isEqualTo("*2\r\n" + bulk(failure).repeat(2));
         }
     }
 
     @Test
     void severalPagesOfUndeclaredKeysAreAllCopiedBeforeTheReply() throws IOException {
-        try (TestClient client = fleet.router.openClient()) {
-            String script = "for i = 1, 5000 do redis.call('SET', '{many}' .. i, i) end";
+        TestClient client = router.openClient();
+        String script = "for i = 1, 5000 do redis.call('SET', '{many}' .. i, i) end";
 
-            assertThat(ask(client, "EVAL", script, "1", "{many}")).isEqualTo("$-1\r\n");
-            assertThat(callReplica("{many}", "KEYS {many}*")).startsWith("*5000\r\n");
-        }
+        assertThat(client.ask("EVAL", script, "1", "{many}")).isEqualTo("$-1\r\n");
+        assertThat(callReplica("{many}", "KEYS {many}*")).startsWith("*5000\r\n");
     }
 
     @Test
     void aScriptThatAnotherRouterHasLoadedIsFoundAndReplicated() throws Exception {
-        try (TestClient client = fleet.router.openClient();
-                TopologySource source = TopologySource.open(fleet.router.file());
-                Router otherRouter = Router.connect(source)) {
-            String sha = otherRouter
-                    .send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
-                    .join()
-                    .toString();
+        TestClient client = router.openClient();
+        TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        Router otherRouter = fleet.add(Router.connect(source, TestFleet.routerOptions("test")));
+        String sha = otherRouter
+                .send("SCRIPT", "LOAD", ENQUEUE + " -- elsewhere")
+                .join()
+                .toString();
 
-            assertThat(client.call("SCRIPT EXISTS " + sha + " " + "1".repeat(40)))
-                    .isEqualTo("*2\r\n:1\r\n:0\r\n");
-            assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
-            assertThat(callReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
+        assertThat(client.call("SCRIPT EXISTS " + sha + " " + "1".repeat(40))).isEqualTo("*2\r\n:1\r\n:0\r\n");
+        assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
+        assertThat(callReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
 
-            client.call("SCRIPT FLUSH");
-            assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).startsWith("-NOSCRIPT");
-        }
+        client.call("SCRIPT FLUSH");
+        assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).startsWith("-NOSCRIPT");
     }
 
     @Test
@@ -191,37 +179,35 @@ class ReplicatedScriptsTest {
     void scriptLoadedDirectlyOnAServerGetsNoscriptAndThenRunsUnwrapped() throws Exception {
         String script = "return #ARGV";
         String sha;
-        try (TestClient direct = fleet.server(fleet.holders("k").get(0)).connect()) {
-            sha = sha(ask(direct, "SCRIPT", "LOAD", script));
+        try (TestClient direct = fleet.server(router.holders("k").get(0)).connect()) {
+            sha = sha(direct.ask("SCRIPT", "LOAD", script));
         }
-        try (TestClient client = fleet.router.openClient()) {
-            assertThat(client.call("EVALSHA " + sha + " 1 k x")).startsWith("-NOSCRIPT");
-            await(() -> client.call("EVALSHA " + sha + " 1 k x").equals(":1\r\n"));
-        }
+        TestClient client = router.openClient();
+        assertThat(client.call("EVALSHA " + sha + " 1 k x")).startsWith("-NOSCRIPT");
+        until(() -> client.call("EVALSHA " + sha + " 1 k x").equals(":1\r\n"));
     }
 
     @Test
-    void aScriptThatWasLoadedBeforeReplicationBeganIsReplicated(@TempDir Path folder) throws Exception {
-        try (ReplicatedFleet newFleet = new ReplicatedFleet(folder, 2, ReplicationOptions.DEFAULT);
-                TestClient client = newFleet.router.openClient()) {
-            String sha = sha(ask(client, "SCRIPT", "LOAD", ENQUEUE));
-            newFleet.startReplication(topology -> topology.withReplicas(2));
+    void aScriptThatWasLoadedBeforeReplicationBeganIsReplicated() throws Exception {
+        TestFleet newFleet = fleet.newFleet();
+        ReplicatedRouter newRouter = newFleet.startReplicated(2, 1);
+        TestClient client = newRouter.openClient();
+        String sha = sha(client.ask("SCRIPT", "LOAD", ENQUEUE));
+        newRouter.startReplication(topology -> topology.withReplicas(2));
 
-            assertThat(client.call("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
-            assertThat(newFleet.callNode(newFleet.holders("{q}").get(1), "HGET {q}job1 data"))
-                    .isEqualTo(bulk("data"));
-        }
+        assertThat(client.call("EVALSHA " + sha + " 1 {q}id {q}job data")).isEqualTo(":1\r\n");
+        assertThat(newFleet.callNode(newRouter.holders("{q}").get(1), "HGET {q}job1 data"))
+                .isEqualTo(bulk("data"));
     }
 
     @Test
     void aShebangKeepsItsFlags() throws IOException {
         assumeTrue(RedisServer.version().isAtLeast(7, 0));
         String script = "#!lua flags=no-writes\n\nreturn redis.call('SET', KEYS[1], 'v')";
-        try (TestClient routedClient = fleet.router.openClient();
-                TestClient direct = referenceServer.connect()) {
-            assertThat(ask(routedClient, "EVAL", script, "1", "k"))
-                    .startsWith("-")
-                    .isEqualTo(ask(direct, "EVAL", script, "1", "k"));
-        }
+        TestClient routedClient = router.openClient();
+        TestClient direct = fleet.add(referenceServer.connect());
+        assertThat(routedClient.ask("EVAL", script, "1", "k"))
+                .startsWith("-")
+                .isEqualTo(direct.ask("EVAL", script, "1", "k"));
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.Membership;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.transport.EventLoops;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
@@ -16,42 +16,41 @@ import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A source that is flushed during its scan looks like one that has no more keys to copy. */
 @Tag("every-redis")
 class ResyncSourceFlushTest {
+
     @RegisterExtension
-    private final Resources resources = new Resources();
+    private final TestFleet fleet = new TestFleet();
 
     @Test
-    void fullResyncFailsIfASourceIsFlushedDuringItsScan(@TempDir Path folder) throws Exception {
-        ReplicatedFleet fleet = resources.add(ReplicatedFleet.of(folder, 3, 3));
-        Revision inSyncRevision = fleet.router.source().current();
+    void fullResyncFailsIfASourceIsFlushedDuringItsScan() throws Exception {
+        ReplicatedRouter router = fleet.startReplicated(3, 3);
+        Revision inSyncRevision = router.source().current();
         Member joiner = new Member(
                 "c",
-                fleet.member("c").incarnation(),
+                router.member("c").incarnation(),
                 Member.State.JOINING,
                 inSyncRevision.version(),
                 Member.Missing.ALL);
         Membership membership = Membership.of(inSyncRevision.withReplication(
                 Optional.of(inSyncRevision.replication().orElseThrow().with(joiner))));
-        String key = fleet.keyStoredOn("k", "a");
-        fleet.router.close(); // it would detect the flush, too
+        String key = router.keyStoredOn("k", "a");
+        router.close(); // it would detect the flush, too
         fleet.callNode("a", "SET " + key + " v");
         fleet.callNode("b", "SET " + key + " v");
         Resync resync = new Resync(
                 membership,
-                holder -> clientThatFlushesA(fleet, holder.node().id()),
+                holder -> clientThatFlushesA(router, holder.node().id()),
                 Resync.Pacer.UNTHROTTLED,
                 Resync.OnLoss.KEEP);
-        EventLoop loop = resources.add(EventLoops.start("test", 1)).loops().get(0);
+        EventLoop loop = fleet.add(EventLoops.start("test", 1)).loops().get(0);
 
         CompletableFuture<Void> result = CompletableFuture.completedFuture(resync)
                 .thenComposeAsync(started -> started.run(loop, System::nanoTime), loop);
@@ -63,7 +62,7 @@ class ResyncSourceFlushTest {
     }
 
     /** Returns a blocking client for a node. The client of node "a" flushes its server before each SCAN. */
-    private static NodeClient clientThatFlushesA(ReplicatedFleet fleet, String nodeId) {
+    private NodeClient clientThatFlushesA(ReplicatedRouter router, String nodeId) {
         return command -> {
             try (TestClient server = fleet.server(nodeId).connect()) {
                 if (nodeId.equals("a") && new String(command[0], UTF_8).equals("SCAN")) {

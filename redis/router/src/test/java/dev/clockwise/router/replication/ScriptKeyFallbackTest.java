@@ -1,26 +1,25 @@
 package dev.clockwise.router.replication;
 
-import static dev.clockwise.router.testing.ReplicatedFleet.ask;
+import static dev.clockwise.testkit.TestClient.bulk;
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.local.RedisBinary;
-import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.router.testing.ReplicatedFleet;
+import dev.clockwise.router.testing.ReplicatedRouter;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Member;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,22 +28,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScriptKeyFallbackTest {
     private static final String[] WITHOUT_COMMAND = {"--rename-command", "COMMAND", ""};
 
+    @RegisterExtension
+    private static final TestFleet fleet = new TestFleet();
+
     private static RedisServer serverWithoutCommand;
     private static RedisServer serverDenyingCommand;
 
     @BeforeAll
     static void start() throws Exception {
-        serverWithoutCommand = RedisServer.start(WITHOUT_COMMAND);
-        serverDenyingCommand = RedisServer.start();
+        serverWithoutCommand = fleet.add(RedisServer.start(WITHOUT_COMMAND));
+        serverDenyingCommand = fleet.startServer();
         try (TestClient client = serverDenyingCommand.connect()) {
             assertThat(client.call("ACL SETUSER default -command")).isEqualTo("+OK\r\n");
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        serverWithoutCommand.close();
-        serverDenyingCommand.close();
     }
 
     @ParameterizedTest
@@ -97,7 +93,7 @@ class ScriptKeyFallbackTest {
                 String script = "redis.call('" + command.replace(" ", "', '") + "')";
                 String wrappedScript = new String(ScriptWrapper.wrap(script.getBytes(UTF_8), "0".repeat(40)), UTF_8);
 
-                String reply = ask(client, "EVAL", wrappedScript, "0", ScriptWrapper.lastArgument(false));
+                String reply = client.ask("EVAL", wrappedScript, "0", ScriptWrapper.lastArgument(false));
 
                 assertThat(reply).doesNotStartWith("-");
                 List<byte[]> writtenKeys = new ArrayList<>();
@@ -124,30 +120,24 @@ class ScriptKeyFallbackTest {
     }
 
     @Test
-    void jobsMovedToAnUndeclaredListSurviveTheLossOfThePrimary(@TempDir Path folder) throws Exception {
-        try (ReplicatedFleet fleet = new ReplicatedFleet(folder, 3, ReplicationOptions.DEFAULT);
-                TestClient client = fleet.router.openClient()) {
-            String primary = fleet.holders("{q}").get(0);
-            fleet.kill(primary);
-            fleet.start(primary, WITHOUT_COMMAND);
-            ReplicatedFleet.await(() -> client.call("EXISTS {q}").equals(":0\r\n"));
-            fleet.startReplication(topology -> topology.withReplicas(2));
-            fleet.awaitAllInSync();
-            for (int job = 0; job < 20; job++) {
-                client.call("LPUSH {q}waiting " + job);
-                assertThat(ask(
-                                client,
-                                "EVAL",
-                                "return redis.call('RPOPLPUSH', KEYS[1], '{q}active')",
-                                "1",
-                                "{q}waiting"))
-                        .isEqualTo(ReplicatedFleet.bulk(Integer.toString(job)));
-            }
-
-            fleet.kill(primary);
-            ReplicatedFleet.await(() -> fleet.member(primary).state() != Member.State.IN_SYNC);
-
-            assertThat(client.call("LLEN {q}active")).isEqualTo(":20\r\n");
+    void jobsMovedToAnUndeclaredListSurviveTheLossOfThePrimary() throws Exception {
+        ReplicatedRouter router = fleet.startReplicated(3, 1);
+        TestClient client = router.openClient();
+        String primary = router.holders("{q}").get(0);
+        fleet.kill(primary);
+        fleet.restart(primary, WITHOUT_COMMAND);
+        until(() -> client.call("EXISTS {q}").equals(":0\r\n"));
+        router.startReplication(topology -> topology.withReplicas(2));
+        router.awaitAllInSync();
+        for (int job = 0; job < 20; job++) {
+            client.call("LPUSH {q}waiting " + job);
+            assertThat(client.ask("EVAL", "return redis.call('RPOPLPUSH', KEYS[1], '{q}active')", "1", "{q}waiting"))
+                    .isEqualTo(bulk(Integer.toString(job)));
         }
+
+        fleet.kill(primary);
+        until(() -> router.member(primary).state() != Member.State.IN_SYNC);
+
+        assertThat(client.call("LLEN {q}active")).isEqualTo(":20\r\n");
     }
 }

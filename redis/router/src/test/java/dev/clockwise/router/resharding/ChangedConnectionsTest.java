@@ -1,5 +1,6 @@
 package dev.clockwise.router.resharding;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
@@ -16,6 +17,7 @@ import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +34,9 @@ class ChangedConnectionsTest extends OnTwoServers {
     @Test
     void aFencedNodeIsConnectedAsSoonAsTheNewerTopologyArrives() throws Exception {
 
-        route(Duration.ofSeconds(5), ChangedConnectionsTest::withAnHourBetweenConnects, firstPort);
+        router = fleet.newRouter(firstPort)
+                .options(ChangedConnectionsTest::withAnHourBetweenConnects)
+                .start();
         List<TestClient> clients = new ArrayList<>();
         // Cover RESP2 and RESP3 on each of the two event loops.
         for (int protocolVersion : new int[] {2, 2, 3, 3}) {
@@ -48,7 +52,7 @@ class ChangedConnectionsTest extends OnTwoServers {
         for (TestClient client : clients) {
             eventually(() -> assertThat(client.call("GET k")).contains("fenced"));
         }
-        fleet.change(fleet.topology().withEpoch(7));
+        router.serve(router.topology().withEpoch(7));
         for (TestClient client : clients) {
             eventually(() -> assertThat(client.call("SET k 1")).isEqualTo(OK));
         }
@@ -72,8 +76,11 @@ class ChangedConnectionsTest extends OnTwoServers {
     /** The reply arrives slowly but continuously, so the connection never looks idle. */
     @Test
     void noConnectionStaysAtARemovedNodeWhoseLastReplyIsLate() throws Exception {
-        FaultProxy network = closedLater(FaultProxy.start(firstPort));
-        route(Duration.ofSeconds(1), options -> options.withChecks(NO_CHECKS), network.port());
+        FaultProxy network = fleet.add(FaultProxy.start(firstPort));
+        router = fleet.newRouter(network.port())
+                .timeout(Duration.ofSeconds(1))
+                .options(options -> options.withChecks(NO_CHECKS))
+                .start();
         TestClient client = client();
         assertThat(client.call("SET k " + "v".repeat(150_000))).isEqualTo(OK);
         // At 100,000 bytes per second, the reply takes 1.5 s, which exceeds the reply timeout.
@@ -89,9 +96,9 @@ class ChangedConnectionsTest extends OnTwoServers {
     /** The OS reuses the file descriptor of a closed socket. The new socket must not receive the old one's events. */
     @Test
     void aConnectionOpensWhileAnotherClosesWithAnUnreadReply() throws Exception {
-        route(firstPort);
-        FleetLoop loop = fleet.router().fleet().controlLoop();
-        Node node = fleet.topology().nodes().get(0);
+        router = fleet.startRouter(firstPort);
+        FleetLoop loop = router.fleet().controlLoop();
+        Node node = router.topology().nodes().get(0);
         CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop)
                 .thenComposeAsync(
                         unused -> {
@@ -119,6 +126,6 @@ class ChangedConnectionsTest extends OnTwoServers {
                         .submit(() -> first.call("RPUSH list 1 2") + first.call("PING"))
                         .get())
                 .startsWith(":2");
-        assertThat(pongs).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(pongs).succeedsWithin(Waits.TIMEOUT);
     }
 }

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CrossSlotTransactionTest {
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     @ParameterizedTest
     @CsvSource({
         "MULTI;SET a 1;PUBLISH b m, false",
@@ -18,15 +22,14 @@ class CrossSlotTransactionTest {
         "MULTI;SET a 1;PUBLISH b m;SET b 1, true",
         "WATCH b;MULTI;PUBLISH b m;SET a 1, true"
     })
-    void onlyKeysMakeATransactionCrossSlot(String commands, boolean crossSlot, @TempDir Path folder) throws Exception {
-        try (TestFleet fleet = TestFleet.ofServers(folder, 1);
-                TestClient client = fleet.openClient()) {
-            for (String command : commands.split(";", -1)) {
-                client.call(command);
-            }
-            assertThat(client.call("EXEC")).contains("+OK");
-            FleetLoop loop = fleet.router().fleet().controlLoop();
-            assertThat(loop.crossSlotCommands().recent(loop.nanoTime())).hasSize(crossSlot ? 1 : 0);
+    void onlyKeysMakeATransactionCrossSlot(String commands, boolean crossSlot) throws Exception {
+        TestRouter router = fleet.startRouter(fleet.startNodes(1));
+        TestClient client = router.openClient();
+        for (String command : commands.split(";", -1)) {
+            client.call(command);
         }
+        assertThat(client.call("EXEC")).contains("+OK");
+        FleetLoop loop = router.fleet().controlLoop();
+        assertThat(loop.crossSlotCommands().recent(loop.nanoTime())).hasSize(crossSlot ? 1 : 0);
     }
 }

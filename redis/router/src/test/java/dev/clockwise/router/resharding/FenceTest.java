@@ -29,6 +29,7 @@ import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -48,7 +49,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,13 +61,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FenceTest {
     private static final String OK = "+OK\r\n";
     private static final NodeOptions LONG_TIMEOUTS =
-            NodeOptions.of("test").withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1));
+            NodeOptions.of("test").withConnectTimeout(Waits.TIMEOUT).withReplyTimeout(Waits.TIMEOUT);
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private final EventLoops loops = EventLoops.start("fence", 1);
-    private final RedisServer node = RedisServer.start();
+    private final RedisServer node = fleet.startServer();
     private final TestClient direct = node.connect();
 
     FenceTest() throws IOException, InterruptedException {}
@@ -87,12 +88,12 @@ class FenceTest {
     }
 
     private Path writeTopology(long epoch) throws IOException {
-        return writeTopology(Topology.of(TestFleet.node('a', node.port())).withEpoch(epoch));
+        return writeTopology(Topology.of(TestFleet.node("a", node.port())).withEpoch(epoch));
     }
 
     private Path writeTopology(Topology topology) throws IOException {
         return Files.writeString(
-                folder.resolve("topology.yaml"), TopologyDocument.write(topology, DocumentFormat.YAML));
+                fleet.folder().resolve("topology.yaml"), TopologyDocument.write(topology, DocumentFormat.YAML));
     }
 
     /** A source at epoch 3 that does not notice changes by itself. */
@@ -117,7 +118,8 @@ class FenceTest {
         try (StoreSource source = openFileSource();
                 Router router = Router.connect(source)) {
             assertThat(trySet(router)).isEqualTo(OK);
-            Files.writeString(folder.resolve("topology.yaml"), "clockwise: 1\nversion: 4\nfieldOfALaterRelease: 1\n");
+            Files.writeString(
+                    fleet.folder().resolve("topology.yaml"), "clockwise: 1\nversion: 4\nfieldOfALaterRelease: 1\n");
             setRawFence(direct, Fence.encode(4, "any"));
             direct.call("CLIENT KILL TYPE normal");
             await().until(() -> trySet(router).contains("fenced at version 4"));
@@ -135,7 +137,7 @@ class FenceTest {
     }
 
     private Revision revisionAt(long version) {
-        return Revision.of(version, Topology.of(TestFleet.node('a', node.port())));
+        return Revision.of(version, Topology.of(TestFleet.node("a", node.port())));
     }
 
     private static Router connect(TopologySource source) {
@@ -201,8 +203,9 @@ class FenceTest {
     void onlyAValidFenceBlocksARouterWithAFileStore(String kind) throws Exception {
         Path file = writeTopology(3);
         if (kind.equals("ConfigMap")) {
-            Path mount =
-                    Files.createSymbolicLink(folder.resolve("..data"), Files.createDirectory(folder.resolve("..1")));
+            Path mount = Files.createSymbolicLink(
+                    fleet.folder().resolve("..data"),
+                    Files.createDirectory(fleet.folder().resolve("..1")));
             file = Files.move(file, mount.resolve("topology.yaml"));
         }
         StoreSource firstSource = TopologySource.open(file);
@@ -374,42 +377,39 @@ class FenceTest {
         }
         SteeredSource source = new SteeredSource(revisionAt(3));
         CompletableFuture<Revision> storeRead = source.nextAnswer();
-        try (RedisServer joiningServer = RedisServer.start();
-                Router router = connect(source)) {
-            Revision newRevision =
-                    Revision.of(6, revisionAt(3).topology().plus(TestFleet.node('b', joiningServer.port())));
-            CompletableFuture<String> movedKeyWrite = outcome(router.set(keyOf("b", newRevision), "1"));
-            CompletableFuture<String> flush = outcome(router.send("FLUSHALL"));
-            CompletableFuture<String> stayingKeyWrite = outcome(router.set(keyOf("a", newRevision), "1"));
-            FleetLoop loop = router.fleet().controlLoop();
-            await().until(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
-                    .anyMatch(status -> status.waiting() == 3));
-            storeRead.complete(newRevision);
-            assertThat(movedKeyWrite.join()).contains("TRYAGAIN");
-            assertThat(flush.join()).contains("TRYAGAIN");
-            assertThat(stayingKeyWrite.join()).isEqualTo(OK);
-            assertThat(direct.call("EXISTS " + keyOf("b", newRevision))).isEqualTo(":0\r\n");
-            assertThat(router.fleet().statuses()).noneMatch(status -> status.state() == NodeState.DOWN);
-        }
+        RedisServer joiningServer = fleet.startServer();
+        Router router = fleet.add(connect(source));
+        Revision newRevision = Revision.of(6, revisionAt(3).topology().plus(TestFleet.node("b", joiningServer.port())));
+        CompletableFuture<String> movedKeyWrite = outcome(router.set(keyOf("b", newRevision), "1"));
+        CompletableFuture<String> flush = outcome(router.send("FLUSHALL"));
+        CompletableFuture<String> stayingKeyWrite = outcome(router.set(keyOf("a", newRevision), "1"));
+        FleetLoop loop = router.fleet().controlLoop();
+        await().until(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
+                .anyMatch(status -> status.waiting() == 3));
+        storeRead.complete(newRevision);
+        assertThat(movedKeyWrite.join()).contains("TRYAGAIN");
+        assertThat(flush.join()).contains("TRYAGAIN");
+        assertThat(stayingKeyWrite.join()).isEqualTo(OK);
+        assertThat(direct.call("EXISTS " + keyOf("b", newRevision))).isEqualTo(":0\r\n");
+        assertThat(router.fleet().statuses()).noneMatch(status -> status.state() == NodeState.DOWN);
     }
 
     @Test
     void aReadIsNotRepeatedAtTheOldOwner() throws Exception {
-        try (FaultProxy network = FaultProxy.start(node.port());
-                RedisServer joiningServer = RedisServer.start()) {
-            Topology oldTopology = Topology.of(TestFleet.node('a', network.port()));
-            Revision newRevision = Revision.of(6, oldTopology.plus(TestFleet.node('b', joiningServer.port())));
-            SteeredSource source = new SteeredSource(Revision.of(3, oldTopology));
-            try (Router router = connect(source)) {
-                assertThat(trySet(router)).isEqualTo(OK);
-                network.setFaultOnExisting(NetworkFault.DROP_REPLIES);
-                CompletableFuture<String> read = outcome(router.send("STRLEN", keyOf("b", newRevision)));
-                await().until(() -> direct.call("INFO commandstats").contains("strlen"));
-                source.nextAnswer().complete(newRevision);
-                setFence(direct, 5);
-                network.resetAll();
-                assertThat(read.join()).contains("TRYAGAIN");
-            }
+        FaultProxy network = fleet.add(FaultProxy.start(node.port()));
+        RedisServer joiningServer = fleet.startServer();
+        Topology oldTopology = Topology.of(TestFleet.node("a", network.port()));
+        Revision newRevision = Revision.of(6, oldTopology.plus(TestFleet.node("b", joiningServer.port())));
+        SteeredSource source = new SteeredSource(Revision.of(3, oldTopology));
+        try (Router router = connect(source)) {
+            assertThat(trySet(router)).isEqualTo(OK);
+            network.setFaultOnExisting(NetworkFault.DROP_REPLIES);
+            CompletableFuture<String> read = outcome(router.send("STRLEN", keyOf("b", newRevision)));
+            await().until(() -> direct.call("INFO commandstats").contains("strlen"));
+            source.nextAnswer().complete(newRevision);
+            setFence(direct, 5);
+            network.resetAll();
+            assertThat(read.join()).contains("TRYAGAIN");
         }
     }
 
@@ -440,7 +440,7 @@ class FenceTest {
         CompletableFuture<String> names = withDialer(new SteeredSource(revisionAt(3)), dialer -> {
             long[] version = {3};
             NodeConnection connection = NodeConnection.exclusive(
-                    TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, any -> version[0], id -> {});
+                    TestFleet.node("a", node.port()), RedisProtocol.RESP2, dialer, any -> version[0], id -> {});
             CompletableFuture<?> nameBeforeRename = NodeClient.over(connection).execute("CLIENT", "GETNAME");
             version[0] = 4;
             connection.announceVersion();
@@ -451,7 +451,7 @@ class FenceTest {
     }
 
     private NodeConnection moverConnection(Dialer dialer, long version) {
-        return NodeConnection.forMover(TestFleet.node('a', node.port()), RedisProtocol.RESP2, dialer, () -> version);
+        return NodeConnection.forMover(TestFleet.node("a", node.port()), RedisProtocol.RESP2, dialer, () -> version);
     }
 
     private CompletableFuture<Long> raise(TopologySource source, long version) {

@@ -1,5 +1,6 @@
 package dev.clockwise.router.resharding;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.FailurePolicy;
@@ -16,7 +17,6 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,14 +35,14 @@ class HoldTest extends OnTwoServers {
 
     @BeforeEach
     void start() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         client = client();
         movingKey = keyOf("b");
         stayingKey = keyOf("a");
     }
 
     private void startCopy() throws Exception {
-        fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
+        router.serve(router.revision().thenCopying(router.topology().plus(TestFleet.node("b", secondPort))));
     }
 
     /** The mover's error message refers the operator to this log line. */
@@ -50,12 +50,12 @@ class HoldTest extends OnTwoServers {
     void theLogTellsWhyAJoiningNodeCannotBeReached() throws Exception {
         Warnings.take();
         // Nothing listens on port 1.
-        fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', 1))));
+        router.serve(router.revision().thenCopying(router.topology().plus(TestFleet.node("b", 1))));
         Warnings.await("joining node \"b\"", "refused");
     }
 
     private void startHold() throws Exception {
-        fleet.serve(fleet.revision().thenHolding(Instant.MAX));
+        router.serve(router.revision().thenHolding(Instant.MAX));
         awaitVersionInClientNames();
     }
 
@@ -64,13 +64,13 @@ class HoldTest extends OnTwoServers {
             eventually(() -> assertThat(server.call("CLIENT LIST").lines())
                     .filteredOn(line -> line.contains(",version:"))
                     .isNotEmpty()
-                    .allMatch(
-                            line -> line.contains(",version:" + fleet.revision().version() + " ")));
+                    .allMatch(line ->
+                            line.contains(",version:" + router.revision().version() + " ")));
         }
     }
 
     private void cutOver() throws Exception {
-        fleet.serve(fleet.revision().then(fleet.revision().next().orElseThrow()));
+        router.serve(router.revision().then(router.revision().next().orElseThrow()));
     }
 
     /** Sends a PING and the commands in one write. The PONG shows that the router has read them. */
@@ -92,7 +92,7 @@ class HoldTest extends OnTwoServers {
 
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(":11\r\n:2\r\n:12\r\n");
         assertThat(value(first, "GET " + movingKey)).hasToString("1");
-        assertThat(fleet.router().fleet().waits().longest()).isPositive();
+        assertThat(router.fleet().waits().longest()).isPositive();
     }
 
     @Test
@@ -124,13 +124,13 @@ class HoldTest extends OnTwoServers {
     @Test
     void aHeldCommandStaysBehindThoseBeforeIt() throws Exception {
         try (FaultProxy oldAddress = FaultProxy.start(firstPort)) {
-            fleet.change(fleet.topology().with(TestFleet.node('a', oldAddress.port())));
+            router.serve(router.topology().with(TestFleet.node("a", oldAddress.port())));
             startCopy();
             startHold();
             oldAddress.setFault(NetworkFault.STALLED);
             submit(client, "SET " + stayingKey + " 1", "MSET " + stayingKey + " 2 " + movingKey + " 2");
-            fleet.serve(fleet.revision().then(fleet.topology().with(TestFleet.node('a', firstPort))));
-            fleet.awaitRepliesFrom("a");
+            router.serve(router.revision().then(router.topology().with(TestFleet.node("a", firstPort))));
+            router.awaitRepliesFrom("a");
             assertThat(first.call("GET " + stayingKey))
                     .as("the held command stays behind")
                     .isEqualTo(NULL);
@@ -170,14 +170,14 @@ class HoldTest extends OnTwoServers {
         for (TestClient connection : heldClients) {
             assertThat(reply(connection)).doesNotStartWith("-");
         }
-        assertThat(fleet.router().fleet().waits().commands()).isEqualTo(heldClients.size());
+        assertThat(router.fleet().waits().commands()).isEqualTo(heldClients.size());
         assertThat(count(second, "cmdstat_flushall")).isOne();
     }
 
     @Test
     void onlyWritesToABigKeyArePausedUntilAfterTheCutover() throws Exception {
         startCopy();
-        fleet.serve(fleet.revision().thenPausing(List.of(movingKey.getBytes(StandardCharsets.UTF_8)), Instant.MAX));
+        router.serve(router.revision().thenPausing(List.of(movingKey.getBytes(StandardCharsets.UTF_8)), Instant.MAX));
         submit(client, "INCR " + movingKey);
         TestClient otherClient = client();
         assertThat(otherClient.call("GET " + movingKey)).isEqualTo(NULL);
@@ -245,16 +245,16 @@ class HoldTest extends OnTwoServers {
     @Test
     void aRouterThatSkippedCopyingHoldsAndEndsTheMoveAtItsDeadline() throws Exception {
         Revision holdRevision = expiredHold();
-        fleet.serve(holdRevision);
+        router.serve(holdRevision);
 
         assertThat(client.call("INCR " + movingKey)).isEqualTo(ONE);
-        assertThat(fleet.revision()).isEqualTo(holdRevision.then(holdRevision.topology()));
+        assertThat(router.revision()).isEqualTo(holdRevision.then(holdRevision.topology()));
         assertThat(value(first, "GET " + movingKey)).hasToString("1");
     }
 
     private Revision expiredHold() {
-        return fleet.revision()
-                .thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort)))
+        return router.revision()
+                .thenCopying(router.topology().plus(TestFleet.node("b", secondPort)))
                 .thenHolding(Instant.EPOCH);
     }
 
@@ -283,7 +283,7 @@ class HoldTest extends OnTwoServers {
         apply(Change.NODE_JOINS);
         client.call("MSET " + stayingKey + " 1 " + movingKey + " 1");
         Value cursor = ((Value.Values) value(client, "SCAN 0")).values().get(0);
-        fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
+        router.serve(router.revision().thenCopying(router.topology().minus("b")));
         first.call("SET " + movingKey + " 1");
         assertThat(value(client, "SCAN " + cursor)).hasToString("[0, [" + movingKey + "]]");
         assertThat(client.call("KEYS *")).startsWith("*2");
@@ -303,18 +303,16 @@ class HoldTest extends OnTwoServers {
 
     @Test
     void movingKeysAreNotReroutedAndNoStaleValueReturns() throws Exception {
-        fleet.close();
-        RedisServer failedServer = closedLater(RedisServer.start());
-        route(
-                Duration.ofSeconds(5),
-                options -> options.withPolicy(FailurePolicy.REROUTE),
-                firstPort,
-                failedServer.port());
+        router.close();
+        RedisServer failedServer = fleet.startServer();
+        router = fleet.newRouter(firstPort, failedServer.port())
+                .options(options -> options.withPolicy(FailurePolicy.REROUTE))
+                .start();
         failedServer.close();
-        fleet.await("b", NodeState.DOWN);
+        router.await("b", NodeState.DOWN);
         TestClient connection = client();
         assertThat(connection.call("SET " + movingKey + " new")).isEqualTo(OK);
-        fleet.serve(fleet.revision().thenCopying(fleet.topology().minus("b")));
+        router.serve(router.revision().thenCopying(router.topology().minus("b")));
         first.call("SET " + movingKey + " old");
 
         assertThat(connection.call("SET " + movingKey + " newer"))

@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JoiningNodeTest {
     private static final String OK = "+OK\r\n";
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private static String read(TestClient client) throws IOException {
         return new String(client.read(), StandardCharsets.UTF_8);
@@ -33,26 +32,23 @@ class JoiningNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aJoiningNodeGetsScriptsAndFunctions(boolean downAtFirst) throws Exception {
-        try (TestFleet fleet = TestFleet.ofServers(folder, 1);
-                RedisServer joiningServer = RedisServer.start();
-                FaultProxy network = FaultProxy.start(joiningServer.port());
-                TestClient direct = joiningServer.connect();
-                TestClient client = fleet.openClient()) {
-            String flushedSha =
-                    client.call("SCRIPT LOAD return(1)").lines().toList().get(1);
-            assertThat(client.call("SCRIPT FLUSH")).isEqualTo(OK);
-            String keptSha =
-                    client.call("SCRIPT LOAD return(2)").lines().toList().get(1);
-            client.send(
-                    "FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
-            boolean hasFunctions = !read(client).contains("unknown command");
-            network.setFault(downAtFirst ? NetworkFault.REFUSING : NetworkFault.NONE);
-            fleet.change(fleet.topology().plus(TestFleet.node('b', network.port())));
-            network.setFault(NetworkFault.NONE);
-            await().until(() -> direct.call("EVALSHA " + keptSha + " 0").equals(":2\r\n"));
-            await().until(() -> !hasFunctions || direct.call("FCALL three 0").equals(":3\r\n"));
-            assertThat(direct.call("EVALSHA " + flushedSha + " 0")).startsWith("-NOSCRIPT");
-        }
+        TestRouter router = fleet.startRouter(fleet.startNodes(1));
+        RedisServer joiningServer = fleet.startServer();
+        FaultProxy network = fleet.add(FaultProxy.start(joiningServer.port()));
+        TestClient direct = fleet.add(joiningServer.connect());
+        TestClient client = router.openClient();
+        String flushedSha =
+                client.call("SCRIPT LOAD return(1)").lines().toList().get(1);
+        assertThat(client.call("SCRIPT FLUSH")).isEqualTo(OK);
+        String keptSha = client.call("SCRIPT LOAD return(2)").lines().toList().get(1);
+        client.send("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('three', function() return 3 end)");
+        boolean hasFunctions = !read(client).contains("unknown command");
+        network.setFault(downAtFirst ? NetworkFault.REFUSING : NetworkFault.NONE);
+        router.serve(router.topology().plus(TestFleet.node("b", network.port())));
+        network.setFault(NetworkFault.NONE);
+        await().until(() -> direct.call("EVALSHA " + keptSha + " 0").equals(":2\r\n"));
+        await().until(() -> !hasFunctions || direct.call("FCALL three 0").equals(":3\r\n"));
+        assertThat(direct.call("EVALSHA " + flushedSha + " 0")).startsWith("-NOSCRIPT");
     }
 
     /** The first message is either published already, or still on its way to the old node. */
@@ -60,18 +56,19 @@ class JoiningNodeTest {
     @ValueSource(strings = {"SUBSCRIBE news,published", "PSUBSCRIBE n*,published", "SUBSCRIBE news,pipelined"})
     @Tag("long")
     void aMessageFromTheNewNodeDoesNotOvertake(String scenario) throws Exception {
-        try (RedisServer oldServer = RedisServer.start();
-                RedisServer newServer = RedisServer.start();
+        try (RedisServer oldServer = fleet.startServer();
+                RedisServer newServer = fleet.startServer();
                 FaultProxy network = FaultProxy.start(oldServer.port());
-                TestFleet fleet = TestFleet.of(folder, List.of(network.port()));
+                TestRouter router = fleet.startRouter(network.port());
                 TestClient direct = oldServer.connect();
-                TestClient subscriber = fleet.openClient();
-                TestClient publisher = fleet.openClient()) {
+                TestClient subscriber = router.openClient();
+                TestClient publisher = router.openClient()) {
             subscriber.call(scenario.substring(0, scenario.indexOf(',')));
             network.setFault(NetworkFault.STALLED);
             (scenario.endsWith("published") ? direct : publisher).send("PUBLISH", "news", "first");
-            fleet.change(
-                    fleet.topology().plus(TestFleet.node('b', newServer.port())).minus("a"));
+            router.serve(router.topology()
+                    .plus(TestFleet.node("b", newServer.port()))
+                    .minus("a"));
             publisher.send("PUBLISH", "news", "second");
             // Release the first message with a delay, which gives the second a chance to overtake it.
             network.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));

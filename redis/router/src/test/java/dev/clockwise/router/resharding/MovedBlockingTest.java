@@ -1,5 +1,6 @@
 package dev.clockwise.router.resharding;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +49,7 @@ class MovedBlockingTest extends OnTwoServers {
     @ParameterizedTest
     @EnumSource
     void everyCommandFollowsItsKeyWithTheTimeThatIsLeft(Change change) throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         Map<BlockingCase, TestClient> clients = new HashMap<>();
         for (BlockingCase blockingCase : CASES) {
             if (blockingCase.command().startsWith("XREADGROUP")) {
@@ -91,7 +91,7 @@ class MovedBlockingTest extends OnTwoServers {
     }
 
     private TestClient monitor() throws IOException {
-        TestClient monitor = closedLater(new TestClient(secondPort));
+        TestClient monitor = fleet.add(new TestClient(secondPort));
         assertThat(monitor.call("MONITOR")).isEqualTo(OK);
         return monitor;
     }
@@ -116,8 +116,8 @@ class MovedBlockingTest extends OnTwoServers {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void commandWithoutTimeoutFollowsItsKeyAwayAndBackInOrder(int protocolVersion) throws Exception {
-        route(firstPort);
-        Topology originalTopology = fleet.topology();
+        router = fleet.startRouter(firstPort);
+        Topology originalTopology = router.topology();
         String key = keyOf("b");
         TestClient client = client();
         assertThat(client.call("HELLO " + protocolVersion)).contains("proto");
@@ -138,7 +138,7 @@ class MovedBlockingTest extends OnTwoServers {
 
     @Test
     void onlyClientsOfMovedKeysAreTouched() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         TestClient movedKeyClient = client();
         send(client(), "BRPOP " + keyOf("a") + " 0");
         send(movedKeyClient, "BLPOP " + keyOf("b") + " 0");
@@ -153,12 +153,12 @@ class MovedBlockingTest extends OnTwoServers {
 
     @Test
     void blockedCommandFailsIfItsKeysMoveToDifferentNodes() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         TestClient client = client();
         send(client, "BLPOP {t}1 {t}2 {t}3 {t}4 {t}5 {t}6 {t}7 {t}8 0");
         awaitBlocked(first, 1);
-        Topology topologyWithoutTags = fleet.topology().withRule(RingRule.NATIVE);
-        fleet.change(topologyWithoutTags.plus(TestFleet.node('b', secondPort)));
+        Topology topologyWithoutTags = router.topology().withRule(RingRule.NATIVE);
+        router.serve(topologyWithoutTags.plus(TestFleet.node("b", secondPort)));
         awaitBlocked(first, 0);
         assertThat(reply(client)).startsWith("-CROSSNODE");
     }
@@ -166,8 +166,8 @@ class MovedBlockingTest extends OnTwoServers {
     @ParameterizedTest
     @EnumSource
     void anElementThatIsOnItsWayIsNotLost(Change change) throws Exception {
-        FaultProxy network = closedLater(FaultProxy.start(firstPort));
-        route(network.port());
+        FaultProxy network = fleet.add(FaultProxy.start(firstPort));
+        router = fleet.startRouter(network.port());
         String key = keyOf("b");
         TestClient client = client();
         send(client, "BLPOP " + key + " 0");
@@ -184,8 +184,8 @@ class MovedBlockingTest extends OnTwoServers {
     @ParameterizedTest
     @EnumSource
     void aCommandThatHasNotReachedTheOldOwnerFollowsToo(Change change) throws Exception {
-        FaultProxy network = closedLater(FaultProxy.start(firstPort));
-        route(network.port());
+        FaultProxy network = fleet.add(FaultProxy.start(firstPort));
+        router = fleet.startRouter(network.port());
         TestClient client = client();
         assertThat(client.call("GET k")).isEqualTo(NULL);
         network.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 30));
@@ -200,8 +200,8 @@ class MovedBlockingTest extends OnTwoServers {
     /** The old owner may have taken an element, so the command is not sent again. */
     @Test
     void blockedCommandFailsWhenItsUnresponsiveNodeIsReplaced() throws Exception {
-        FaultProxy network = closedLater(FaultProxy.start(firstPort));
-        route(Duration.ofSeconds(1), UnaryOperator.identity(), network.port());
+        FaultProxy network = fleet.add(FaultProxy.start(firstPort));
+        router = fleet.newRouter(network.port()).timeout(Duration.ofSeconds(1)).start();
         TestClient client = client();
         send(client, "BLPOP k 0");
         awaitBlocked(first, 1);
@@ -212,12 +212,12 @@ class MovedBlockingTest extends OnTwoServers {
 
     @Test
     void blockedCommandLeavesABusyNodeWhenTheScriptEnds() throws Exception {
-        FaultProxy network = closedLater(FaultProxy.start(firstPort));
-        route(network.port());
+        FaultProxy network = fleet.add(FaultProxy.start(firstPort));
+        router = fleet.startRouter(network.port());
         send(client(), "BLPOP k 0");
         awaitBlocked(first, 1);
         assertThat(first.call("CONFIG SET lua-time-limit 10")).isEqualTo(OK);
-        closedLater(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
+        fleet.add(new TestClient(firstPort)).send("EVAL", "while true do end", "0");
         eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
         int connections = network.acceptedCount();
         apply(Change.NEW_ADDRESS);

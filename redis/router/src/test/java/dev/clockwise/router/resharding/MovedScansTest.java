@@ -9,7 +9,6 @@ import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,7 +32,7 @@ class MovedScansTest extends OnTwoServers {
 
     @BeforeEach
     void start() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         client = client();
         key = keyOf("b");
     }
@@ -93,12 +91,12 @@ class MovedScansTest extends OnTwoServers {
     @Test
     void aHeldScanMissesNothing() throws Exception {
         scanHalf("HSET", "E 1");
-        fleet.serve(fleet.revision().thenCopying(fleet.topology().plus(TestFleet.node('b', secondPort))));
-        fleet.serve(fleet.revision().thenHolding(Instant.MAX));
+        router.serve(router.revision().thenCopying(router.topology().plus(TestFleet.node("b", secondPort))));
+        router.serve(router.revision().thenHolding(Instant.MAX));
         send(client, "PING");
         send(client, nextScanCommand());
         reply(client);
-        fleet.serve(fleet.revision().then(fleet.revision().next().orElseThrow()));
+        router.serve(router.revision().then(router.revision().next().orElseThrow()));
         recordPage(ValueParser.parse(Unpooled.wrappedBuffer(client.read())));
         scanRest();
     }
@@ -123,10 +121,9 @@ class MovedScansTest extends OnTwoServers {
     }
 
     @Test
-    void scanContinuesThroughAnotherRouterAndAfterANodeRename(@TempDir Path folder) throws Exception {
+    void scanContinuesThroughAnotherRouterAndAfterANodeRename() throws Exception {
         scanHalf("HSET", "E 1");
-        client = closedLater(closedLater(TestFleet.ofNodes(folder, List.of(TestFleet.node('x', firstPort))))
-                .openClient());
+        client = fleet.startRouter(List.of(TestFleet.node("x", firstPort))).openClient();
         scanRest();
         assertThat(scannedElements).hasSameSizeAs(ELEMENTS);
     }

@@ -24,7 +24,7 @@ class MovedTransactionsTest extends OnTwoServers {
 
     @BeforeEach
     void start() throws Exception {
-        route(firstPort);
+        router = fleet.startRouter(firstPort);
         client = client();
         movingKey = keyOf("b");
         stayingKey = keyOf("a");
@@ -100,7 +100,7 @@ class MovedTransactionsTest extends OnTwoServers {
         assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
         begin(movingKey);
         // The key may have moved away and back in the versions that the router never saw.
-        fleet.serve(fleet.revision().withVersion(fleet.revision().version() + 6));
+        router.serve(router.revision().withVersion(router.revision().version() + 6));
         assertRefused(NULL_ARRAY);
     }
 
@@ -108,7 +108,7 @@ class MovedTransactionsTest extends OnTwoServers {
     void movingAWatchedKeyAwayAndBackAbortsExec() throws Exception {
         assertThat(client.call("WATCH " + movingKey)).isEqualTo(OK);
         begin(movingKey);
-        Topology originalTopology = fleet.topology();
+        Topology originalTopology = router.topology();
         apply(Change.NODE_JOINS);
         returnTo(originalTopology);
         assertRefused(NULL_ARRAY);

@@ -15,6 +15,7 @@ import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -29,10 +30,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,29 +45,23 @@ class TopologyCopyFencingTest {
     private static final String OK = "+OK\r\n";
     private static final String EARLIER_RUN_ID = "earlier";
     private static final NodeOptions LONG_TIMEOUTS =
-            NodeOptions.of("test").withConnectTimeout(Duration.ofMinutes(1)).withReplyTimeout(Duration.ofMinutes(1));
+            NodeOptions.of("test").withConnectTimeout(Waits.TIMEOUT).withReplyTimeout(Waits.TIMEOUT);
 
-    @TempDir
-    Path folder;
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private final RedisServer node = RedisServer.start();
+    private final RedisServer node = fleet.startServer();
     private final TestClient direct = node.connect();
 
     TopologyCopyFencingTest() throws IOException, InterruptedException {}
 
-    @AfterEach
-    void stop() throws IOException {
-        direct.close();
-        node.close();
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"class path resource", "ConfigMap"})
     void routerWithAnOutdatedCopyStaysOutWhenTheFenceIsLost(String kind) throws Exception {
-        Path file = write(Topology.of(TestFleet.node('a', node.port())));
+        Path file = write(Topology.of(TestFleet.node("a", node.port())));
         if (kind.equals("ConfigMap")) {
-            Path mount = Files.createDirectory(folder.resolve("..1"));
-            Files.createSymbolicLink(folder.resolve("..data"), mount);
+            Path mount = Files.createDirectory(fleet.folder().resolve("..1"));
+            Files.createSymbolicLink(fleet.folder().resolve("..data"), mount);
             file = Files.move(file, mount.resolve("topology.yaml"));
         }
         try (StoreSource source = kind.equals("ConfigMap") ? TopologySource.open(file) : openResource(file);
@@ -90,24 +84,19 @@ class TopologyCopyFencingTest {
 
     @Test
     void routerWithAnOutdatedCopyLeavesUnfencedServersOnceItSeesAFence() throws Exception {
-        try (RedisServer fencedServer = RedisServer.start();
-                TestClient fencedServerClient = fencedServer.connect()) {
-            Topology topology = Topology.of(TestFleet.node('a', node.port()), TestFleet.node('b', fencedServer.port()));
-            try (StoreSource source = openResource(write(topology));
-                    Router router = Router.connect(source)) {
-                await().until(() -> router.send("DBSIZE")
-                        .handle((size, error) -> error == null)
-                        .join());
-                writeFence(fencedServerClient, 4, EARLIER_RUN_ID);
-                fencedServerClient.call("CLIENT KILL TYPE normal");
+        RedisServer fencedServer = fleet.startServer();
+        TestClient fencedServerClient = fleet.add(fencedServer.connect());
+        Topology topology = Topology.of(TestFleet.node("a", node.port()), TestFleet.node("b", fencedServer.port()));
+        try (StoreSource source = openResource(write(topology));
+                Router router = Router.connect(source)) {
+            await().until(() ->
+                    router.send("DBSIZE").handle((size, error) -> error == null).join());
+            writeFence(fencedServerClient, 4, EARLIER_RUN_ID);
+            fencedServerClient.call("CLIENT KILL TYPE normal");
 
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> router.health()
-                                        .problems(HealthCause.STALE_TOPOLOGY)
-                                        .size()
-                                == 2);
-                assertThat(router.health().writableShare()).isZero();
-            }
+            await().until(() ->
+                    router.health().problems(HealthCause.STALE_TOPOLOGY).size() == 2);
+            assertThat(router.health().writableShare()).isZero();
         }
     }
 
@@ -116,7 +105,7 @@ class TopologyCopyFencingTest {
     @ValueSource(booleans = {false, true})
     void routerThatStartsWithAnOutdatedCopyWritesNothingBeforeADistantFenceIsRead(boolean fencePredatesRestart)
             throws Exception {
-        try (RedisServer fencedServer = RedisServer.start();
+        try (RedisServer fencedServer = fleet.startServer();
                 TestClient fencedServerClient = fencedServer.connect();
                 FaultProxy slowProxy = FaultProxy.start(fencedServer.port())) {
             writeFence(fencedServerClient, 4, fencePredatesRestart ? EARLIER_RUN_ID : runId(fencedServerClient));
@@ -131,7 +120,7 @@ class TopologyCopyFencingTest {
     @ParameterizedTest
     @ValueSource(strings = {"unfenced", "fenced", "fenced before a restart", "down"})
     void routerThatStartsWithACurrentCopyServesOnceItHasTriedEveryNode(String otherState) throws Exception {
-        try (RedisServer otherServer = RedisServer.start();
+        try (RedisServer otherServer = fleet.startServer();
                 TestClient otherServerClient = otherServer.connect();
                 FaultProxy proxy = FaultProxy.start(otherServer.port())) {
             if (otherState.equals("down")) {
@@ -170,7 +159,7 @@ class TopologyCopyFencingTest {
 
     /** Starts a router on a two-node class path topology of version 3, and writes a key to the unfenced test server. */
     private String firstWriteWithACopy(FaultProxy otherNode, NodeOptions options) throws Exception {
-        Topology topology = Topology.of(TestFleet.node('a', node.port()), TestFleet.node('b', otherNode.port()));
+        Topology topology = Topology.of(TestFleet.node("a", node.port()), TestFleet.node("b", otherNode.port()));
         Placement placement = Placement.of(topology);
         String key = IntStream.range(0, 100)
                 .mapToObj(i -> "k" + i)
@@ -186,7 +175,7 @@ class TopologyCopyFencingTest {
     private StoreSource openResource(Path file) throws IOException {
         ClassLoader originalLoader = Thread.currentThread().getContextClassLoader();
         try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
+                new URLClassLoader(new URL[] {fleet.folder().toUri().toURL()}, null)) {
             Thread.currentThread().setContextClassLoader(loader);
             return TopologySource.open("classpath:" + file.getFileName());
         } finally {
@@ -197,7 +186,8 @@ class TopologyCopyFencingTest {
     /** Writes the router's copy, which has version 3. */
     private Path write(Topology topology) throws IOException {
         return Files.writeString(
-                folder.resolve("topology.yaml"), TopologyDocument.write(topology.withEpoch(3), DocumentFormat.YAML));
+                fleet.folder().resolve("topology.yaml"),
+                TopologyDocument.write(topology.withEpoch(3), DocumentFormat.YAML));
     }
 
     private static String runId(TestClient server) throws IOException {

@@ -8,17 +8,13 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,28 +23,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SentinelDiscoveryTest {
 
     @RegisterExtension
-    private final Resources resources = new Resources();
-
-    @TempDir
-    private Path folder = Path.of("");
+    private final TestFleet fleet = new TestFleet();
 
     private final List<Integer> ports = FreePorts.take(3).stream().sorted().toList();
 
     private RedisServer startNamedServer(String name) throws Exception {
-        RedisServer server = resources.add(RedisServer.start());
-        resources.add(server.connect()).call("SET name " + name);
+        RedisServer server = fleet.startServer();
+        fleet.add(server.connect()).call("SET name " + name);
         return server;
     }
 
     private void startSentinel(int index, RedisServer primary, int epoch) throws Exception {
-        resources.add(new SentinelServer(ports.get(index), primary, epoch));
+        fleet.startSentinel(ports.get(index), primary, "sentinel config-epoch shop " + epoch);
     }
 
     private TestClient startRouter() throws IOException {
         Warnings.take();
         Node node = Node.of("a").withAddress(SentinelServer.address(ports));
-        return resources.add(
-                resources.add(TestFleet.ofNodes(folder, List.of(node))).openClient());
+        return fleet.startRouter(List.of(node)).openClient();
     }
 
     @ParameterizedTest
@@ -82,8 +74,7 @@ class SentinelDiscoveryTest {
         TestClient client = startRouter();
         assertThat(client.call("GET name")).startsWith("-NODEDOWN").contains("disagree");
         startSentinel(2, primary, 0);
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> client.call("GET name").contains("right"));
+        await().until(() -> client.call("GET name").contains("right"));
     }
 
     @Test
@@ -94,7 +85,6 @@ class SentinelDiscoveryTest {
         RedisServer primary = startNamedServer("right");
         startSentinel(1, primary, 0);
         startSentinel(2, primary, 0);
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> client.call("GET name").contains("right"));
+        await().until(() -> client.call("GET name").contains("right"));
     }
 }

@@ -1,17 +1,16 @@
 package dev.clockwise.router.sentinel;
 
-import static dev.clockwise.router.testing.WatchedPrimary.ask;
-import static dev.clockwise.router.testing.WatchedPrimary.until;
+import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.testing.MonitoredPrimary;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.router.testing.WatchedPrimary;
+import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests failovers of a node that consists of a primary, two Redis replicas and three real Sentinels. */
 @Tag("long")
@@ -30,8 +29,8 @@ class SentinelFailoverTest {
 
     private static final int DOWN_AFTER_MILLIS = 60_000;
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     /** Appends increasing numbers to a list through the router in batches of ten, and records the outcomes. */
     private static final class Writer {
@@ -44,12 +43,12 @@ class SentinelFailoverTest {
         private final AtomicBoolean done = new AtomicBoolean();
         private final CompletableFuture<Void> writeTask;
 
-        Writer(TestFleet fleet) {
-            writeTask = CompletableFuture.runAsync(() -> write(fleet), task -> new Thread(task).start());
+        Writer(TestRouter router) {
+            writeTask = CompletableFuture.runAsync(() -> write(router), task -> new Thread(task).start());
         }
 
-        private void write(TestFleet fleet) {
-            try (TestClient connection = fleet.openClient()) {
+        private void write(TestRouter router) {
+            try (TestClient connection = router.openClient()) {
                 while (!done.get()) {
                     int firstNumber = sent.getAndAdd(10);
                     List<List<Integer>> steps = IntStream.range(firstNumber, firstNumber + 10)
@@ -95,7 +94,7 @@ class SentinelFailoverTest {
 
     /** Returns the appended numbers, and asserts that they contain no partial transaction. */
     private static List<Integer> storedNumbers(RedisServer server) throws IOException {
-        List<Integer> numbers = ask(server, "LRANGE list 0 -1")
+        List<Integer> numbers = server.call("LRANGE list 0 -1")
                 .lines()
                 .filter(line -> line.matches("\\d+"))
                 .map(Integer::valueOf)
@@ -112,116 +111,112 @@ class SentinelFailoverTest {
 
     @Test
     void aPlannedFailoverLosesNoWriteAndFailsNone() throws Exception {
-        try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS);
-                TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")));
-                TestClient blockedClient = fleet.openClient();
-                TestClient client = fleet.openClient()) {
-            RedisServer oldPrimary = group.primary();
-            Writer writer = new Writer(fleet);
-            String sha = client.call("SCRIPT LOAD return(7)").split("\r\n", -1)[1];
-            blockedClient.send("BLPOP", "jobs", "0");
-            writer.awaitMore();
+        MonitoredPrimary group = new MonitoredPrimary(fleet, DOWN_AFTER_MILLIS);
+        TestRouter router = fleet.startRouter(List.of(group.node("a")));
+        TestClient blockedClient = router.openClient();
+        TestClient client = router.openClient();
+        RedisServer oldPrimary = group.primary();
+        Writer writer = new Writer(router);
+        String sha = client.call("SCRIPT LOAD return(7)").split("\r\n", -1)[1];
+        blockedClient.send("BLPOP", "jobs", "0");
+        writer.awaitMore();
 
-            group.failOver();
-            until(() -> group.askSentinel(0, "SENTINEL MASTER shop").matches("(?s).*(wait_promotion|reconf_slaves).*")
-                    || !group.primary().equals(oldPrimary));
-            client.send("MULTI\r\nINCR n\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
-            RedisServer successor = group.awaitSuccessor(oldPrimary);
-            writer.awaitMore();
-            writer.stop();
+        group.failOver();
+        until(() -> group.askSentinel(0, "SENTINEL MASTER shop").matches("(?s).*(wait_promotion|reconf_slaves).*")
+                || !group.primary().equals(oldPrimary));
+        client.send("MULTI\r\nINCR n\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
+        RedisServer successor = group.awaitSuccessor(oldPrimary);
+        writer.awaitMore();
+        writer.stop();
 
-            assertThat(writer.errors).isEmpty();
-            assertThat(storedNumbers(successor))
-                    .isEqualTo(IntStream.range(0, writer.sent.get()).boxed().toList());
-            assertThat(List.of(client.read(), client.read(), client.read()).get(2))
-                    .asString()
-                    .isEqualTo("*1\r\n:1\r\n");
-            assertThat(ask(successor, "GET n")).isEqualTo("$1\r\n1\r\n");
-            assertThat(blockedClient.read())
-                    .asString()
-                    .startsWith("-OUTCOMEUNKNOWN")
-                    .contains("another primary");
-            until(() -> client.call("EVALSHA " + sha + " 0").equals(":7\r\n"));
-        }
+        assertThat(writer.errors).isEmpty();
+        assertThat(storedNumbers(successor))
+                .isEqualTo(IntStream.range(0, writer.sent.get()).boxed().toList());
+        assertThat(List.of(client.read(), client.read(), client.read()).get(2))
+                .asString()
+                .isEqualTo("*1\r\n:1\r\n");
+        assertThat(successor.call("GET n")).isEqualTo("$1\r\n1\r\n");
+        assertThat(blockedClient.read())
+                .asString()
+                .startsWith("-OUTCOMEUNKNOWN")
+                .contains("another primary");
+        until(() -> client.call("EVALSHA " + sha + " 0").equals(":7\r\n"));
     }
 
     @Test
     void crashLosesOnlyUnreplicatedWritesAndTheOldPrimaryGetsNoMore() throws Exception {
         // The Sentinels consider the primary down after 1,000 ms.
-        try (WatchedPrimary group = new WatchedPrimary(folder, 1000);
-                TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")))) {
-            RedisServer oldPrimary = group.primary();
-            Writer writer = new Writer(fleet);
-            writer.awaitMore();
+        MonitoredPrimary group = new MonitoredPrimary(fleet, 1000);
+        TestRouter router = fleet.startRouter(List.of(group.node("a")));
+        RedisServer oldPrimary = group.primary();
+        Writer writer = new Writer(router);
+        writer.awaitMore();
 
-            oldPrimary.close();
-            List<Integer> numbersOnFirstReplica = storedNumbers(group.servers.get(1));
-            List<Integer> numbersOnSecondReplica = storedNumbers(group.servers.get(2));
-            int sentBeforeCrash = writer.sent.get();
-            RedisServer successor = group.awaitSuccessor(oldPrimary);
+        oldPrimary.close();
+        List<Integer> numbersOnFirstReplica = storedNumbers(group.servers.get(1));
+        List<Integer> numbersOnSecondReplica = storedNumbers(group.servers.get(2));
+        int sentBeforeCrash = writer.sent.get();
+        RedisServer successor = group.awaitSuccessor(oldPrimary);
+        writer.awaitMore();
+        // The old server restarts as a primary, and the Sentinels take about ten seconds to demote it.
+        try (RedisServer restartedPrimary = RedisServer.start(oldPrimary.port())) {
             writer.awaitMore();
-            // The old server restarts as a primary, and the Sentinels take about ten seconds to demote it.
-            try (RedisServer restartedPrimary = RedisServer.start(oldPrimary.port())) {
-                writer.awaitMore();
-                writer.stop();
-                assertThat(ask(restartedPrimary, "INFO commandstats")).doesNotContain("cmdstat_rpush");
-            }
-
-            assertThat(storedNumbers(successor))
-                    .isSorted()
-                    .doesNotHaveDuplicates()
-                    .containsAll(numbersOnFirstReplica)
-                    .containsAll(numbersOnSecondReplica)
-                    .containsAll(writer.acknowledged.stream()
-                            .filter(number -> number >= sentBeforeCrash)
-                            .toList());
-            assertThat(writer.errors)
-                    .isNotEmpty()
-                    .allMatch(error -> error.matches("(?s)-((EXECABORT .* )?NODEDOWN|OUTCOMEUNKNOWN) .*"));
+            writer.stop();
+            assertThat(restartedPrimary.call("INFO commandstats")).doesNotContain("cmdstat_rpush");
         }
+
+        assertThat(storedNumbers(successor))
+                .isSorted()
+                .doesNotHaveDuplicates()
+                .containsAll(numbersOnFirstReplica)
+                .containsAll(numbersOnSecondReplica)
+                .containsAll(writer.acknowledged.stream()
+                        .filter(number -> number >= sentBeforeCrash)
+                        .toList());
+        assertThat(writer.errors)
+                .isNotEmpty()
+                .allMatch(error -> error.matches("(?s)-((EXECABORT .* )?NODEDOWN|OUTCOMEUNKNOWN) .*"));
     }
 
     @Test
     @Tag("exhaustive")
     void aFrozenPrimaryGetsNothingAfterTheSwitch() throws Exception {
-        try (WatchedPrimary group = new WatchedPrimary(folder, 1000);
-                TestFleet fleet = TestFleet.ofNodes(folder, List.of(group.node("a")))) {
-            RedisServer oldPrimary = group.primary();
-            Writer writer = new Writer(fleet);
-            writer.awaitMore();
+        MonitoredPrimary group = new MonitoredPrimary(fleet, 1000);
+        TestRouter router = fleet.startRouter(List.of(group.node("a")));
+        RedisServer oldPrimary = group.primary();
+        Writer writer = new Writer(router);
+        writer.awaitMore();
 
-            oldPrimary.signal("STOP");
-            RedisServer successor = group.awaitSuccessor(oldPrimary);
-            int sentAtSwitch = writer.sent.get();
-            writer.awaitMore();
-            oldPrimary.signal("CONT");
-            writer.awaitMore();
-            writer.stop();
+        oldPrimary.signal("STOP");
+        RedisServer successor = group.awaitSuccessor(oldPrimary);
+        int sentAtSwitch = writer.sent.get();
+        writer.awaitMore();
+        oldPrimary.signal("CONT");
+        writer.awaitMore();
+        writer.stop();
 
-            assertThat(storedNumbers(oldPrimary)).allMatch(number -> number < sentAtSwitch);
-            assertThat(storedNumbers(successor))
-                    .containsAll(writer.acknowledged.stream()
-                            .filter(number -> number >= sentAtSwitch)
-                            .toList());
-        }
+        assertThat(storedNumbers(oldPrimary)).allMatch(number -> number < sentAtSwitch);
+        assertThat(storedNumbers(successor))
+                .containsAll(writer.acknowledged.stream()
+                        .filter(number -> number >= sentAtSwitch)
+                        .toList());
     }
 
     @Test
     void wrongCredentialsOrPrimaryNameAreReported() throws Exception {
-        try (WatchedPrimary group = new WatchedPrimary(folder, DOWN_AFTER_MILLIS)) {
-            String validAddress = String.valueOf(group.node("a").address());
-            assertThat(getThroughNewRouter(group.address("shop")))
-                    .startsWith("-NODEDOWN")
-                    .contains("add ?sentinel-password=");
-            assertThat(getThroughNewRouter(validAddress.replace("/shop", "/shed")))
-                    .contains("does not monitor a primary named shed")
-                    .doesNotContain("cret");
-        }
+        MonitoredPrimary group = new MonitoredPrimary(fleet, DOWN_AFTER_MILLIS);
+        String validAddress = String.valueOf(group.node("a").address());
+        assertThat(getThroughNewRouter(group.address("shop")))
+                .startsWith("-NODEDOWN")
+                .contains("add ?sentinel-password=");
+        assertThat(getThroughNewRouter(validAddress.replace("/shop", "/shed")))
+                .contains("does not monitor a primary named shed")
+                .doesNotContain("cret");
     }
 
     private String getThroughNewRouter(String address) throws IOException {
-        try (TestFleet fleet = TestFleet.ofNodes(folder, List.of(Node.of("a").withAddress(address)));
-                TestClient client = fleet.openClient()) {
+        try (TestRouter router = fleet.startRouter(List.of(Node.of("a").withAddress(address)));
+                TestClient client = router.openClient()) {
             return client.call("GET k");
         }
     }

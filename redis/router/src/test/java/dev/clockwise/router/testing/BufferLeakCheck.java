@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.LeakPresenceDetector;
 import io.netty.util.LeakPresenceDetector.ResourceScope;
-import java.time.Duration;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -20,9 +19,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * {@code -Dio.netty.util.LeakPresenceDetector.trackCreationStack=true}.
  */
 public final class BufferLeakCheck implements BeforeAllCallback, AfterAllCallback {
-
-    /** How long event loops may take to release their buffers after the last test. */
-    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final ResourceScope UNCHECKED = new ResourceScope("unchecked");
 
@@ -60,7 +56,7 @@ public final class BufferLeakCheck implements BeforeAllCallback, AfterAllCallbac
             ResourceScope scope = testClassScope;
             testClassScope = UNCHECKED;
             try {
-                await().pollDelay(Duration.ZERO).atMost(RELEASE_TIMEOUT).until(() -> !scope.hasOpenResources());
+                await().until(() -> !scope.hasOpenResources());
             } catch (ConditionTimeoutException e) {
                 scope.close(); // throws Netty's leak report
             }

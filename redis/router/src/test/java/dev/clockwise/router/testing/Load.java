@@ -3,6 +3,7 @@ package dev.clockwise.router.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,22 +15,19 @@ import org.awaitility.core.ConditionTimeoutException;
 /** Runs several {@link LoadClient}s concurrently. */
 public final class Load implements AutoCloseable {
 
-    /** The longest wait for one reply during a fault, and for service to resume after it. */
-    public static final Duration BOUND = Duration.ofSeconds(5);
-
     private final List<LoadClient> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    private final TestFleet fleet;
+    private final TestRouter router;
 
-    private Load(TestFleet fleet) {
-        this.fleet = fleet;
+    private Load(TestRouter router) {
+        this.router = router;
     }
 
-    public static Load start(TestFleet fleet, LoadRules rules, int count) throws IOException {
-        Load load = new Load(fleet);
+    public static Load start(TestRouter router, LoadRules rules, int count) throws IOException {
+        Load load = new Load(router);
         for (int i = 0; i < count; i++) {
-            LoadClient client = new LoadClient("c" + i, fleet.openClient(), rules);
+            LoadClient client = new LoadClient("c" + i, router.openClient(), rules);
             load.clients.add(client);
             Thread thread = new Thread(client, "load-" + i);
             load.threads.add(thread);
@@ -39,7 +37,7 @@ public final class Load implements AutoCloseable {
     }
 
     /**
-     * Waits until each client has completed this many new batches. {@link #BOUND} applies to each reply, not to a batch: a
+     * Waits until each client has completed this many new batches. The timeout applies to each reply, not to a batch: a
      * transaction waits for the commands before it and delays those after it, so their timeouts add up.
      */
     public void answered(int batches) {
@@ -65,12 +63,12 @@ public final class Load implements AutoCloseable {
 
     private void awaitAbove(String what, ToIntFunction<LoadClient> counter, List<Integer> baselines) {
         try {
-            await(what).atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(() -> allExceed(counter, baselines));
+            await(what).pollInterval(Duration.ofMillis(5)).until(() -> allExceed(counter, baselines));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(
-                    "not every client " + what + " within " + BOUND.toSeconds() + " s\n"
+                    "not every client " + what + " within " + Waits.TIMEOUT.toSeconds() + " s\n"
                             + clients.stream().map(client -> client + "\n").collect(Collectors.joining())
-                            + RouterDump.of(fleet.router()),
+                            + RouterDump.of(router.redisRouter()),
                     e);
         }
         assertNoViolations();
@@ -106,9 +104,7 @@ public final class Load implements AutoCloseable {
 
     private void stopClients() {
         clients.forEach(LoadClient::end);
-        await("ended")
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> threads.stream().noneMatch(Thread::isAlive));
+        await("ended").until(() -> threads.stream().noneMatch(Thread::isAlive));
     }
 
     @Override

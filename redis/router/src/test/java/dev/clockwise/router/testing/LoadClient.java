@@ -1,5 +1,6 @@
 package dev.clockwise.router.testing;
 
+import static dev.clockwise.testkit.TestClient.bulk;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.testkit.TestClient;
@@ -136,10 +137,6 @@ public final class LoadClient implements Runnable {
 
     private static Step step(String line, Check check) {
         return new Step(line, check);
-    }
-
-    private static String bulk(String text) {
-        return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
     private void expect(String line, String expected, String actual) {
@@ -348,9 +345,7 @@ public final class LoadClient implements Runnable {
     /** Retries a command until it succeeds, because a node may still be recovering, and returns the reply. */
     private String awaitSuccess(String line) throws IOException {
         String reply = connection.call(line);
-        return isError(reply)
-                ? await(line).atMost(Load.BOUND).until(() -> connection.call(line), later -> !isError(later))
-                : reply;
+        return isError(reply) ? await(line).until(() -> connection.call(line), later -> !isError(later)) : reply;
     }
 
     private static boolean isError(String reply) {

@@ -1,32 +1,23 @@
 package dev.clockwise.router.testing;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fence.Fence;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Base class for tests that use a router and direct connections to its two servers. */
 @Tag("every-redis")
@@ -43,56 +34,32 @@ public abstract class OnTwoServers {
         NEW_ADDRESS
     }
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    private final List<AutoCloseable> opened = new ArrayList<>();
+    @RegisterExtension
+    protected final TestFleet fleet = new TestFleet();
 
     protected int firstPort;
     protected int secondPort;
     protected TestClient first;
     protected TestClient second;
 
-    @SuppressWarnings("NullAway.Init") // each test calls route
-    protected TestFleet fleet;
+    @SuppressWarnings("NullAway.Init") // each test starts its router
+    protected TestRouter router;
 
     @BeforeEach
     final void startServers() throws Exception {
-        firstPort = closedLater(RedisServer.start()).port();
-        secondPort = closedLater(RedisServer.start()).port();
-        first = closedLater(new TestClient(firstPort));
-        second = closedLater(new TestClient(secondPort));
-    }
-
-    @AfterEach
-    final void closeAll() throws Exception {
-        for (int i = opened.size() - 1; i >= 0; i--) {
-            opened.get(i).close();
-        }
-    }
-
-    protected final <T extends AutoCloseable> T closedLater(T resource) {
-        opened.add(resource);
-        return resource;
-    }
-
-    /** Starts the router. Its nodes are a, and b if there is a second port. */
-    protected final void route(Integer... ports) throws Exception {
-        route(Duration.ofSeconds(5), UnaryOperator.identity(), ports);
-    }
-
-    protected final void route(Duration replyTimeout, UnaryOperator<FleetOptions> options, Integer... ports)
-            throws Exception {
-        fleet = closedLater(TestFleet.of(folder, List.of(ports), replyTimeout, options));
+        firstPort = fleet.startServer().port();
+        secondPort = fleet.startServer().port();
+        first = fleet.add(new TestClient(firstPort));
+        second = fleet.add(new TestClient(secondPort));
     }
 
     protected final TestClient client() throws IOException {
-        return closedLater(fleet.openClient());
+        return router.openClient();
     }
 
     /** Returns a hash tag, usable as a key or a key prefix, that the node owns in a topology of a and b. */
     protected final String keyOf(String node) {
-        Placement both = Placement.of(Topology.of(fleet.topology().rule(), Node.of("a"), Node.of("b")));
+        Placement both = Placement.of(Topology.of(router.topology().rule(), Node.of("a"), Node.of("b")));
         for (int i = 0; ; i++) {
             if (both.owner("{" + i + "}").id().equals(node)) {
                 return "{" + i + "}";
@@ -102,18 +69,18 @@ public abstract class OnTwoServers {
 
     /** Assigns the keys of b to the second server without copying them. Node a must be the only node so far. */
     protected final void apply(Change change) throws Exception {
-        Topology now = fleet.topology();
-        fleet.change(
+        Topology now = router.topology();
+        router.serve(
                 switch (change) {
-                    case NODE_JOINS -> now.plus(TestFleet.node('b', secondPort));
+                    case NODE_JOINS -> now.plus(TestFleet.node("b", secondPort));
                     case NODE_LEAVES ->
-                        now.plus(TestFleet.node('b', secondPort)).minus("a");
-                    case NEW_ADDRESS -> now.with(TestFleet.node('a', secondPort));
+                        now.plus(TestFleet.node("b", secondPort)).minus("a");
+                    case NEW_ADDRESS -> now.with(TestFleet.node("a", secondPort));
                 });
     }
 
     protected final void returnTo(Topology earlier) throws Exception {
-        fleet.change(earlier.withEpoch(fleet.topology().nextEpoch()));
+        router.serve(earlier.withEpoch(router.topology().nextEpoch()));
     }
 
     /** Whether the servers have this command. Redis 6.2 lacks some. */
@@ -145,13 +112,6 @@ public abstract class OnTwoServers {
         eventually(() -> assertThat(count(server, "blocked_clients"))
                 .as("blocked clients")
                 .isEqualTo(clients));
-    }
-
-    public static void eventually(ThrowingRunnable assertion) {
-        await().pollInSameThread()
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(10))
-                .untilAsserted(assertion);
     }
 
     /** Writes a valid fence with the given version. */

@@ -1,5 +1,6 @@
 package dev.clockwise.router.testing;
 
+import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +25,7 @@ public final class ReadProbe {
     /** Repeats a read until the server on a port has executed it 20 times in a row. Every reply must be the expected one. */
     public static void awaitServedBy(int port, TestClient client, String read, String expected) {
         String command = read.split(" ", 2)[0].toLowerCase(Locale.ROOT);
-        ReplicatedFleet.await(() -> {
+        until(() -> {
             long before = calls(port, command);
             for (int i = 0; i < 20; i++) {
                 assertThat(client.call(read)).isEqualTo(expected);

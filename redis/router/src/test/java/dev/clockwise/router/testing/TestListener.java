@@ -3,6 +3,7 @@ package dev.clockwise.router.testing;
 import dev.clockwise.router.client.ClientChannel;
 import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.RedisCommands;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.hot.KeySampleSink;
@@ -21,27 +22,22 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A router with two event loops behind a plain socket: no users, TLS or client timeouts. */
-final class TestListener implements AutoCloseable {
-
-    private final EventLoops loops =
-            EventLoops.start("clockwise", 2, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
-    private final RedisRouter router;
-    private final Channel channel;
-
-    TestListener(
-            TopologySource source, FleetOptions options, Duration fallbackTtl, @Nullable NearCacheOptions nearCache) {
-        router = new RedisRouter(source, loops, options, fallbackTtl, KeySampleSink.NONE, nearCache);
+/** A router, its topology source, the port at which it serves clients, and the action that stops it. */
+public record TestListener(RedisRouter router, TopologySource source, int port, Runnable stop) {
+    /** Starts a router with two event loops behind a plain socket: no users, TLS or client timeouts. */
+    static TestListener start(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache) {
+        EventLoops loops = EventLoops.start("clockwise", 2, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
+        RedisRouter router =
+                new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE, KeySampleSink.NONE, nearCache);
         List<FleetLoop> serving = router.fleet().loops();
         List<RedisCommands> commands = serving.stream()
                 .map(loop -> router.newCommandHandler(loop, ClientPolicy.OPEN))
                 .toList();
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        channel = new ServerBootstrap()
+        Channel channel = new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(() -> loops.newServerChannel(loopback))
                 .option(ChannelOption.SO_BACKLOG, 1024)
@@ -61,20 +57,10 @@ final class TestListener implements AutoCloseable {
                 .bind(loopback, 0)
                 .syncUninterruptibly()
                 .channel();
-    }
-
-    RedisRouter router() {
-        return router;
-    }
-
-    int port() {
-        return ((InetSocketAddress) channel.localAddress()).getPort();
-    }
-
-    @Override
-    public void close() {
-        Future<?> unused = channel.close().awaitUninterruptibly();
-        router.close();
-        loops.close();
+        return new TestListener(router, source, ((InetSocketAddress) channel.localAddress()).getPort(), () -> {
+            Future<?> unused = channel.close().awaitUninterruptibly();
+            router.close();
+            loops.close();
+        });
     }
 }

@@ -2,7 +2,6 @@ package dev.clockwise.router.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,7 +31,7 @@ public final class Warnings extends NOP_FallbackServiceProvider {
     /** Waits for a warning that contains all the given strings, and clears the warnings recorded so far. */
     public static void await(String... parts) {
         List<String> logged = new ArrayList<>();
-        Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        Awaitility.await().untilAsserted(() -> {
             logged.addAll(take());
             assertThat(logged).anySatisfy(line -> assertThat(line).contains(parts));
         });

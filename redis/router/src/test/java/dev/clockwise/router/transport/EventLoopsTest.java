@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.testkit.Waits;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
@@ -50,7 +51,7 @@ class EventLoopsTest {
                 taskStarted.await();
             }
             try (Socket acceptedSocket = server.accept()) {
-                acceptedSocket.setSoTimeout(10_000);
+                acceptedSocket.setSoTimeout(Waits.TIMEOUT_MILLIS);
                 assertThat(acceptedSocket.getInputStream().read()).isEqualTo(-1);
             }
         }

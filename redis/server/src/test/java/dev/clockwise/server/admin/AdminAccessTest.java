@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.document.AdminSettings;
 import dev.clockwise.server.document.PemFiles;
 import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,11 +40,10 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,26 +57,21 @@ class AdminAccessTest {
             Path.of("src", "test", "resources", "tls").toAbsolutePath();
     private static final InetSocketAddress LOCAL_ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private RedisServer node;
-    private TestServer fleet;
+    private ServedRouter router;
 
     @BeforeEach
     void start() throws Exception {
-        node = RedisServer.start();
-        fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("redis://127.0.0.1:" + node.port())));
-    }
-
-    @AfterEach
-    void close() {
-        fleet.close();
-        node.close();
+        node = fleet.startServer();
+        router = ServedRouter.start(
+                fleet.newRouter(List.of(Node.of("a").withAddress("redis://127.0.0.1:" + node.port()))));
     }
 
     private AdminServer startAdmin(AdminOptions options) throws IOException {
-        return AdminServer.start(options, AdminContext.of(List.of(fleet.listener()), "1"), false);
+        return AdminServer.start(options, AdminContext.of(List.of(router.listener()), "1"), false);
     }
 
     private static int status(HttpClient client, AdminServer admin, String... headers) throws Exception {
@@ -116,7 +112,8 @@ class AdminAccessTest {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trustManagerFactory.getTrustManagers(), null);
         HttpClient client = HttpClient.newBuilder().sslContext(context).build();
-        TlsFiles tls = TlsFiles.open(folder.resolve("admin.crt"), folder.resolve("admin.key"));
+        TlsFiles tls = TlsFiles.open(
+                fleet.folder().resolve("admin.crt"), fleet.folder().resolve("admin.key"));
         InetSocketAddress wildcardAddress = new InetSocketAddress("0.0.0.0", 0);
         try (AdminServer admin = startAdmin(new AdminOptions(wildcardAddress, TOKEN, tls))) {
             String url = "https://localhost:" + admin.address().getPort() + "/topology";
@@ -135,8 +132,10 @@ class AdminAccessTest {
     /** New connections get the new certificate only after both the certificate and the key have been replaced. */
     @Test
     void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
-        Path certificate = Files.copy(TLS_DIRECTORY.resolve("server.crt"), folder.resolve("admin.crt"));
-        Path key = Files.copy(TLS_DIRECTORY.resolve("server.key"), folder.resolve("admin.key"));
+        Path certificate =
+                Files.copy(TLS_DIRECTORY.resolve("server.crt"), fleet.folder().resolve("admin.crt"));
+        Path key =
+                Files.copy(TLS_DIRECTORY.resolve("server.key"), fleet.folder().resolve("admin.key"));
         TlsFiles tls = TlsFiles.open(certificate, key);
         try (AdminServer admin = startAdmin(new AdminOptions(LOCAL_ADDRESS, TOKEN, tls))) {
             assertThat(presentedCertificateName(admin)).contains("CN=localhost");
@@ -183,7 +182,7 @@ class AdminAccessTest {
 
     /** Generates a certificate for localhost with keytool, and writes its PEM files to the temporary directory. */
     private KeyStore generateCertificate() throws Exception {
-        Path file = folder.resolve("admin.p12");
+        Path file = fleet.folder().resolve("admin.p12");
         Process tool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home", ""), "bin", "keytool")
                                 .toString(),
@@ -203,7 +202,7 @@ class AdminAccessTest {
                         "-keystore",
                         file.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("keytool.log").toFile())
+                .redirectOutput(fleet.folder().resolve("keytool.log").toFile())
                 .start();
         assertThat(tool.waitFor()).isZero();
         KeyStore store = KeyStore.getInstance("PKCS12");
@@ -224,17 +223,19 @@ class AdminAccessTest {
         String body = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII))
                 .encodeToString(bytes);
         Files.writeString(
-                folder.resolve(name), "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n");
+                fleet.folder().resolve(name),
+                "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n");
     }
 
     @Test
     void invalidCertificateFilesAreRejected() throws IOException {
-        Path text = Files.writeString(folder.resolve("text.pem"), "no certificate");
+        Path text = Files.writeString(fleet.folder().resolve("text.pem"), "no certificate");
         assertThatThrownBy(() -> AdminOptions.of(settingsWithPemFile(text)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("the certificate is invalid")
                 .hasMessageNotContaining("\n");
-        assertThatThrownBy(() -> AdminOptions.of(settingsWithPemFile(folder.resolve("none.pem"))))
+        assertThatThrownBy(
+                        () -> AdminOptions.of(settingsWithPemFile(fleet.folder().resolve("none.pem"))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.pem cannot be read");
     }
@@ -278,11 +279,11 @@ class AdminAccessTest {
     @Test
     void dnsNameInHostHeaderIsRejectedWithoutAToken() throws IOException {
         assertThat(sendRawRequest(
-                        fleet.admin(), "GET /health HTTP/1.1\r\nHost: evil.example:7070\r\nConnection: close\r\n\r\n"))
+                        router.admin(), "GET /health HTTP/1.1\r\nHost: evil.example:7070\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 421 ");
         for (String host : List.of("localhost", "localhost:7070", "127.0.0.1", "10.0.0.1:80", "[::1]:7070")) {
             assertThat(sendRawRequest(
-                            fleet.admin(), "GET /health HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
+                            router.admin(), "GET /health HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n"))
                     .as(host)
                     .startsWith("HTTP/1.1 200 ");
         }
@@ -291,7 +292,7 @@ class AdminAccessTest {
     @Test
     void requestWithBodyClosesTheConnection() throws IOException {
         String response = sendRawRequest(
-                fleet.admin(),
+                router.admin(),
                 "GET /health HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000\r\n\r\nand so on");
         assertThat(response).startsWith("HTTP/1.1 200 ").containsIgnoringCase("Connection: close");
     }
@@ -301,7 +302,7 @@ class AdminAccessTest {
         // The request line is limited to 256 KiB.
         String path = "/explain?key=" + "a".repeat(300_000);
         assertThat(sendRawRequest(
-                        fleet.admin(), "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
+                        router.admin(), "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 414 ");
     }
 
@@ -312,11 +313,11 @@ class AdminAccessTest {
         Socket[] slowSockets = new Socket[20];
         for (int i = 0; i < slowSockets.length; i++) {
             slowSockets[i] = new Socket(
-                    fleet.admin().address().getAddress(),
-                    fleet.admin().address().getPort());
+                    router.admin().address().getAddress(),
+                    router.admin().address().getPort());
             slowSockets[i].getOutputStream().write(partialRequest.getBytes(StandardCharsets.US_ASCII));
         }
-        assertThat(fleet.get("/health").statusCode()).isEqualTo(200);
+        assertThat(router.get("/health").statusCode()).isEqualTo(200);
         for (Socket each : slowSockets) {
             each.setSoTimeout(1);
             assertThatThrownBy(each.getInputStream()::read)
@@ -324,7 +325,7 @@ class AdminAccessTest {
                     .isInstanceOf(SocketTimeoutException.class);
         }
         for (Socket each : slowSockets) {
-            each.setSoTimeout(30_000);
+            each.setSoTimeout(Waits.TIMEOUT_MILLIS);
             assertThat(isClosed(each)).isTrue();
             each.close();
         }
@@ -344,10 +345,10 @@ class AdminAccessTest {
         try {
             for (int i = 0; i < count; i++) {
                 idleSockets.add(new Socket(
-                        LOCAL_ADDRESS.getAddress(), fleet.admin().address().getPort()));
+                        LOCAL_ADDRESS.getAddress(), router.admin().address().getPort()));
                 idleSockets.get(i).getOutputStream().write(partialRequest.getBytes(StandardCharsets.US_ASCII));
             }
-            assertThat(sendRawRequest(fleet.admin(), "GET /health HTTP/1.0\r\n\r\n"))
+            assertThat(sendRawRequest(router.admin(), "GET /health HTTP/1.0\r\n\r\n"))
                     .startsWith("HTTP/1.1 200 ");
         } finally {
             for (Socket each : idleSockets) {
@@ -358,14 +359,14 @@ class AdminAccessTest {
 
     @Test
     void malformedRequestIsRejected() throws IOException {
-        assertThat(sendRawRequest(fleet.admin(), "PING\r\n\r\n")).startsWith("HTTP/1.1 400 ");
-        assertThat(sendRawRequest(fleet.admin(), "GET /%zz HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(sendRawRequest(router.admin(), "PING\r\n\r\n")).startsWith("HTTP/1.1 400 ");
+        assertThat(sendRawRequest(router.admin(), "GET /%zz HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 400 ");
     }
 
     @Test
     void halfClosedClientStillGetsResponse() throws IOException {
         try (Socket socket =
-                new Socket(LOCAL_ADDRESS.getAddress(), fleet.admin().address().getPort())) {
+                new Socket(LOCAL_ADDRESS.getAddress(), router.admin().address().getPort())) {
             socket.getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             socket.shutdownOutput();
             assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 200 ");
@@ -383,7 +384,7 @@ class AdminAccessTest {
     private static String sendRawRequest(AdminServer admin, String request) throws IOException {
         try (Socket socket =
                 new Socket(admin.address().getAddress(), admin.address().getPort())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
             OutputStream out = socket.getOutputStream();
             out.write(request.getBytes(StandardCharsets.US_ASCII));
             out.flush();

@@ -3,6 +3,7 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.document.AdminSettings;
@@ -16,13 +17,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -31,7 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests one admin server for two clusters that share event loops and have one node each. */
 class AdminClustersTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final String DOCUMENT = """
             clockwise: 1
@@ -45,10 +43,10 @@ class AdminClustersTest {
                 limits: { clients: 1, rate: 10 }
             """;
 
-    private final HttpClient client = HttpClient.newHttpClient();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    @TempDir
-    private Path folder = Path.of("");
+    private final HttpClient client = HttpClient.newHttpClient();
 
     private RedisServer sessionsServer;
     private RedisServer cacheServer;
@@ -57,11 +55,11 @@ class AdminClustersTest {
 
     @BeforeEach
     void start() throws Exception {
-        sessionsServer = RedisServer.start();
-        cacheServer = RedisServer.start();
+        sessionsServer = fleet.startServer();
+        cacheServer = fleet.startServer();
         writeTopology("sessions", 3, "one", sessionsServer);
         writeTopology("cache", 5, "two", cacheServer);
-        ServerDocument document = ServerDocument.parse(DOCUMENT, folder.resolve("server.yaml"));
+        ServerDocument document = ServerDocument.parse(DOCUMENT, fleet.folder().resolve("server.yaml"));
         server = RouterServer.start(document);
         AdminSettings adminSettings = document.admin();
         assertThat(adminSettings).isNotNull();
@@ -73,12 +71,12 @@ class AdminClustersTest {
                                 .toList(),
                         "1"),
                 false);
-        await().atMost(TIMEOUT).until(() -> json("/ready").get("up").asInt() == 2);
+        await().until(() -> json("/ready").get("up").asInt() == 2);
     }
 
     private void writeTopology(String cluster, int epoch, String node, RedisServer redis) throws IOException {
         Files.writeString(
-                folder.resolve(cluster + ".yaml"),
+                fleet.folder().resolve(cluster + ".yaml"),
                 "clockwise: 1\nepoch: " + epoch + "\nnodes:\n  - { id: " + node + ", address: \"redis://127.0.0.1:"
                         + redis.port() + "\" }\n");
     }
@@ -131,14 +129,11 @@ class AdminClustersTest {
         assertThat(readiness.get("nodes").asInt()).isEqualTo(2);
         assertThat(readiness.get("missing")).isEmpty();
         cacheServer.close();
-        await().atMost(TIMEOUT).until(() -> get("/readyz?cluster=cache").statusCode() == 503);
+        await().until(() -> get("/readyz?cluster=cache").statusCode() == 503);
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
         assertThat(get("/readyz?cluster=none").body()).doesNotContain("sessions");
-        await().atMost(TIMEOUT)
-                .until(() -> json("/ready")
-                        .get("health")
-                        .findValuesAsString("state")
-                        .equals(List.of("healthy", "unavailable")));
+        await().until(() ->
+                json("/ready").get("health").findValuesAsString("state").equals(List.of("healthy", "unavailable")));
         JsonNode cacheReadiness = json("/ready?cluster=cache");
         assertThat(cacheReadiness.get("reason").asString())
                 .startsWith("cluster cache: none of 1 active nodes can be reached: \"two\" is ")
@@ -149,7 +144,7 @@ class AdminClustersTest {
         assertThat(get("/ready?cluster=cache").statusCode()).isEqualTo(503);
         assertThat(get("/ready?cluster=none").statusCode()).isEqualTo(400);
         sessionsServer.close();
-        await().atMost(TIMEOUT).until(() -> get("/ready").statusCode() == 503);
+        await().until(() -> get("/ready").statusCode() == 503);
         assertThat(json("/ready").get("reason").asString()).startsWith("cluster sessions");
         assertThat(json("/ready").get("reason").asString()).contains("; cluster cache: none of 1");
     }
@@ -203,14 +198,13 @@ class AdminClustersTest {
                 assertThat(new String(excessClient.read(), StandardCharsets.US_ASCII))
                         .startsWith("-ERR max number of clients");
             }
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(get("/metrics").body())
-                            .contains(
-                                    "clockwise_clients_refused_total{cluster=\"cache\",reason=\"clients\"} 1.0",
-                                    "clockwise_clients_refused_total{cluster=\"sessions\",reason=\"clients\"} 0.0",
-                                    "clockwise_clients{cluster=\"cache\"} 1.0",
-                                    "clockwise_client_pauses_total{cluster=\"sessions\"} 0.0")
-                            .doesNotContain("clockwise_client_pauses_total{cluster=\"cache\"} 0.0"));
+            await().untilAsserted(() -> assertThat(get("/metrics").body())
+                    .contains(
+                            "clockwise_clients_refused_total{cluster=\"cache\",reason=\"clients\"} 1.0",
+                            "clockwise_clients_refused_total{cluster=\"sessions\",reason=\"clients\"} 0.0",
+                            "clockwise_clients{cluster=\"cache\"} 1.0",
+                            "clockwise_client_pauses_total{cluster=\"sessions\"} 0.0")
+                    .doesNotContain("clockwise_client_pauses_total{cluster=\"cache\"} 0.0"));
         }
     }
 }

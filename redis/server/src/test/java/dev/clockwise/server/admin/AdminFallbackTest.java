@@ -6,60 +6,47 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the admin API while a fallback node serves the keys of a node that is down. */
 @Tag("long")
 class AdminFallbackTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private final Map<String, RedisServer> servers = new HashMap<>();
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    private TestServer fleet;
+    private ServedRouter router;
 
     @BeforeEach
     void start() throws Exception {
         for (String id : List.of("a", "b", "c")) {
-            servers.put(id, RedisServer.start());
+            servers.put(id, fleet.startServer());
         }
-        fleet = TestServer.ofNodes(
-                folder,
-                servers.entrySet().stream()
+        router = ServedRouter.start(fleet.newRouter(servers.entrySet().stream()
                         .map(each -> Node.of(each.getKey())
                                 .withAddress(
                                         "redis://127.0.0.1:" + each.getValue().port()))
-                        .toList(),
-                options ->
-                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)));
-        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 3);
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        fleet.close();
-        for (RedisServer server : servers.values()) {
-            server.signal("CONT");
-            server.close();
-        }
+                        .toList())
+                .timeout(Duration.ofSeconds(1))
+                .options(options -> options.withPolicy(FailurePolicy.REROUTE)
+                        .withChecks(new Checks(Duration.ofMillis(100), 2, 2))));
+        await().until(() -> router.json("/ready").get("up").asInt() == 3);
     }
 
     private RedisServer server(String id) {
@@ -67,7 +54,7 @@ class AdminFallbackTest {
     }
 
     private JsonNode explainRouting() throws Exception {
-        return fleet.json("/explain?key=user:42&copies=3").get("router");
+        return router.json("/explain?key=user:42&copies=3").get("router");
     }
 
     private String servedBy() throws Exception {
@@ -76,7 +63,7 @@ class AdminFallbackTest {
 
     /** Returns the node's state from {@code /topology}. */
     private JsonNode reportedNodeState(String id) throws Exception {
-        for (JsonNode node : fleet.json("/topology").get("nodes")) {
+        for (JsonNode node : router.json("/topology").get("nodes")) {
             if (node.get("id").asString().equals(id)) {
                 return node;
             }
@@ -99,19 +86,19 @@ class AdminFallbackTest {
         assertThat(servedBy()).isEqualTo(owner);
 
         server(owner).signal("STOP");
-        await().atMost(TIMEOUT).until(() -> servedBy().equals(fallback));
+        await().until(() -> servedBy().equals(fallback));
         assertThat(explainRouting().get("owners").get(0).get("state").asString())
                 .isEqualTo("down");
         assertThat(reportedNodeState(owner).get("state").asString()).isEqualTo("down");
         assertThat(reportedNodeState(owner).get("cause").asString()).isNotEmpty();
         assertThat(reportedNodeState(fallback).get("state").asString()).isEqualTo("up");
-        try (TestClient client = fleet.openClient()) {
+        try (TestClient client = router.openClient()) {
             assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
         assertThat(hasKey(server(fallback))).as("what serves the key has it").isTrue();
 
         server(owner).signal("CONT");
-        await().atMost(TIMEOUT).until(() -> owner.equals(servedBy()));
+        await().until(() -> owner.equals(servedBy()));
         assertThat(reportedNodeState(owner).get("state").asString()).isEqualTo("up");
     }
 
@@ -120,7 +107,6 @@ class AdminFallbackTest {
         JsonNode preferenceList = explainRouting().get("owners");
         server(preferenceList.get(0).get("node").asString()).signal("STOP");
         server(preferenceList.get(1).get("node").asString()).signal("STOP");
-        await().atMost(TIMEOUT)
-                .until(() -> servedBy().equals(preferenceList.get(2).get("node").asString()));
+        await().until(() -> servedBy().equals(preferenceList.get(2).get("node").asString()));
     }
 }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.page.PageFiles;
 import io.netty.channel.SingleThreadEventLoop;
@@ -20,10 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,20 +43,18 @@ class AdminPageTest {
             "/page/explain?key=k",
             "/page/whatif?change=add&node=b");
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private TestServer fleet;
+    private ServedRouter router;
     private AdminContext adminContext;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws IOException {
-        fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("redis://:s3cret@127.0.0.1:1")));
-        adminContext = AdminContext.of(List.of(fleet.listener()), "1");
-    }
-
-    @AfterEach
-    void close() {
-        fleet.close();
+    void start() throws IOException {
+        router = ServedRouter.start(fleet.newRouter(List.of(Node.of("a").withAddress("redis://:s3cret@127.0.0.1:1"))));
+        adminContext = AdminContext.of(List.of(router.listener()), "1");
     }
 
     private CompletableFuture<Integer> status(AdminServer admin, String target) {
@@ -83,16 +81,16 @@ class AdminPageTest {
     void pageIsReadOnlyWithStrictContentSecurityPolicy() throws Exception {
         for (String path :
                 Stream.concat(DATA_ENDPOINTS.stream(), Stream.of("/")).toList()) {
-            assertThat(fleet.send("POST", path).statusCode()).isEqualTo(405);
-            assertThat(fleet.get(path).body()).doesNotContain("s3cret");
+            assertThat(router.send("POST", path).statusCode()).isEqualTo(405);
+            assertThat(router.get(path).body()).doesNotContain("s3cret");
         }
-        assertThat(fleet.get("/")
+        assertThat(router.get("/")
                         .headers()
                         .firstValue("Content-Security-Policy")
                         .orElseThrow())
                 .startsWith("default-src 'none'")
                 .doesNotContain("unsafe", "*", "http", "data:");
-        assertThat(fleet.get("/page/MovementDiagram.class").statusCode()).isEqualTo(404);
+        assertThat(router.get("/page/MovementDiagram.class").statusCode()).isEqualTo(404);
     }
 
     @Test
@@ -104,11 +102,10 @@ class AdminPageTest {
                 responseStatuses = Stream.generate(() -> status(admin, "/page/load"))
                         .limit(20)
                         .toList();
-                await().atMost(Duration.ofSeconds(25))
-                        .until(() -> responseStatuses.stream()
-                                        .filter(CompletableFuture::isDone)
-                                        .count()
-                                == 4);
+                await().until(() -> responseStatuses.stream()
+                                .filter(CompletableFuture::isDone)
+                                .count()
+                        == 4);
                 assertThat(status(admin, "/health").join()).isEqualTo(200);
             }
             assertThat(responseStatuses.stream().map(CompletableFuture::join))
@@ -121,7 +118,7 @@ class AdminPageTest {
     @Test
     void thePageGivesTheEventLoopsNoWork() throws Exception {
         CompletableFuture<Boolean> releaseLoops = new CompletableFuture<>();
-        List<SingleThreadEventLoop> loops = fleet.listener().fleet().loops().stream()
+        List<SingleThreadEventLoop> loops = router.listener().fleet().loops().stream()
                 .map(each -> (SingleThreadEventLoop) each.eventLoop())
                 .toList();
         CountDownLatch loopsBlocked = new CountDownLatch(loops.size());
@@ -134,7 +131,7 @@ class AdminPageTest {
             int tasksBefore = loops.get(0).pendingTasks();
             for (int i = 0; i < 10; i++) {
                 assertThat(DATA_ENDPOINTS)
-                        .allMatch(path -> status(fleet.admin(), path).join() == 200);
+                        .allMatch(path -> status(router.admin(), path).join() == 200);
             }
             assertThat(loops.get(0).pendingTasks() - tasksBefore)
                     .as("fewer than one task a round; the router has a few of its own")
@@ -159,8 +156,8 @@ class AdminPageTest {
             whatif?change=drop    | change must be add, remove or weight
             """)
     void invalidQueriesReturnAnError(String target, String expectedError) throws Exception {
-        assertThat(fleet.get("/page/" + target).statusCode()).isEqualTo(400);
-        assertThat(fleet.json("/page/" + target).get("error").asString()).contains(expectedError);
+        assertThat(router.get("/page/" + target).statusCode()).isEqualTo(400);
+        assertThat(router.json("/page/" + target).get("error").asString()).contains(expectedError);
     }
 
     @ParameterizedTest
@@ -173,7 +170,7 @@ class AdminPageTest {
             remove&node=a            | problem | no node would own any keys
             """)
     void whatIfSuggestsOnlyEquivalentCommands(String change, String field, String text) throws Exception {
-        assertThat(fleet.json("/page/whatif?change=" + change).get(field).asString())
+        assertThat(router.json("/page/whatif?change=" + change).get(field).asString())
                 .contains(text);
     }
 
@@ -190,7 +187,7 @@ class AdminPageTest {
                 "/page/load",
                 "/page/fleet")) {
             assertThat(document).contains(path);
-            assertThat(fleet.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));
+            assertThat(router.json(path).propertyNames()).allMatch(name -> document.contains("`" + name + "`"));
         }
     }
 

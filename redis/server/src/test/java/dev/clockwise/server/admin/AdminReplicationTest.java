@@ -6,21 +6,20 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.fleet.Checks;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -30,37 +29,32 @@ import tools.jackson.databind.JsonNode;
 @Tag("long")
 class AdminReplicationTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PASSWORD = "s3cret";
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private final Map<String, RedisServer> servers = new HashMap<>();
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    private TestServer fleet;
+    private ServedRouter router;
 
     @BeforeEach
     void start() throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (String id : List.of("a1", "a2", "b1", "b2")) {
-            servers.put(id, RedisServer.start("--requirepass", PASSWORD));
+            servers.put(id, fleet.startServer("--requirepass", PASSWORD));
             nodes.add(Node.of(id)
                     .withZone(id.substring(0, 1))
                     .withAddress(
                             "redis://:" + PASSWORD + "@127.0.0.1:" + server(id).port()));
         }
-        fleet = TestServer.ofNodes(folder, nodes, options -> options.withChecks(new Checks(Checks.SHORTEST, 2, 2)));
-        assertThat(fleet.json("/topology").get("replication").isNull()).isTrue();
-        fleet.serve(ReplicationBootstrap.initialize(
-                fleet.revision().then(fleet.topology().withReplicas(2))));
-        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 4);
-    }
-
-    @AfterEach
-    void close() {
-        fleet.close();
-        servers.values().forEach(RedisServer::close);
+        router = ServedRouter.start(fleet.newRouter(nodes)
+                .timeout(Duration.ofSeconds(1))
+                .options(options -> options.withChecks(new Checks(Checks.SHORTEST, 2, 2))));
+        assertThat(router.json("/topology").get("replication").isNull()).isTrue();
+        router.serve(ReplicationBootstrap.initialize(
+                router.revision().then(router.topology().withReplicas(2))));
+        await().until(() -> router.json("/ready").get("up").asInt() == 4);
     }
 
     private RedisServer server(String id) {
@@ -68,12 +62,11 @@ class AdminReplicationTest {
     }
 
     private JsonNode explainRouting() throws Exception {
-        return fleet.json("/explain?key=user:42").get("router");
+        return router.json("/explain?key=user:42").get("router");
     }
 
     private void awaitMetric(String sample) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(fleet.get("/metrics").body()).contains("\nclockwise_" + sample));
+        await().untilAsserted(() -> assertThat(router.get("/metrics").body()).contains("\nclockwise_" + sample));
     }
 
     @Test
@@ -84,25 +77,24 @@ class AdminReplicationTest {
 
         server(owner).signal("STOP");
         awaitMetric("node_sync_state{cluster=\"redis\",node=\"" + owner + "\",state=\"out-of-sync\"} 1.0");
-        try (TestClient client = fleet.openClient()) {
+        try (TestClient client = router.openClient()) {
             assertThat(client.call("SET user:42 value")).isEqualTo("+OK\r\n");
         }
         awaitMetric("node_hints{cluster=\"redis\",node=\"" + replica + "\"} 1.0");
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 1.0");
-        assertThat(fleet.get("/ready").statusCode()).isEqualTo(200);
+        assertThat(router.get("/ready").statusCode()).isEqualTo(200);
         JsonNode routing = explainRouting();
         assertThat(routing.get("servedBy").asString()).isEqualTo(replica);
         assertThat(routing.get("replication"))
                 .hasToString("{\"primary\":\"" + replica + "\",\"replicas\":2,\"inSync\":1,\"minInSync\":1}");
         assertThat(routing.at("/owners/0/replication/missing").asString()).isEqualTo("hinted");
         assertThat(routing.at("/owners/1/replication/hints").asInt()).isEqualTo(1);
-        assertThat(fleet.json("/topology").at("/document/replication/members").toString())
+        assertThat(router.json("/topology").at("/document/replication/members").toString())
                 .contains("out-of-sync");
 
         server(owner).signal("CONT");
         awaitMetric("replication_refills_total{cluster=\"redis\"} 1.0");
-        await().atMost(TIMEOUT)
-                .until(() -> explainRouting().at("/replication/inSync").asInt() == 2);
+        await().until(() -> explainRouting().at("/replication/inSync").asInt() == 2);
         assertThat(explainRouting().get("servedBy").asString()).isEqualTo(owner);
     }
 
@@ -111,24 +103,24 @@ class AdminReplicationTest {
         server("a1").close();
         server("a2").close();
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 2.0");
-        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 2);
-        assertThat(fleet.get("/ready").statusCode()).as("zone b has every key").isEqualTo(200);
-        assertThat(fleet.json("/topology").at("/replication/problem").isNull()).isTrue();
-        assertThat(fleet.json("/page/fleet").at("/headlines/0").toString())
+        await().until(() -> router.json("/ready").get("up").asInt() == 2);
+        assertThat(router.get("/ready").statusCode()).as("zone b has every key").isEqualTo(200);
+        assertThat(router.json("/topology").at("/replication/problem").isNull()).isTrue();
+        assertThat(router.json("/page/fleet").at("/headlines/0").toString())
                 .contains("Replicas are serving.")
                 .doesNotContain("Writes fail");
 
         server("b1").close();
         awaitMetric("replication_failovers_total{cluster=\"redis\"} 3.0");
-        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 1);
-        assertThat(fleet.get("/readyz").statusCode())
+        await().until(() -> router.json("/ready").get("up").asInt() == 1);
+        assertThat(router.get("/readyz").statusCode())
                 .as("no other router could serve more")
                 .isEqualTo(200);
         // Only b2 is left, and it holds about half of the keys.
-        assertThat(fleet.json("/topology").at("/replication/unavailableShare").asDouble())
+        assertThat(router.json("/topology").at("/replication/unavailableShare").asDouble())
                 .isBetween(0.4, 0.6);
         for (String route : List.of("/topology", "/ready", "/explain?key=k", "/metrics")) {
-            assertThat(fleet.get(route).body()).contains("replication").doesNotContain(PASSWORD);
+            assertThat(router.get(route).body()).contains("replication").doesNotContain(PASSWORD);
         }
     }
 }

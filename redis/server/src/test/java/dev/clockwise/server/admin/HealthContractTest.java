@@ -1,8 +1,8 @@
 package dev.clockwise.server.admin;
 
-import static dev.clockwise.server.admin.MonitoredRouter.Failing.NOTHING;
-import static dev.clockwise.server.admin.MonitoredRouter.Failing.READS_AND_WRITES;
-import static dev.clockwise.server.admin.MonitoredRouter.Failing.WRITES;
+import static dev.clockwise.server.admin.HealthAssertions.Failing.NOTHING;
+import static dev.clockwise.server.admin.HealthAssertions.Failing.READS_AND_WRITES;
+import static dev.clockwise.server.admin.HealthAssertions.Failing.WRITES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,9 +11,10 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.Resources;
 import dev.clockwise.testkit.SentinelServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -21,13 +22,11 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -37,6 +36,9 @@ class HealthContractTest {
 
     private static final String FAST_CHECKS = ", checks: { period: 200ms }";
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     enum Backend {
         STANDALONE,
         REPLICATED,
@@ -44,26 +46,22 @@ class HealthContractTest {
         CLUSTER
     }
 
-    @RegisterExtension
-    private final Resources resources = new Resources();
-
-    @TempDir
-    private Path folder = Path.of("");
-
     private final List<Integer> ports = new ArrayList<>();
     private final List<AutoCloseable> servers = new ArrayList<>();
     private final List<SentinelServer> sentinels = new ArrayList<>();
 
     /** Starts three nodes and a router. With Sentinel, the first node is the monitored one. */
-    private MonitoredRouter start(Backend backend, String fields) throws Exception {
+    private HealthAssertions start(Backend backend, String fields) throws Exception {
         String topology = backend == Backend.CLUSTER ? startCluster() : startServers(backend);
-        MonitoredRouter router = resources.add(new MonitoredRouter(folder, topology, FAST_CHECKS + fields));
-        router.awaitHealthy();
-        return router;
+        HealthAssertions health =
+                new HealthAssertions(ServedRouter.start(fleet, topology, FAST_CHECKS + fields), fleet.folder());
+        health.awaitHealthy();
+        return health;
     }
 
     private String startCluster() throws Exception {
-        LocalCluster cluster = resources.add(LocalCluster.start(3, 0, "--cluster-require-full-coverage", "no"));
+        LocalCluster cluster =
+                fleet.startCluster(3, 0, "--cluster-require-full-coverage", "no", "--cluster-node-timeout", "2000");
         servers.addAll(cluster.primaries());
         cluster.primaries().forEach(server -> ports.add(server.port()));
         return cluster.name();
@@ -72,7 +70,7 @@ class HealthContractTest {
     private String startServers(Backend backend) throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (String id : List.of("a", "b", "c")) {
-            RedisServer server = resources.add(RedisServer.start());
+            RedisServer server = fleet.startServer();
             servers.add(server);
             ports.add(server.port());
             String address = backend == Backend.SENTINEL && nodes.isEmpty()
@@ -84,14 +82,15 @@ class HealthContractTest {
         Revision revision = backend == Backend.REPLICATED
                 ? ReplicationBootstrap.initialize(Revision.of(topology.withReplicas(2)))
                 : Revision.of(topology);
-        return Files.writeString(folder.resolve("topology.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML))
+        return Files.writeString(
+                        fleet.folder().resolve("topology.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML))
                 .toString();
     }
 
     private String startSentinels(RedisServer primary) throws Exception {
         List<Integer> sentinelPorts = FreePorts.take(3);
         for (int port : sentinelPorts) {
-            sentinels.add(resources.add(new SentinelServer(port, primary, 0)));
+            sentinels.add(fleet.startSentinel(port, primary));
         }
         return SentinelServer.address(sentinelPorts);
     }
@@ -107,114 +106,116 @@ class HealthContractTest {
     @ParameterizedTest
     @EnumSource
     void fullAndCrashedNodesAreReported(Backend backend) throws Exception {
-        MonitoredRouter router = start(backend, "");
+        HealthAssertions health = start(backend, "");
         send(0, "CONFIG SET maxmemory 1");
-        router.awaitFault("node-refuses", WRITES, "KeysUnwritable");
+        health.awaitFault("node-refuses", WRITES, "KeysUnwritable");
         send(0, "CONFIG SET maxmemory 0");
-        router.awaitHealthy();
+        health.awaitHealthy();
 
         servers.get(0).close();
-        router.awaitFault("node-down", backend == Backend.REPLICATED ? NOTHING : READS_AND_WRITES, "NodeDown");
+        health.awaitFault("node-down", backend == Backend.REPLICATED ? NOTHING : READS_AND_WRITES, "NodeDown");
         servers.get(1).close();
-        router.awaitFault(
+        health.awaitFault(
                 backend == Backend.CLUSTER ? "cluster-down" : "node-down", READS_AND_WRITES, "KeysUnreadable");
     }
 
     @Test
     void flushedReplicatedNodesAreNotUp() throws Exception {
-        MonitoredRouter router = start(Backend.REPLICATED, "");
+        HealthAssertions health = start(Backend.REPLICATED, "");
         // Without its file, the router cannot fail the nodes over.
-        Files.delete(folder.resolve("topology.yaml"));
-        router.awaitFault("stale-topology", NOTHING, "Degraded");
+        Files.delete(fleet.folder().resolve("topology.yaml"));
+        health.awaitFault("stale-topology", NOTHING, "Degraded");
         send(0, "FLUSHALL");
-        router.awaitFault("node-flushed", WRITES, "KeysUnwritable");
+        health.awaitFault("node-flushed", WRITES, "KeysUnwritable");
         send(1, "FLUSHALL");
-        router.awaitFault("no-in-sync-copy", READS_AND_WRITES, "KeysWithoutCopy");
-        assertThat(router.json("/ready").get("up").asInt()).isEqualTo(1);
+        health.awaitFault("no-in-sync-copy", READS_AND_WRITES, "KeysWithoutCopy");
+        assertThat(health.router().json("/ready").get("up").asInt()).isEqualTo(1);
     }
 
     @Test
     void busyAndPausedNodesAreReported() throws Exception {
-        MonitoredRouter router = start(Backend.STANDALONE, ", timeouts: { reply: 1s }");
+        HealthAssertions health = start(Backend.STANDALONE, ", timeouts: { reply: 1s }");
         send(0, "CONFIG SET lua-time-limit 1500");
-        resources.add(new TestClient(ports.get(0))).send("EVAL", "while true do end", "0");
-        router.awaitFault("node-refuses", READS_AND_WRITES, "KeysUnreadable");
+        fleet.add(new TestClient(ports.get(0))).send("EVAL", "while true do end", "0");
+        health.awaitFault("node-refuses", READS_AND_WRITES, "KeysUnreadable");
         send(0, "SCRIPT KILL");
-        router.awaitHealthy();
+        health.awaitHealthy();
 
         send(0, "CLIENT PAUSE 600000 WRITE");
-        await().untilAsserted(() -> assertThat(
-                        router.json("/ready").at("/health/0/problems/0").toString())
+        await().untilAsserted(() -> assertThat(health.router()
+                        .json("/ready")
+                        .at("/health/0/problems/0")
+                        .toString())
                 .contains("node-refuses", "writes are timing out"));
         send(0, "CLIENT UNPAUSE");
-        router.awaitHealthy();
+        health.awaitHealthy();
     }
 
     @Test
     void nodeAtMaxclientsStillServesOverOpenConnections() throws Exception {
-        MonitoredRouter router = start(Backend.STANDALONE, "");
+        HealthAssertions health = start(Backend.STANDALONE, "");
         send(0, "CONFIG SET maxclients 1");
         // The first RESP3 client needs a new connection to the node, which the node refuses.
-        try (TestClient resp3Client = router.connect()) {
+        try (TestClient resp3Client = health.router().openClient()) {
             resp3Client.call("HELLO 3");
             assertThat(resp3Client.call("DBSIZE")).startsWith("-NODEDOWN");
         }
-        router.awaitFault("node-refuses", NOTHING, "Degraded");
+        health.awaitFault("node-refuses", NOTHING, "Degraded");
     }
 
     @Test
     void demotedNodeIsRefusingAndNotDown() throws Exception {
-        MonitoredRouter router = start(Backend.STANDALONE, "");
+        HealthAssertions health = start(Backend.STANDALONE, "");
         send(0, "REPLICAOF 127.0.0.1 " + ports.get(1));
-        router.awaitFault("node-refuses", READS_AND_WRITES, "KeysUnreadable");
+        health.awaitFault("node-refuses", READS_AND_WRITES, "KeysUnreadable");
     }
 
     @Test
     void missingWriteQuorumFailsOnlyWrites() throws Exception {
-        MonitoredRouter router = start(Backend.REPLICATED, ", replication: { minInSync: 2 }");
+        HealthAssertions health = start(Backend.REPLICATED, ", replication: { minInSync: 2 }");
         servers.get(0).close();
-        router.awaitFault("write-quorum", WRITES, "KeysUnwritable");
+        health.awaitFault("write-quorum", WRITES, "KeysUnwritable");
     }
 
     @Test
     void reroutedKeysAreAvailableUnlessTheFallbackNodeRefusesWrites() throws Exception {
-        MonitoredRouter router = start(Backend.STANDALONE, ", policy: reroute");
+        HealthAssertions health = start(Backend.STANDALONE, ", policy: reroute");
         servers.get(2).close();
-        router.awaitFault("node-down", NOTHING, "NodeDown");
+        health.awaitFault("node-down", NOTHING, "NodeDown");
         send(0, "CONFIG SET min-replicas-to-write 1");
-        router.awaitFault("node-refuses", WRITES, "KeysUnwritable");
+        health.awaitFault("node-refuses", WRITES, "KeysUnwritable");
     }
 
     @Test
     void unreachableAndDisagreeingSentinelsAreReported() throws Exception {
-        MonitoredRouter router = start(Backend.SENTINEL, "");
-        resources.close(sentinels.get(0));
-        router.awaitFault("sentinel-unreachable", NOTHING, "Degraded");
-        resources.add(new SentinelServer(sentinels.get(0).port(), resources.add(RedisServer.start()), 0));
-        router.awaitFault("sentinel-disagreement", NOTHING, "Degraded");
+        HealthAssertions health = start(Backend.SENTINEL, "");
+        sentinels.get(0).close();
+        health.awaitFault("sentinel-unreachable", NOTHING, "Degraded");
+        fleet.startSentinel(sentinels.get(0).port(), fleet.startServer());
+        health.awaitFault("sentinel-disagreement", NOTHING, "Degraded");
     }
 
     @Test
     void slotsWithoutAnAddressableOwnerAreReported() throws Exception {
-        MonitoredRouter router = start(Backend.CLUSTER, "");
+        HealthAssertions health = start(Backend.CLUSTER, "");
         String id = send(0, "CLUSTER MYID").lines().toList().get(1);
         servers.get(0).close();
-        resources.add(RedisServer.start(ports.get(0), "--cluster-enabled", "yes"));
-        router.awaitFault("uncovered-slots", READS_AND_WRITES, "NodeDown");
+        fleet.add(RedisServer.start(ports.get(0), "--cluster-enabled", "yes"));
+        health.awaitFault("uncovered-slots", READS_AND_WRITES, "NodeDown");
 
         send(1, "CLUSTER FORGET " + id);
         send(2, "CLUSTER FORGET " + id);
-        await().until(() -> router.json("/ready").get("nodes").asInt() == 2);
-        router.awaitFault("uncovered-slots", READS_AND_WRITES, "KeysUnreadable");
+        await().until(() -> health.router().json("/ready").get("nodes").asInt() == 2);
+        health.awaitFault("uncovered-slots", READS_AND_WRITES, "KeysUnreadable");
     }
 
     @Test
     void clusterThatAllowsReadsWhenDownIsPartlyReadable() throws Exception {
-        MonitoredRouter router = start(Backend.CLUSTER, "");
+        HealthAssertions health = start(Backend.CLUSTER, "");
         send(2, "CONFIG SET cluster-allow-reads-when-down yes");
         servers.get(0).close();
         servers.get(1).close();
-        router.awaitFault("cluster-down", READS_AND_WRITES, "KeysUnwritable");
-        assertThat(router.get("/readyz").statusCode()).isEqualTo(200);
+        health.awaitFault("cluster-down", READS_AND_WRITES, "KeysUnwritable");
+        assertThat(health.router().get("/readyz").statusCode()).isEqualTo(200);
     }
 }

@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.local.RedisBinary;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.testkit.TestClient;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,20 +36,23 @@ class LessonRunTest {
     private static final String MISS_SCENE = "/page/run?scene=miss";
     private static final String FULL_CACHE_SCENE = "/page/run?scene=full";
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private List<ProcessHandle> preexistingProcesses;
-    private TestServer fleet;
+    private ServedRouter router;
     private AdminServer admin;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
+    void start() throws Exception {
         var unused = RedisBinary.selected(); // the bundled one has a process that lasts as long as this JVM
         preexistingProcesses = ProcessHandle.current().descendants().toList();
-        fleet = TestServer.ofNodes(folder, List.of(Node.of("a").withAddress("127.0.0.1:1")));
+        router = ServedRouter.start(fleet.newRouter(List.of(Node.of("a").withAddress("127.0.0.1:1"))));
         admin = AdminServer.start(
                 new AdminOptions(AdminOptions.loopback(0).address(), TOKEN, null),
-                AdminContext.of(List.of(fleet.listener()), "1"),
+                AdminContext.of(List.of(router.listener()), "1"),
                 true);
     }
 
@@ -56,7 +60,7 @@ class LessonRunTest {
     void noProcessIsLeft() {
         List<ProcessHandle> processes = startedProcesses();
         admin.close();
-        fleet.close();
+        router.close();
         await().until(() -> processes.stream().noneMatch(ProcessHandle::isAlive));
     }
 
@@ -166,8 +170,8 @@ class LessonRunTest {
 
     @Test
     void runEndpointIsAbsentWithoutEmbeddedNodes() throws Exception {
-        assertThat(fleet.send("POST", MISS_SCENE).statusCode()).isEqualTo(405);
-        assertThat(fleet.get(MISS_SCENE).statusCode()).isEqualTo(404);
+        assertThat(router.send("POST", MISS_SCENE).statusCode()).isEqualTo(405);
+        assertThat(router.get(MISS_SCENE).statusCode()).isEqualTo(404);
     }
 
     @Test

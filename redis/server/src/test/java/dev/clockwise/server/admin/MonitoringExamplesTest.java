@@ -10,20 +10,20 @@ import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeCredentials;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,10 +31,9 @@ import tools.jackson.databind.json.JsonMapper;
 class MonitoringExamplesTest {
 
     private static final Path EXAMPLES = Path.of("..", "..", "examples", "monitoring");
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private static String read(String name) throws IOException {
         return Files.readString(EXAMPLES.resolve(name));
@@ -58,49 +57,39 @@ class MonitoringExamplesTest {
         NodeCredentials tls = NodeOptions.of("test")
                 .withTlsFiles(Path.of("src/test/resources/tls/server.crt"), null, null)
                 .credentials();
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                TestServer fleet = TestServer.ofNodes(
-                        folder,
-                        List.of(node("a", serverA), node("b", serverB)),
-                        options -> new FleetOptions(
-                                options.nodes().withCredentials(tls),
-                                options.policy(),
-                                options.checks(),
-                                options.events()))) {
-            fleet.serve(ReplicationBootstrap.initialize(
-                    fleet.revision().then(fleet.topology().withReplicas(2))));
-            await().atMost(TIMEOUT).untilAsserted(() -> {
-                try (TestClient client = fleet.openClient()) {
-                    assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
-                }
-                assertThat(distinctMatches(
-                                "(?m)^(clockwise_\\w+)\\{",
-                                fleet.get("/metrics").body()))
-                        .containsAll(referencedMetrics);
-            });
-        }
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        ServedRouter router = ServedRouter.start(fleet.newRouter(List.of(node("a", serverA), node("b", serverB)))
+                .options(options -> new FleetOptions(
+                        options.nodes().withCredentials(tls), options.policy(), options.checks(), options.events())));
+        router.serve(ReplicationBootstrap.initialize(
+                router.revision().then(router.topology().withReplicas(2))));
+        await().untilAsserted(() -> {
+            try (TestClient client = router.openClient()) {
+                assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
+            }
+            assertThat(distinctMatches(
+                            "(?m)^(clockwise_\\w+)\\{", router.get("/metrics").body()))
+                    .containsAll(referencedMetrics);
+        });
     }
 
     @Test
     void moveRunningGaugeIsOneOnlyDuringAMove() throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                TestServer fleet = TestServer.ofNodes(folder, List.of(node("a", serverA)))) {
-            awaitMoveRunningGauge(fleet, 0);
-            fleet.serve(fleet.revision()
-                    .thenCopying(
-                            Topology.of(fleet.topology().rule(), List.of(node("a", serverA), node("b", serverB)))));
-            awaitMoveRunningGauge(fleet, 1);
-            fleet.serve(fleet.revision().then(fleet.topology()));
-            awaitMoveRunningGauge(fleet, 0);
-        }
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        ServedRouter router = ServedRouter.start(fleet.newRouter(List.of(node("a", serverA))));
+        awaitMoveRunningGauge(router, 0);
+        router.serve(router.revision()
+                .thenCopying(Topology.of(router.topology().rule(), List.of(node("a", serverA), node("b", serverB)))));
+        awaitMoveRunningGauge(router, 1);
+        router.serve(router.revision().then(router.topology()));
+        awaitMoveRunningGauge(router, 0);
     }
 
-    private static void awaitMoveRunningGauge(TestServer fleet, int value) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(fleet.get("/metrics").body())
-                        .contains("\nclockwise_move_running{cluster=\"redis\"} " + value));
+    private static void awaitMoveRunningGauge(ServedRouter router, int value) {
+        await().untilAsserted(() -> assertThat(router.get("/metrics").body())
+                .contains("\nclockwise_move_running{cluster=\"redis\"} " + value));
     }
 
     private static Node node(String id, RedisServer server) {
@@ -131,7 +120,7 @@ class MonitoringExamplesTest {
                         query.asString().replace("$__rate_interval", "5m")))
                 .toList();
         Path file = Files.writeString(
-                folder.resolve("queries.json"),
+                fleet.folder().resolve("queries.json"),
                 JsonMapper.shared()
                         .writeValueAsString(Map.of("groups", List.of(Map.of("name", "dashboard", "rules", rules)))));
         assertThat(queries).isNotEmpty();

@@ -3,8 +3,7 @@ package dev.clockwise.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.Router;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.testkit.IdleClients;
@@ -12,6 +11,7 @@ import dev.clockwise.testkit.ProcessMemory;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.SlowReaders;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,11 +31,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a router process uses bounded memory, under a tenth of the load of {@code bench/limits}. */
-@Timeout(120)
 @Tag("long")
 class LimitsTest {
 
@@ -64,7 +62,7 @@ class LimitsTest {
                             new RedisListenerOptions(
                                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                     2,
-                                    FleetOptions.of(NodeOptions.of("limits"))))) {
+                                    TestFleet.routerOptions("limits")))) {
                 System.out.println(listener.address().getPort());
                 byte[] unused = System.in.readAllBytes();
             }
@@ -78,7 +76,7 @@ class LimitsTest {
 
         public static void main(String[] arguments) throws IOException {
             try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
-                    Router router = Router.connect(source)) {
+                    Router router = Router.connect(source, TestFleet.routerOptions("test"))) {
                 // 136 values of 256 KiB are 34 MiB, and the heap has 128 MiB.
                 List<byte[]> keys =
                         IntStream.range(0, 136).mapToObj(i -> bytes("k" + i)).toList();
@@ -104,7 +102,7 @@ class LimitsTest {
     void close() throws Exception {
         for (Process process : processes) {
             process.getOutputStream().close();
-            if (!process.waitFor(20, TimeUnit.SECONDS)) {
+            if (!process.waitFor(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         }

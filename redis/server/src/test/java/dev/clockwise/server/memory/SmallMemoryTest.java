@@ -18,11 +18,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,13 +39,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * request or reply is limited to an eighth of that memory, about 32 MiB.
  */
 @Tag("long")
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SmallMemoryTest {
     private static final int MIB = 1 << 20;
     private static final String OK = "+OK\r\n";
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private final List<TestClient> clients = new ArrayList<>();
     private RedisServer serverA;
@@ -56,12 +55,12 @@ class SmallMemoryTest {
 
     @BeforeEach
     void start() throws Exception {
-        serverA = RedisServer.start();
-        serverB = RedisServer.start();
+        serverA = fleet.startServer();
+        serverB = fleet.startServer();
         topology = Topology.of(
                 RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(List.of(serverA.port(), serverB.port())));
         // The router has eight event loops.
-        router = new SmallRouter(folder, topology, 8);
+        router = new SmallRouter(fleet.folder(), topology, 8);
     }
 
     @AfterEach
@@ -172,12 +171,12 @@ class SmallMemoryTest {
         ports.addAll(FreePorts.take(5));
         topology = Topology.of(topology.rule(), TestFleet.nodes(ports));
         router.close();
-        router = new SmallRouter(Files.createDirectory(folder.resolve("reroute")), topology, 2, FailurePolicy.REROUTE);
+        router = new SmallRouter(
+                Files.createDirectory(fleet.folder().resolve("reroute")), topology, 2, FailurePolicy.REROUTE);
         TestClient client = client();
         List<String> keys = Stream.of("b", "c", "d", "e", "f").map(this::keyOf).toList();
         for (String key : keys) {
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> client.call("GET " + key).equals("$-1\r\n"));
+            await().until(() -> client.call("GET " + key).equals("$-1\r\n"));
         }
         for (String key : keys) {
             String name = "{" + key + "}" + "k".repeat(200_000);

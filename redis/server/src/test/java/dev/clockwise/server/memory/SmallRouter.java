@@ -2,8 +2,7 @@ package dev.clockwise.server.memory;
 
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.testkit.ProcessMemory;
@@ -21,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Objects;
 
 /** A router in a process of its own, with {@code -Xmx256m}. */
@@ -61,10 +59,7 @@ final class SmallRouter implements AutoCloseable {
         RedisListenerOptions options = new RedisListenerOptions(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Integer.parseInt(arguments[1]),
-                FleetOptions.of(NodeOptions.of("small")
-                                .withConnectTimeout(Duration.ofSeconds(10))
-                                .withReplyTimeout(Duration.ofSeconds(20)))
-                        .withPolicy(FailurePolicy.valueOf(arguments[2])));
+                TestFleet.routerOptions("small").withPolicy(FailurePolicy.valueOf(arguments[2])));
         try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                 RedisListener listener = RedisListener.start(source, options)) {
             System.out.println(listener.address().getPort());

@@ -11,7 +11,6 @@ import dev.clockwise.server.memory.SoakClient.Kind;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * 2,000 clients of every kind at a router with 256 MiB. Node c is killed and replaced, and node d joins and leaves. Clients
@@ -45,6 +44,9 @@ class SoakTest {
             Kind.GARBAGE,
             Kind.ON_DYING_NODE);
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final List<RedisServer> servers = new ArrayList<>();
     private final List<SoakClient> clients = new ArrayList<>();
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -52,13 +54,13 @@ class SoakTest {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void concurrentClientsDoNotAffectEachOther(@TempDir Path folder) throws Exception {
+    void concurrentClientsDoNotAffectEachOther() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
             while (servers.size() < 4) {
-                servers.add(RedisServer.start());
+                servers.add(fleet.startServer());
             }
-            try (SmallRouter router = new SmallRouter(folder, nextTopology(4), 2)) {
+            try (SmallRouter router = new SmallRouter(fleet.folder(), nextTopology(4), 2)) {
                 soak(router, threads);
             }
         } finally {
@@ -138,7 +140,7 @@ class SoakTest {
         switch (step % 4) {
             case 0 -> servers.get(2).close();
             case 1 -> {
-                servers.set(2, RedisServer.start());
+                servers.set(2, fleet.startServer());
                 router.change(nextTopology(4));
             }
             case 2 -> router.change(nextTopology(3));

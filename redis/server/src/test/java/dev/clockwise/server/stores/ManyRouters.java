@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
@@ -36,11 +35,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Twenty routers in front of two Redis servers. Each has its own connection to the store. */
 final class ManyRouters implements AutoCloseable {
 
     static final int COUNT = 20;
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private final List<RedisServer> nodes = new ArrayList<>();
     private final List<Router> routers = new ArrayList<>();
@@ -58,8 +61,7 @@ final class ManyRouters implements AutoCloseable {
 
         Router(String name) throws IOException {
             source = TopologySource.open(name);
-            FleetOptions options = FleetOptions.of(NodeOptions.of("test").withReplyTimeout(Duration.ofSeconds(10)))
-                    .plus(this);
+            FleetOptions options = TestFleet.routerOptions("test").plus(this);
             listener = RedisListener.start(
                     source,
                     new RedisListenerOptions(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, options));
@@ -85,8 +87,8 @@ final class ManyRouters implements AutoCloseable {
 
     /** Publishes version 1 and starts the routers. Each half connects to the store through its own URI. */
     void start(String firstHalf, String secondHalf) throws IOException, InterruptedException {
-        nodes.add(RedisServer.start());
-        nodes.add(RedisServer.start());
+        nodes.add(fleet.startServer());
+        nodes.add(fleet.startServer());
         try (Store store = Stores.open(firstHalf)) {
             StoreSource.create(store, Revision.of(1, topology(1)), "first", false);
         }
@@ -114,8 +116,8 @@ final class ManyRouters implements AutoCloseable {
     /** Returns the topology for a version. Consecutive versions place keys differently. */
     private Topology topology(long version) {
         return Topology.of(
-                TestFleet.node('a', nodes.get(0).port()),
-                TestFleet.node('b', nodes.get(1).port()).withWeight(1 + (int) (version % 3)));
+                TestFleet.node("a", nodes.get(0).port()),
+                TestFleet.node("b", nodes.get(1).port()).withWeight(1 + (int) (version % 3)));
     }
 
     /** Proposes the next version. Empty if another writer was first. */
@@ -165,7 +167,7 @@ final class ManyRouters implements AutoCloseable {
     }
 
     static ConditionFactory awaitWithLongTimeout() {
-        return await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(20));
+        return await().pollInterval(Duration.ofMillis(20));
     }
 
     /** Prints a result row for bench/agreement. */

@@ -3,6 +3,7 @@ package dev.clockwise.wire.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.MisbehavingPeers.Row;
 import io.netty.buffer.ByteBuf;
@@ -73,7 +74,7 @@ class MisbehavingPeersTest {
         String prefix = "-ERR Protocol error: ";
         ByteBuf in = Unpooled.buffer();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
             socket.getOutputStream().write(bytes);
             socket.shutdownOutput();
             in.writeBytes(socket.getInputStream().readAllBytes());

@@ -3,6 +3,7 @@ package dev.clockwise.wire.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -39,7 +40,7 @@ class RedisRepliesTest {
     /** Sends inline commands and returns the raw replies. */
     private byte[] ask(List<String> commands) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(Waits.TIMEOUT_MILLIS);
             socket.getOutputStream().write(Escaped.latin(String.join("\r\n", commands) + "\r\n"));
             socket.shutdownOutput();
             return socket.getInputStream().readAllBytes();

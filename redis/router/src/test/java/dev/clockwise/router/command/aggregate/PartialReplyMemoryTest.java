@@ -17,6 +17,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -90,7 +91,7 @@ class PartialReplyMemoryTest {
     }
 
     private static <T> T callOnLoop(FleetLoop loop, Callable<T> action) throws Exception {
-        return loop.eventLoop().submit(action).get(30, TimeUnit.SECONDS);
+        return loop.eventLoop().submit(action).get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static long heldBytes(FleetLoop loop, ClientSession session) throws Exception {
@@ -146,7 +147,8 @@ class PartialReplyMemoryTest {
                     clientBytes = heldBytes(loop, session);
                 }
                 assertThat(clientBytes).isGreaterThanOrEqualTo(VALUE_BYTES);
-                assertThat(sink.replied.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(sink.replied.await(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                        .isTrue();
                 assertThat(heldBytes(loop, session)).isZero();
                 callOnLoop(loop, () -> {
                     session.close();

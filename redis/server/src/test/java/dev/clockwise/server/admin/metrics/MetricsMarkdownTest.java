@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.ReplicationBootstrap;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.Generated;
 import dev.clockwise.testkit.RedisServer;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Generates the metrics reference from the names, types, labels and help texts in a real scrape. */
@@ -59,33 +61,35 @@ class MetricsMarkdownTest {
               A transaction is one latency sample per node.
             """;
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     @Test
     void referencePageMatchesExportedMetrics(@TempDir Path directory) throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                TestServer router = TestServer.ofNodes(directory, List.of(node("a", serverA), node("b", serverB)))) {
-            await().until(() -> router.json("/ready").get("up").asInt() == 2);
-            // Some metrics exist only with replication.
-            router.serve(ReplicationBootstrap.initialize(
-                    router.revision().then(router.topology().withReplicas(2))));
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        ServedRouter router = ServedRouter.start(fleet.newRouter(List.of(node("a", serverA), node("b", serverB))));
+        await().until(() -> router.json("/ready").get("up").asInt() == 2);
+        // Some metrics exist only with replication.
+        router.serve(ReplicationBootstrap.initialize(
+                router.revision().then(router.topology().withReplicas(2))));
 
-            String scrape = router.get("/metrics").body();
-            List<String> rows = METRIC.matcher(scrape)
-                    .results()
-                    .map(metric -> "| `%s` | %s | %s | %s |"
-                            .formatted(metric.group(1), metric.group(3), labels(metric.group(4)), metric.group(2)))
-                    .sorted()
-                    .toList();
-            assertThat(rows)
-                    .as("every metric has a help text")
-                    .hasSameSizeAs(scrape.lines()
-                            .filter(line -> line.startsWith("# TYPE clockwise_"))
-                            .toList());
-            Generated.check(
-                    Generated.path("docs/reference/metrics.md"),
-                    TEMPLATE.replace("{rows}", String.join("\n", rows)),
-                    MetricsMarkdownTest.class);
-        }
+        String scrape = router.get("/metrics").body();
+        List<String> rows = METRIC.matcher(scrape)
+                .results()
+                .map(metric -> "| `%s` | %s | %s | %s |"
+                        .formatted(metric.group(1), metric.group(3), labels(metric.group(4)), metric.group(2)))
+                .sorted()
+                .toList();
+        assertThat(rows)
+                .as("every metric has a help text")
+                .hasSameSizeAs(scrape.lines()
+                        .filter(line -> line.startsWith("# TYPE clockwise_"))
+                        .toList());
+        Generated.check(
+                Generated.path("docs/reference/metrics.md"),
+                TEMPLATE.replace("{rows}", String.join("\n", rows)),
+                MetricsMarkdownTest.class);
     }
 
     private static Node node(String id, RedisServer server) {

@@ -5,12 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
-import dev.clockwise.server.TestServer;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,53 +18,46 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests the Prometheus metrics of a router with two nodes. {@link TestServer} gives it two event loops, epoch 7 and the
+ * Tests the Prometheus metrics of a router with two nodes. {@link ServedRouter} gives it two event loops, epoch 7 and the
  * version 9.8.7.
  */
 class MetricsTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern SAMPLE = Pattern.compile(
             "([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-zA-Z_][a-zA-Z0-9_]*=\"(?:[^\"\\\\\\n]|\\\\[\\\\\"n])*\",?)*})?"
                     + " ([0-9.eE+-]+|\\+Inf|-Inf|NaN)");
     private static final Pattern COMMENT = Pattern.compile(
             "# (?:HELP [a-zA-Z_:][a-zA-Z0-9_:]* .*|TYPE ([a-zA-Z_:][a-zA-Z0-9_:]*) (?:counter|gauge|histogram|summary|untyped))");
 
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final List<RedisServer> nodes = new ArrayList<>();
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    private TestServer fleet;
+    private ServedRouter router;
 
     @BeforeEach
     void start() throws Exception {
         List<Node> topologyNodes = new ArrayList<>();
         // The second ID needs escaping in a label.
         for (String id : List.of("a", "odd \"id\" \\")) {
-            RedisServer node = RedisServer.start();
+            RedisServer node = fleet.startServer();
             nodes.add(node);
             topologyNodes.add(Node.of(id).withAddress("redis://127.0.0.1:" + node.port()));
         }
-        fleet = TestServer.ofNodes(folder, topologyNodes);
-        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 2);
-    }
-
-    @AfterEach
-    void close() {
-        fleet.close();
-        nodes.forEach(RedisServer::close);
+        router =
+                ServedRouter.start(fleet.newRouter(TestFleet.ring(topologyNodes).withEpoch(7)));
+        await().until(() -> router.json("/ready").get("up").asInt() == 2);
     }
 
     /** Returns the samples by name and labels, asserting that each is well-formed and in a declared metric family. */
     private Map<String, Double> scrape() throws Exception {
-        HttpResponse<String> response = fleet.get("/metrics");
+        HttpResponse<String> response = router.get("/metrics");
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("Content-Type")).hasValue("text/plain; version=0.0.4; charset=utf-8");
         Map<String, Double> samples = new HashMap<>();
@@ -117,7 +109,7 @@ class MetricsTest {
                 .anyMatch(name -> name.startsWith("jvm_gc_"));
         assertThat(samples.get("clockwise_topology_epoch{cluster=\"redis\"}")).isEqualTo(7);
         assertThat(samples.get("clockwise_draining{cluster=\"redis\"}")).isZero();
-        Balance.of(fleet.listener().fleet().table().placement())
+        Balance.of(router.listener().fleet().table().placement())
                 .nodes()
                 .forEach(each -> assertThat(samples.get("clockwise_node_share_ratio{cluster=\"redis\",node=\""
                                 + each.node().id().replace("\\", "\\\\").replace("\"", "\\\"") + "\"}"))
@@ -131,7 +123,7 @@ class MetricsTest {
 
     @Test
     void countersGrowByWhatWasSent() throws Exception {
-        try (TestClient client = fleet.openClient()) {
+        try (TestClient client = router.openClient()) {
             assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
             Map<String, Double> samplesBefore = scrape();
             assertThat(samplesBefore.get("clockwise_clients{cluster=\"redis\"}"))
@@ -156,7 +148,7 @@ class MetricsTest {
                     .as("DBSIZE of two")
                     .isEqualTo(2);
             String owner =
-                    fleet.listener().fleet().table().placement().owner("k1").id();
+                    router.listener().fleet().table().placement().owner("k1").id();
             assertThat(owner).isNotEmpty();
             // 100 SETs, 100 GETs, LPUSH, DEL, and DBSIZE on both nodes.
             assertThat(sum(samplesAfter, "clockwise_reply_seconds_count")
@@ -175,32 +167,29 @@ class MetricsTest {
                             - sum(samplesBefore, "clockwise_received_bytes_total"))
                     .isGreaterThan(100 * ("+OK\r\n".length() + "$5\r\nvalue\r\n".length()));
         }
-        await().atMost(TIMEOUT).until(() -> scrape().getOrDefault("clockwise_clients{cluster=\"redis\"}", -1.0) == 0);
+        await().until(() -> scrape().getOrDefault("clockwise_clients{cluster=\"redis\"}", -1.0) == 0);
         assertThat(scrape().get("clockwise_clients_accepted_total{cluster=\"redis\"}"))
                 .isEqualTo(1);
     }
 
     @Test
     void failedCommandsAreCountedByOutcome() throws Exception {
-        Node failedNode = fleet.topology().node("a").orElseThrow();
+        Node failedNode = router.topology().node("a").orElseThrow();
         String key = "k";
-        while (!fleet.listener().fleet().table().placement().owner(key).equals(failedNode)) {
+        while (!router.listener().fleet().table().placement().owner(key).equals(failedNode)) {
             key += "k";
         }
         nodes.get(0).close();
-        await().atMost(TIMEOUT).until(() -> fleet.json("/ready").get("up").asInt() == 1);
-        try (TestClient client = fleet.openClient()) {
-            String keyOnFailedNode = key;
-            await().atMost(TIMEOUT)
-                    .until(() -> client.call("GET " + keyOnFailedNode).startsWith("-NODEDOWN"));
-            Map<String, Double> samplesBefore = scrape();
-            assertThat(client.call("GET " + key)).startsWith("-NODEDOWN");
-            Map<String, Double> samplesAfter = scrape();
-            assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "down"))
-                    .isEqualTo(1);
-            assertThat(samplesAfter.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))
-                    .isZero();
-        }
+        await().until(() -> router.json("/ready").get("up").asInt() == 1);
+        TestClient client = router.openClient();
+        String keyOnFailedNode = key;
+        await().until(() -> client.call("GET " + keyOnFailedNode).startsWith("-NODEDOWN"));
+        Map<String, Double> samplesBefore = scrape();
+        assertThat(client.call("GET " + key)).startsWith("-NODEDOWN");
+        Map<String, Double> samplesAfter = scrape();
+        assertThat(counterIncrease(samplesBefore, samplesAfter, "read", "down")).isEqualTo(1);
+        assertThat(samplesAfter.get("clockwise_node_up{cluster=\"redis\",node=\"a\"}"))
+                .isZero();
     }
 
     private static double counterIncrease(

@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin.status;
 
+import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
@@ -9,24 +9,14 @@ import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.server.RouterServer;
-import dev.clockwise.server.TestServer;
-import dev.clockwise.server.admin.AdminContext;
-import dev.clockwise.server.admin.AdminServer;
-import dev.clockwise.server.admin.http.AdminOptions;
-import dev.clockwise.server.document.ServerDocument;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the headline of the fleet view never understates a problem. */
 @Tag("long")
@@ -34,100 +24,76 @@ class HeadlineTest {
 
     private static final Checks FAST_CHECKS = new Checks(Checks.SHORTEST, 2, 2);
 
-    @TempDir
-    private Path folder = Path.of("");
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(assertion);
-    }
-
-    private static String headline(TestServer fleet) throws Exception {
-        return fleet.json("/page/fleet").at("/headlines/0").toString();
+    private static String headline(ServedRouter router) throws Exception {
+        return router.json("/page/fleet").at("/headlines/0").toString();
     }
 
     @Test
     void outOfMemoryNodeIsReportedAsUnhealthy() throws Exception {
-        try (RedisServer fullServer = RedisServer.start("--maxmemory", "1");
-                TestServer fleet = TestServer.of(folder, List.of(fullServer.port()));
-                TestClient client = fleet.openClient()) {
-            eventually(() -> {
-                for (int i = 0; i < 100; i++) {
-                    assertThat(client.call("SET k" + i + " v")).startsWith("-OOM");
-                }
-                assertThat(headline(fleet))
-                        .contains("failing", "a is rejecting commands. Writes fail for 100.0 % of keys.", "OOM");
-            });
-        }
+        RedisServer fullServer = fleet.startServer("--maxmemory", "1");
+        ServedRouter router = ServedRouter.start(fleet.newRouter(fullServer.port()));
+        TestClient client = router.openClient();
+        eventually(() -> {
+            for (int i = 0; i < 100; i++) {
+                assertThat(client.call("SET k" + i + " v")).startsWith("-OOM");
+            }
+            assertThat(headline(router))
+                    .contains("failing", "a is rejecting commands. Writes fail for 100.0 % of keys.", "OOM");
+        });
     }
 
     @Test
     void frequentErrorsOfAHealthyNodeAreAWarning() throws Exception {
-        try (TestServer fleet = TestServer.ofServers(folder, 1);
-                TestClient client = fleet.openClient()) {
-            client.call("SET text v");
-            eventually(() -> {
-                for (int i = 0; i < 100; i++) {
-                    assertThat(client.call("INCR text")).startsWith("-ERR");
-                }
-                assertThat(headline(fleet)).contains("warning", "a has recent errors.");
-            });
-        }
+        ServedRouter router = ServedRouter.start(fleet.newRouter(fleet.startNodes(1)));
+        TestClient client = router.openClient();
+        client.call("SET text v");
+        eventually(() -> {
+            for (int i = 0; i < 100; i++) {
+                assertThat(client.call("INCR text")).startsWith("-ERR");
+            }
+            assertThat(headline(router)).contains("warning", "a has recent errors.");
+        });
     }
 
     @Test
     void noFallbackIsReportedIfAllNodesAreDown() throws Exception {
-        try (TestServer fleet = TestServer.ofNodes(
-                folder,
-                List.of(Node.of("a").withAddress("127.0.0.1:1")),
-                options -> options.withChecks(FAST_CHECKS).withPolicy(FailurePolicy.REROUTE))) {
-            eventually(() -> assertThat(headline(fleet)).contains("failing", "100.0 % of keys fail."));
-        }
+        ServedRouter router =
+                ServedRouter.start(fleet.newRouter(List.of(Node.of("a").withAddress("127.0.0.1:1")))
+                        .options(options -> options.withChecks(FAST_CHECKS).withPolicy(FailurePolicy.REROUTE)));
+        eventually(() -> assertThat(headline(router)).contains("failing", "100.0 % of keys fail."));
     }
 
     @Test
     void tooFewCopiesForAWriteAreAFailure() throws Exception {
-        try (RedisServer serverA = RedisServer.start();
-                RedisServer serverB = RedisServer.start();
-                RedisServer serverC = RedisServer.start();
-                TestServer fleet = TestServer.ofNodes(
-                        folder,
-                        List.of(
-                                TestServer.node('a', serverA.port()),
-                                TestServer.node('b', serverB.port()),
-                                TestServer.node('c', serverC.port())),
-                        options -> options.withChecks(FAST_CHECKS));
-                TestClient client = fleet.openClient()) {
-            fleet.serve(ReplicationBootstrap.initialize(
-                    fleet.revision().then(fleet.topology().withReplicas(3))));
-            eventually(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));
-            serverA.signal("KILL");
-            eventually(() -> assertThat(headline(fleet)).contains("warning", "a is down. Replicas are serving."));
-            serverB.signal("KILL");
-            eventually(() -> assertThat(client.call("SET k v")).startsWith("-NOREPLICAS"));
-            eventually(() -> assertThat(headline(fleet))
-                    .contains("failing", "Too few copies are in sync. Writes fail for 100.0 % of keys."));
-        }
+        RedisServer serverA = fleet.startServer();
+        RedisServer serverB = fleet.startServer();
+        RedisServer serverC = fleet.startServer();
+        ServedRouter router = ServedRouter.start(fleet.newRouter(List.of(
+                        TestFleet.node("a", serverA.port()),
+                        TestFleet.node("b", serverB.port()),
+                        TestFleet.node("c", serverC.port())))
+                .options(options -> options.withChecks(FAST_CHECKS)));
+        TestClient client = router.openClient();
+        router.serve(ReplicationBootstrap.initialize(
+                router.revision().then(router.topology().withReplicas(3))));
+        eventually(() -> assertThat(client.call("SET k v")).isEqualTo("+OK\r\n"));
+        serverA.signal("KILL");
+        eventually(() -> assertThat(headline(router)).contains("warning", "a is down. Replicas are serving."));
+        serverB.signal("KILL");
+        eventually(() -> assertThat(client.call("SET k v")).startsWith("-NOREPLICAS"));
+        eventually(() -> assertThat(headline(router))
+                .contains("failing", "Too few copies are in sync. Writes fail for 100.0 % of keys."));
     }
 
     @Test
     void aClusterWithoutFullCoverageServesNothing() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(3, 0);
-                RouterServer server = RouterServer.start(ServerDocument.parse(
-                        "clockwise: 1\nthreads: 1\nclusters: [{ name: c, listen: '127.0.0.1:0', topology: '"
-                                + cluster.name() + "' }]",
-                        folder.resolve("server.yaml")));
-                AdminServer admin = AdminServer.start(
-                        AdminOptions.loopback(0),
-                        AdminContext.of(List.of(server.clusters().get(0).listener()), "1"),
-                        false)) {
-            cluster.primaries().get(0).close();
-            eventually(() -> {
-                try (InputStream page =
-                        URI.create(admin.url() + "/page/fleet").toURL().openStream()) {
-                    assertThat(page).asString(StandardCharsets.UTF_8).contains("is down. All keys fail.");
-                }
-            });
-        }
+        LocalCluster cluster = fleet.startCluster(3, 0, "--cluster-node-timeout", "2000");
+        ServedRouter router = ServedRouter.start(fleet, cluster.name(), "");
+        cluster.primaries().get(0).close();
+        eventually(() -> assertThat(router.get("/page/fleet").body()).contains("is down. All keys fail."));
     }
 
     @Test

@@ -1,0 +1,31 @@
+package dev.clockwise.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/** A directory that is deleted with its contents when it is closed. */
+public record TemporaryFolder(Path path) implements AutoCloseable {
+    /** Creates an empty directory whose name contains the purpose. */
+    public static TemporaryFolder create(String purpose) {
+        try {
+            return new TemporaryFolder(Files.createTempDirectory("clockwise-" + purpose + "-"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (Files.exists(path)) {
+            try (Stream<Path> files = Files.walk(path)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+}
