@@ -5,7 +5,7 @@
   <!-- No parent: it would bring the versions of all our dependencies along. -->
   <groupId>dev.clockwise</groupId>
   <artifactId>clockwise-bom</artifactId>
-  <version>1.2.0</version>
+  <version>1.3.0</version>
   <packaging>pom</packaging>
 
   <name>Clockwise BOM</name>

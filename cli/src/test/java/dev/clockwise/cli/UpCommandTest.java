@@ -115,7 +115,7 @@ class UpCommandTest {
             assertThat(up.get("/metrics").body())
                     .contains("clockwise_commands_total{cluster=\"redis\",kind=\"overwrite\",node=\"" + owner
                             + "\",outcome=\"answered\"} 1.0")
-                    .contains("version=\"1.2.0\"");
+                    .contains("version=\"1.3.0\"");
             up.process().destroy(); // SIGTERM
             assertThat(up.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(Files.readString(up.log()).lines())

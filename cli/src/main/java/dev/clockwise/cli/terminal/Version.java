@@ -4,7 +4,7 @@ package dev.clockwise.cli.terminal;
 public final class Version {
 
     /** The version number printed by {@code --version}. */
-    public static final String NUMBER = "1.2.0";
+    public static final String NUMBER = "1.3.0";
 
     private Version() {}
 }

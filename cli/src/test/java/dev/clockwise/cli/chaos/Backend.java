@@ -189,7 +189,7 @@ abstract class Backend {
     }
 
     final String endpointOf(Machine server) {
-        return (testbed.options.lastRelease() ? server.address() : server.hostName()) + ":" + Testbed.REDIS_PORT;
+        return (testbed.options.release11() ? server.address() : server.hostName()) + ":" + Testbed.REDIS_PORT;
     }
 
     /** Starts a server in the next zone. Its append-only file has every acknowledged write when the process is killed. */

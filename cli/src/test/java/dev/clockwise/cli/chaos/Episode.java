@@ -108,7 +108,7 @@ final class Episode {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
         }
         Canaries.write(testbed.routers.get(0));
-        if (!testbed.options.lastRelease()) {
+        if (!testbed.options.release11()) {
             testbed.backend.awaitMarks(source.current());
         }
         testbed.backend.awaitRedisReplicas();

@@ -15,7 +15,7 @@ final class FixedSchedule {
 
     List<Episode.Script> episodes() {
         // status suggests no command for routers of release 1.1, so nothing would end the power failure's outage.
-        return testbed.options.lastRelease()
+        return testbed.options.release11()
                 ? List.of(this::isolatedZone, this::twoCutLinks, this::foreignServer)
                 : List.of(this::isolatedZone, this::twoCutLinks, this::foreignServer, this::powerFailure);
     }
@@ -43,7 +43,7 @@ final class FixedSchedule {
         Fault foreign = episode.inject(new ForeignServer(servers.get(2)));
         episode.awaitFailover("n2");
         for (Machine router : testbed.routers) {
-            episode.awaitHealth(router, testbed.options.lastRelease() ? "healthy" : "wrong-server");
+            episode.awaitHealth(router, testbed.options.release11() ? "healthy" : "wrong-server");
         }
         episode.heal(foreign);
     }

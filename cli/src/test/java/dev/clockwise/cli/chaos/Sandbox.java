@@ -46,7 +46,7 @@ final class Sandbox {
         Files.write(directory.resolve(Testbed.COMMAND_FILE), clockwise);
         Files.write(
                 directory.resolve(Testbed.ROUTER_COMMAND_FILE),
-                options.lastRelease() ? BaselineRelease.command() : clockwise);
+                options.release11() ? BaselineRelease.commandOfRelease11() : clockwise);
         List<String> command = ChildProcess.javaCommand(
                 ChaosRun.class, "-Dchaos.directory=" + directory, "-Dchaos.server=" + server.path());
         Process process = isolated(

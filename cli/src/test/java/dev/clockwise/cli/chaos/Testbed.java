@@ -134,7 +134,7 @@ final class Testbed {
         if (options.usesTls()) {
             nodes.add("tls: { ca: \"%s\", %s }".formatted(secrets.file("ca.crt"), identity));
         }
-        if (!options.lastRelease()) {
+        if (!options.release11()) {
             nodes.add("user: %s, passwordFile: \"%s\"".formatted(Secrets.USER, secrets.file("password")));
             if (backend instanceof SentinelBackend) {
                 nodes.add("sentinelUser: %s, sentinelPasswordFile: \"%s\""
@@ -252,7 +252,7 @@ final class Testbed {
     /** Returns the arguments that point a verb at the store and let it connect to the servers. */
     List<String> fleetArguments(String verb, String... more) {
         List<String> arguments = ChildProcess.withArguments(List.of(verb, "-t", store.uri()), more);
-        if (!options.lastRelease()) {
+        if (!options.release11()) {
             for (String prefix :
                     backend instanceof SentinelBackend ? List.of("--nodes", "--sentinel") : List.of("--nodes")) {
                 arguments = ChildProcess.withArguments(

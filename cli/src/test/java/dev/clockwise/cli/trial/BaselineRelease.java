@@ -12,15 +12,19 @@ import java.util.List;
 public final class BaselineRelease {
 
     private static final String RELEASE_1_0_COMMIT = "d7a391f3";
+private static final String RELEASE_1_1_COMMIT = "a845301c";
 
     private BaselineRelease() {}
 
     /** Returns the command that runs the last release. */
-    public static List<String> command() throws IOException, InterruptedException {
+    static List<String> command() throws IOException, InterruptedException {
         return build();
     }
 
-    /** Returns the command that runs release 1.0.0, which supports neither outage records nor moves into a cluster. */
+    /** Returns the command that runs release 1.1.0, whose known faults show that the chaos test can fail. */
+public static List<String> commandOfRelease11() throws IOException, InterruptedException { return build(RELEASE_1_1_COMMIT); }
+
+/** Returns the command that runs release 1.0.0, which supports neither outage records nor moves into a cluster. */
     static List<String> commandOfFirstRelease() throws IOException, InterruptedException {
         return build(RELEASE_1_0_COMMIT);
     }

@@ -27,7 +27,11 @@ class UpgradeTrialTest {
     }
 
     @Test
-    @Tag("exhaustive")
+@Tag("exhaustive")
+void rollingUpgradeFromRelease11LosesNoAcknowledgedWrite() throws Exception { upgradeFrom(BaselineRelease.commandOfRelease11(), true); }
+
+@Test
+@Tag("exhaustive")
     void rollingUpgradeFromTheFirstReleasePostponesFailoversThatItCannotFollow() throws Exception {
         upgradeFrom(BaselineRelease.commandOfFirstRelease(), false);
     }
