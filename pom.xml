@@ -53,7 +53,7 @@
     <argLine>${test.jvmOptions}</argLine>
     <!-- Further JVM options, which depend on the machine. -->
     <test.pages/>
-    <!-- Selects the tests that only compute: see the profiles cpu-bound and serial. -->
+    <!-- Selects the tests that only compute: see the profiles cpu-bound and servers. -->
     <cpuBound.tags>cpu-bound</cpuBound.tags>
     <!-- Names the directories of one test run, so that two can run at once: see the profile prebuilt. -->
     <test.step>prebuilt</test.step>
@@ -794,15 +794,7 @@
       </properties>
     </profile>
 
-    <!-- Compiles into directories of its own, so that ./verify can lint while tests run: mvn -Plint test-compile -->
-    <profile>
-      <id>lint</id>
-      <build>
-        <directory>${project.basedir}/target/lint</directory>
-      </build>
-    </profile>
-
-    <!-- Only the tests that compute and do not depend on a timeout. They tolerate any load, so ./verify runs them in the background. -->
+    <!-- Only the tests that compute and do not depend on a timeout. ./verify runs them beside the others. -->
     <profile>
       <id>cpu-bound</id>
       <properties>
@@ -810,11 +802,12 @@
       </properties>
     </profile>
 
-    <!-- All other tests. -->
+    <!-- All other tests, except for the chaos test. They often wait for servers, so two JVMs share them. -->
     <profile>
-      <id>serial</id>
+      <id>servers</id>
       <properties>
-        <groups>!(${cpuBound.tags})</groups>
+        <groups>!(${cpuBound.tags}) &amp; !chaos</groups>
+        <forkCount>2</forkCount>
       </properties>
     </profile>
 

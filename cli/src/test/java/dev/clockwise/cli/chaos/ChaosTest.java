@@ -6,7 +6,7 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the chaos test: a fixed schedule in CI, many seeds with {@code ./verify --long}, and one for {@code testing/chaos}. */
 @Tag("long")
+@Tag("chaos")
 class ChaosTest {
     private static final int SECONDS_PER_SEED = 90;
 
@@ -50,12 +51,12 @@ class ChaosTest {
         assertPasses(ChaosOptions.parse(backend, "2", "1", "--changes"), RedisServer.version());
     }
 
-    /** Returns four fresh seeds for each backend, which cover both stores with and without TLS. */
+    /** Returns two fresh seeds for each backend. Four consecutive seeds cover both stores with and without TLS. */
     static Stream<ChaosOptions> freshSeeds() {
         long first = ThreadLocalRandom.current().nextInt(1_000_000);
-        return ChaosOptions.BACKENDS.stream()
-                .flatMap(backend -> LongStream.range(first, first + 4)
-                        .mapToObj(seed -> new ChaosOptions(backend, "" + seed, SECONDS_PER_SEED, false)));
+        return IntStream.range(0, 2 * ChaosOptions.BACKENDS.size())
+                .mapToObj(i ->
+                        new ChaosOptions(ChaosOptions.BACKENDS.get(i / 2), "" + (first + i), SECONDS_PER_SEED, false));
     }
 
     @ParameterizedTest

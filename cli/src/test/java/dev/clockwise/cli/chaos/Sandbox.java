@@ -25,15 +25,19 @@ final class Sandbox {
 
     private Sandbox() {}
 
-    /** Skips the calling test if this process may not create the namespaces. */
+    /** Skips the calling test if this process may not create the namespaces, or fails it if peers are required. */
     static void requireAvailable() throws IOException, InterruptedException {
         Stream.of("unshare", "nsenter", "ip", "nft", "etcd")
                 .forEach(name -> Peer.named(name).require());
         Process probe = isolated(List.of("sh", "-c", PRIVILEGE_PROBE)).start();
         String output = probe.inputReader(UTF_8).lines().findFirst().orElse("");
         if (probe.waitFor() != 0) {
-            String reason = "the chaos test, which needs root or unprivileged user namespaces (" + output + ")";
-            System.out.println("skipped: " + reason); // ./verify lists such lines in its summary
+            String reason =
+                    "the chaos test needs root or unprivileged user namespaces, and in a container --privileged ("
+                            + output + ")";
+            if (Peer.areRequired()) {
+                throw new AssertionError(reason);
+            }
             Assumptions.abort(reason);
         }
     }

@@ -94,7 +94,8 @@ public final class Peer {
         return new Peer(name, "/usr/lib/python3/dist-packages", Kind.PYTHON, areRequired());
     }
 
-    private static boolean areRequired() {
+    /** Returns whether a test fails, instead of being skipped, if the machine lacks something that it needs. */
+    public static boolean areRequired() {
         return System.getProperty("clockwise.peers", System.getenv().getOrDefault("CLOCKWISE_PEERS", ""))
                 .equals("required");
     }

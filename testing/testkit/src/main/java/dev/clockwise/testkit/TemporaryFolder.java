@@ -21,7 +21,9 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (Files.exists(path)) {
-            try (Stream<Path> files = Files.walk(path)) {
+            // A closed topology source may still be finishing a write. After the rename, that cannot add a file.
+            Path renamed = Files.move(path, path.resolveSibling(path.getFileName() + ".deleted"));
+            try (Stream<Path> files = Files.walk(renamed)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(file);
                 }

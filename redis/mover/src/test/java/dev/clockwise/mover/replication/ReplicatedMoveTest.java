@@ -82,10 +82,10 @@ class ReplicatedMoveTest {
     @Tag("long")
     void replicationBeginsChangesAndEndsUnderTraffic() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(3, 1);
-        CounterTraffic traffic = fleet.add(new CounterTraffic(router));
-        router.fill(KEYS, "v");
         Node d = fleet.startNode("d");
         Node e = fleet.startNode("e");
+        fleet.add(new CounterTraffic(router));
+        router.fill(KEYS, "v");
         List<UnaryOperator<Topology>> changes = List.of(
                 topology -> topology.withReplicas(2),
                 topology -> topology.plus(d),

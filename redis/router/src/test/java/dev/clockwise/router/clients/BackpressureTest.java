@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,8 +63,10 @@ class BackpressureTest {
     @Test
     void clientIsPausedWhileItsNodeIsStillConnecting() throws Exception {
         ServerSocket silentNode = fleet.add(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
-        TestRouter router =
-                fleet.newRouter(silentNode.getLocalPort()).withoutWaiting().start();
+        TestRouter router = fleet.newRouter(silentNode.getLocalPort())
+                .timeout(Duration.ofSeconds(5))
+                .withoutWaiting()
+                .start();
         List<TestClient> clients = new ArrayList<>();
         AtomicInteger sent = new AtomicInteger();
         try {

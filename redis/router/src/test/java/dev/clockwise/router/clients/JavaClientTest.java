@@ -67,7 +67,7 @@ class JavaClientTest {
         Topology topology = Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), topologyNodes);
         Files.writeString(file, TopologyDocument.write(topology, DocumentFormat.YAML));
         source = TopologySource.open(file);
-        router = Router.connect(source);
+        router = Router.connect(source, TestFleet.routerOptions("test"));
     }
 
     @AfterEach
@@ -168,6 +168,7 @@ class JavaClientTest {
         assertThatThrownBy(() -> router.send("MULTI").join()).hasMessageContaining("use connection()");
         assertThatThrownBy(() -> router.send(new byte[0][])).isInstanceOf(IllegalArgumentException.class);
 
+        nodes.forEach(RedisServer::close);
         await().untilAsserted(() -> assertThatThrownBy(() -> router.get("k").join())
                 .cause()
                 .isInstanceOfSatisfying(

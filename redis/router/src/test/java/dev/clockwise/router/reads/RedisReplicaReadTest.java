@@ -42,7 +42,7 @@ class RedisReplicaReadTest {
         Path file = Files.writeString(
                 fleet.folder().resolve("topology.yaml"),
                 TopologyDocument.write(Topology.of(node), DocumentFormat.YAML));
-        return LocalRouter.start(file.toString(), policy);
+        return fleet.add(LocalRouter.start(file.toString(), policy));
     }
 
     @Test

@@ -87,8 +87,9 @@ public final class TestFleet extends Resources {
     }
 
     /** Returns a temporary folder. */
-    public synchronized Path folder() {
-        if (folder == null || !Files.exists(folder)) {
+    public Path folder() {
+        if (folder == null) {
+            add(() -> folder = null);
             folder = add(TemporaryFolder.create("fleet")).path();
         }
         return folder;
