@@ -247,6 +247,17 @@ public final class ClusterClient {
         return await(server, client(server).send(command), replySeconds);
     }
 
+    /** Sends a command concurrently to the primaries of the last snapshot, and ignores error replies. */
+    void sendToPrimariesExcept(List<String> excludedIds, String command) {
+        Map<String, CompletableFuture<Value>> replies = new LinkedHashMap<>();
+        for (ClusterMember member : members) {
+            if (member.isPrimary() && shouldQuery(member) && !excludedIds.contains(member.id())) {
+                replies.put(member.server(), client(member.server()).send(encode(command)));
+            }
+        }
+        replies.forEach((server, reply) -> await(server, reply, REPLY_TIMEOUT_SECONDS));
+    }
+
     /** Returns the arguments with which {@code MIGRATE} logs in to a server. */
     List<String> migrateLogin(String server) {
         NodeCredentials.Login login = credentials.loginFor(NodeAddress.of(address.node(server)));

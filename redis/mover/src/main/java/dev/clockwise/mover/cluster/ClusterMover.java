@@ -219,14 +219,15 @@ public final class ClusterMover {
         List<String> joining = goal.joining(snapshot);
         List<SlotTransfer> transfers = goal.transfers(snapshot);
         List<String> leaving = goal.leaving(snapshot);
-        if (!joining.isEmpty()) {
+        if (!snapshot.disagreeingServers().isEmpty()) {
+            // A node goes down if a server that it still lists as a slot's owner becomes a replica or is forgotten.
+            throw MoveException.retryable(
+                    "the new slot assignment has not reached " + Formatting.list(snapshot.disagreeingServers(), 3));
+        } else if (!joining.isEmpty()) {
             noticeOnce(joining.get(0) + " joins the cluster");
             membership.join(joining.get(0), snapshot);
         } else if (!transfers.isEmpty()) {
             transfer(transfers.get(0), snapshot);
-        } else if (!snapshot.disagreeingServers().isEmpty()) {
-            throw MoveException.retryable(
-                    "the new slot assignment has not reached " + Formatting.list(snapshot.disagreeingServers(), 3));
         } else if (!leaving.isEmpty()) {
             noticeOnce(leaving.get(0) + " leaves the cluster");
             membership.leave(leaving.get(0), snapshot);
@@ -246,20 +247,26 @@ public final class ClusterMover {
             throw MoveException.retryable(target.server() + " reports that the cluster is down");
         }
         copyFunctions(source, target);
-        if (atomicMigration.isPossible(source, target)) {
-            noticeOnce("moving slot ranges with atomic migration");
-            atomicMigration.move(source, target, transfer.slots(), this::noticeOnce);
-        } else {
-            noticeOnce("moving slot by slot, with MIGRATE");
+        boolean atomic = atomicMigration.isPossible(source, target);
+        noticeOnce(atomic ? "moving slot ranges with atomic migration" : "moving slot by slot, with MIGRATE");
+        // A source's last slot moves alone, and if possible with MIGRATE, so that the mover can announce its new owner.
+        List<Integer> slots = transfer.slots().stream()
+                .limit(Math.max(1, source.slotCount() - 1))
+                .toList();
+        if (!atomic || source.slotCount() == 1) {
             try {
-                keyMigration.move(source, target, transfer.slots());
+                keyMigration.move(source, target, slots);
+                return;
             } catch (MoveException e) {
                 if (!e.isRetryable()) {
                     closeOpenSlots();
                 }
-                throw e;
+                if (!atomic) {
+                    throw e;
+                }
             }
         }
+        atomicMigration.move(source, target, slots, this::noticeOnce);
     }
 
     /** Tries to leave no slot open after a failure that ends the move. */

@@ -109,9 +109,15 @@ final class KeyMigration {
             }
         }
         requirePrimary(source.server(), cluster.execute(source.server(), "ROLE"));
-        setSlot(target, slot, "NODE " + target.id());
+        String assign = "CLUSTER SETSLOT " + slot + " NODE " + target.id();
+        cluster.execute(target.server(), assign);
+        if (source.slotCount() == 1) {
+            // The source now becomes a replica. A node that learns this before the new owner would unassign the slot.
+            cluster.sendToPrimariesExcept(List.of(source.id(), target.id()), assign);
+        }
         throttle.recordProgress(1, 0);
-        setSlot(source, slot, "NODE " + target.id());
+        // A source that is already a replica refuses this. After any other error, the next round closes the slot.
+        cluster.send(source.server(), ClusterClient.encode(assign));
     }
 
     /** Returns some keys of a slot, and fails if they cannot be transferred safely. */
