@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
@@ -81,6 +82,7 @@ class AuditCommandTest {
     }
 
     @Test
+    @Tag("long")
     void staleValuesReappearWithoutAuditAndAreReported() throws IOException {
         set(MOVED_KEYS, "new");
         assertThat(staleValueCount(servedTopology())).isZero();
@@ -121,6 +123,7 @@ class AuditCommandTest {
     }
 
     @Test
+    @Tag("long")
     void suggestionToRemoveWarnsAboutOnlyCopies() {
         CommandRun found = run("audit", "");
         assertThat(found.text()).contains("Add --remove");
@@ -128,6 +131,7 @@ class AuditCommandTest {
     }
 
     @Test
+    @Tag("long")
     void removePromptsAndDetectsConcurrentTopologyChange() throws IOException {
         assertThat(run("audit", "--remove").err()).contains("add --yes; nothing was removed");
         CommandRun no = removeWithAnswer("no", () -> {});
@@ -142,6 +146,7 @@ class AuditCommandTest {
     }
 
     @Test
+    @Tag("long")
     void removeRequiresTheTopologyThatRoutersServe() throws IOException {
         try (TestClient node = servers.get(0).connect()) {
             node.call("CLIENT KILL TYPE normal");
@@ -168,6 +173,7 @@ class AuditCommandTest {
     }
 
     @Test
+    @Tag("long")
     void routersAreDiscoveredThroughTheNodes() throws IOException {
         Revision now = router.server().clusters().get(0).source().current();
         JsonNode seen = routers(now, 0).get("routers");
@@ -199,6 +205,7 @@ class AuditCommandTest {
     }
 
     @Test
+    @Tag("long")
     void unreachableNodeFailsAuditButNotPlan() throws IOException {
         servers.get(2).close();
         CommandRun audit = run("audit", "");

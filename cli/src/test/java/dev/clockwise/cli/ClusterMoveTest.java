@@ -31,7 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the commands on a shared, password-protected Redis Cluster. Each test must restore the slot assignment. */
-@Tag("long")
 @ExtendWith(StateFolder.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
@@ -86,6 +85,7 @@ class ClusterMoveTest {
     }
 
     @Test
+    @Tag("long")
     void planShowsSlotRangesFirstAndHidesCredentials() throws IOException {
         Path savedFile = fleet.folder().resolve("next.yaml");
         Path page = fleet.folder().resolve("plan.html");
@@ -113,11 +113,13 @@ class ClusterMoveTest {
 
     @ParameterizedTest
     @CsvSource({"owner, {b}", "explain, {b}", "explain, {b} --json", "balance, --json"})
+    @Tag("long")
     void readOnlyCommandsReportTheClusterOwner(String verb, String options) {
         assertThat(run(0, verb, options).text()).contains(server(firstPrimary));
     }
 
     @Test
+    @Tag("long")
     void targetWithoutTheSourcesNotificationsIsARisk() {
         ask(firstPrimary, "CONFIG SET notify-keyspace-events Egx");
         try {
@@ -134,6 +136,7 @@ class ClusterMoveTest {
     }
 
     @Test
+    @Tag("long")
     void compareAcceptsACluster() {
         assertThat(run(0, "compare", "").text()).contains("2 nodes");
     }
@@ -159,11 +162,13 @@ class ClusterMoveTest {
             topology history | --json | clockwise check
             topology routers | --json | clockwise check
             """)
+    @Tag("long")
     void unsupportedOptionsAreRejectedInOneLine(String verb, String options, String line) {
         assertThat(run(2, verb, options).err()).hasLineCount(1).contains(line);
     }
 
     @Test
+    @Tag("long")
     void addedNodeMustBeAnEmptyClusterNode() throws Exception {
         try (LocalRedis standaloneServer = LocalRedis.start("--requirepass", PASSWORD);
                 LocalRedis foreignMember = cluster.startSpare()) {
@@ -182,6 +187,7 @@ class ClusterMoveTest {
     }
 
     @Test
+    @Tag("long")
     void preflightReportsBigKeysAndInsufficientMemory() {
         ask(firstPrimary, "SETRANGE {b}big 3000000 x");
         ask(secondPrimary, "CONFIG SET maxmemory 3mb");
@@ -215,6 +221,7 @@ class ClusterMoveTest {
     }
 
     @Test
+    @Tag("long")
     void onlySeedNodeCanLeaveAndRejoin() throws Exception {
         try (LocalRedis joiner = cluster.startSpare()) {
             run(0, "move", "--yes --add " + server(joiner) + "=0.001");
@@ -227,6 +234,7 @@ class ClusterMoveTest {
     }
 
     @Test
+    @Tag("long")
     void aSecondMoverIsRefusedAndCancelEndsTheFirst() {
         fill(4000);
         CompletableFuture<CommandRun> throttledMove = CompletableFuture.supplyAsync(
@@ -243,6 +251,7 @@ class ClusterMoveTest {
     }
 
     @Test
+    @Tag("long")
     void anOpenSlotIsNamedByCheckAndAFailedCancelReportsItsCause() {
         askAll(
                 secondPrimary,
@@ -254,6 +263,7 @@ class ClusterMoveTest {
     }
 
     @Test
+    @Tag("long")
     void checkReportsClusterFindings() {
         assertThat(run(1, "check", "--json").json().get("findings").findValuesAsString("name"))
                 .containsExactly("no-replica", "full-coverage", "no-hot-key-strategy", "no-load-check");

@@ -57,7 +57,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * source fleet has 100 keys, so a count of 101 is a complete copy plus the mover's claim key. The tag <code>{b}</code>
  * is in slot 3300, on the first primary.
  */
-@Tag("long")
 @ExtendWith(StateFolder.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
@@ -158,6 +157,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void badTargetsAreRefusedAndNothingChanges() throws Exception {
         String document = Files.readString(file);
         LocalRedis firstPrimary = cluster.primaries().get(0);
@@ -183,6 +183,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void outdatedFunctionLibraryInTheClusterIsARisk() throws IOException {
         Assumptions.assumeTrue(RedisServer.version().isAtLeast(7, 0), "it needs functions");
         String library = "#!lua name=l\nredis.register_function('f', function() return 1 end)";
@@ -200,6 +201,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void routerThatCannotReachItsClusterAtStartupSaysSo() throws IOException {
         Path unreachableClusterFile = Files.writeString(
                 file.resolveSibling("down.yaml"),
@@ -214,18 +216,21 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void clusterWithoutTheSourcesNotificationsIsOneRisk() throws IOException {
         fleet.add(source.connect()).call("CONFIG SET notify-keyspace-events Egx");
         assertThat(move(1, " --yes")).containsOnlyOnce("risk (notifications)");
     }
 
     @Test
+    @Tag("long")
     void planSaysThatThereIsNoWayBack() {
         assertThat(move(1, "")).contains("There is no way back", "To copy: 100 keys");
         assertThat(clusterKeyCount()).isZero();
     }
 
     @Test
+    @Tag("long")
     void preflightNamesOtherTagsAndTagPrefixes() throws IOException {
         Path taggedFile = Files.writeString(
                 file.resolveSibling("tagged.yaml"),
@@ -235,6 +240,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void crossSlotCommandsStopTheCutoverAndTheNextPreflight() throws IOException {
         List<String> keys = IntStream.range(0, 100)
                 .mapToObj(i -> "k" + i)
@@ -272,6 +278,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void cutoverWaitsForTheReplicas() {
         LocalRedis replica = cluster.replicas().get(0);
         AtomicInteger holds = new AtomicInteger();
@@ -293,6 +300,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void failoverAndFailbackRestartTheCopy() {
         MoveOutcome outcome = moveWithOnce(Step.HOLD, step -> {
             promote(cluster.replicas().get(0), cluster.primaries().get(0));
@@ -309,6 +317,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void outdatedCopyOfTheTopologyCannotEmptyALiveCluster() throws IOException {
         Path outdatedFile = file.resolveSibling("outdated.yaml");
         List<String> claims = new ArrayList<>();
@@ -346,6 +355,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void copiesOfAnEndedMoveAreDeletedOnlyByForce() {
         abandonCopy();
         TopologySource store = fleet.add(TopologySource.open(file));
@@ -362,6 +372,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void cancelKeepsTheWritesOfARouterThatWasStartedOnTheCluster() throws IOException {
         abandonCopy();
         assertThat(connect(startRouter(uri)).call("SET theirs v")).isEqualTo("+OK\r\n");
@@ -383,6 +394,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void evictedClaimAllowsARerun() {
         abandonCopy();
         evictAllAndWriteOneKey();
@@ -391,6 +403,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void evictedClaimAllowsOnlyOneCancel() {
         abandonCopy();
         evictAllAndWriteOneKey();
@@ -400,6 +413,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void evictedClaimEndsWithAFlush() {
         abandonCopy();
         cluster.primaries().forEach(primary -> ask(primary, "FLUSHALL"));
@@ -414,6 +428,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void claimKeyOfAnOlderReleaseAllowsACancel() {
         abandonCopy();
         cluster.primaries().forEach(primary -> ask(primary, "SCRIPT FLUSH"));
@@ -422,6 +437,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void cancelReportsCopiesWhoseClaimWasDeleted() {
         cluster.primaries().forEach(primary -> ask(primary, "CONFIG RESETSTAT"));
         abandonCopy();
@@ -430,6 +446,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void uriCanBeEditedButNotReplacedWithAnotherCluster() throws IOException {
         move(0, " --yes");
         Path draft = file.resolveSibling("draft.yaml");
@@ -449,6 +466,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void unreachableClusterBlocksNeitherStartupNorCancellation() throws IOException {
         TopologySource store = fleet.add(TopologySource.open(file));
         Revision copyingRevision =
@@ -464,6 +482,7 @@ class IntoClusterTest {
     }
 
     @Test
+    @Tag("long")
     void commandsAndMetricsWorkOnTheSameTopologyAfterwards() throws Exception {
         long versionBefore = router.fleet().table().version();
         move(0, " --yes");

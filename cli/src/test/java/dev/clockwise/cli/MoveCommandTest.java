@@ -136,6 +136,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void moveKilledAfterCutoverCanBeReversed() throws Exception {
         run(0, "move --yes " + replaceOption);
         setFence(firstServer, TopologyDocument.readRevision(file).version() - 1);
@@ -143,6 +144,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aCacheThatHidesItsSettingsNeedsNoForce() throws Exception {
         ask(firstServer, "ACL SETUSER default -config");
         ask(secondServer, "ACL SETUSER default -config -bgsave");
@@ -151,6 +153,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void fenceFromEarlierMoveIsNotTreatedAsUnfinishedCleanup() throws Exception {
         run(0, "move --yes " + replaceOption);
         run(0, "move --yes --reverse");
@@ -159,6 +162,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void weightChangeMigratesKeys() throws IOException {
         run(0, "move --yes --add b --address b=redis://127.0.0.1:" + secondServer.port());
         run(0, "move --yes --weight a=0");
@@ -167,6 +171,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void bigKeyIsReportedWithItsPause() throws IOException {
         ask(firstServer, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 big");
         assertThat(run(1, "move " + replaceOption).text())
@@ -174,12 +179,14 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void theExpectedTimeIncludesThrottledDeletes() {
         // At 4 keys/s, copying the 100 keys takes 25 s, and deleting the originals takes another 25 s.
         assertThat(run(1, "move --throttle 4keys/s " + replaceOption).text()).contains("Expect about 51 s.");
     }
 
     @Test
+    @Tag("long")
     void thePlanHasOneForecastWhateverTheLatencyBudget() throws IOException {
         ask(firstServer, "EVAL for\ti=1,100000\tdo\tredis.call('SET',i,i)end 0");
         for (String budget : List.of("0.001ms", "0.25ms", "0.9ms", "1ms", "500ms")) {
@@ -192,6 +199,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void versionNearOverflowIsRejected() throws IOException {
         Files.writeString(file, document(1, firstServer).replace("version: 1", "version: " + (Long.MAX_VALUE - 1)));
         assertThat(run(2, "move --yes " + replaceOption).err())
@@ -200,6 +208,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void versionsOfNineteenDigitsHaveAHistory() throws IOException {
         Files.writeString(file, document(1, firstServer).replace("version: 1", "version: 1800000000000000000"));
         run(0, "move --yes " + replaceOption);
@@ -207,6 +216,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void originalsAreKeptIfTargetIsDead() throws Exception {
         try (TopologySource source = TopologySource.open(file)) {
             Topology after = TopologyDocument.read(
@@ -245,6 +255,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void theMoveOfADeadMoverIsShownKeptAndCancelled() throws Exception {
         Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, secondServer));
         try (TopologySource source = TopologySource.open(file)) {
@@ -282,6 +293,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void theTopologyDoesNotChangeWhileAMoverDeletes() throws Exception {
         Path draft = Files.writeString(file.resolveSibling("next.yaml"), document(2, secondServer));
         List<String> refusals = new ArrayList<>();
@@ -304,6 +316,7 @@ class MoveCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aReverseDoesNotDeleteTheOnlyCopies() throws Exception {
         run(0, "move --yes " + replaceOption);
         ask(firstServer, "SET k1 original");

@@ -6,12 +6,14 @@ import dev.clockwise.Node;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.testing.TestFleet;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which moves are risky, and which commands are reruns of an interrupted move. */
+@Tag("long")
 class MovePolicyTest {
     private static final String RERUN_MESSAGE = "has already cut over";
 

@@ -75,6 +75,7 @@ class MoveReplicasTest {
     }
 
     @Test
+    @Tag("long")
     void documentWithoutReplicasDoesNotDisableReplication() throws Exception {
         operator.startNodes(3, 2);
         operator.run(0, "move --replicas 2 --yes");
@@ -96,6 +97,7 @@ class MoveReplicasTest {
     }
 
     @Test
+    @Tag("long")
     void reversingTheFirstMoveDisablesReplication() throws Exception {
         operator.startNodes(2, 2);
         operator.run(0, "move --replicas 2 --yes");
@@ -104,6 +106,7 @@ class MoveReplicasTest {
     }
 
     @Test
+    @Tag("long")
     void replicasWithoutReplicationCanBeLowered() throws Exception {
         operator.startNodes(2, 2);
         operator.run(0, "move --replicas 1 --yes");
@@ -112,6 +115,7 @@ class MoveReplicasTest {
     }
 
     @Test
+    @Tag("long")
     void aKilledMoveIsCancelledOrRunAgain() throws Exception {
         operator.startNodes(3, 1);
         operator.killMove("--replicas 2", Step.HOLD, topology -> topology.withReplicas(2));
@@ -209,6 +213,7 @@ class MoveReplicasTest {
     }
 
     @Test
+    @Tag("long")
     void preflightChecksReplicationRequirements() throws Exception {
         operator.startNodes(2, 1);
         TestClient router = fleet.add(fleet.server("a").connect());
@@ -246,6 +251,7 @@ class MoveReplicasTest {
     }
 
     @Test
+    @Tag("long")
     void badInputGetsOneLine() throws Exception {
         Path file = Files.writeString(fleet.folder().resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a }]\n");
         for (String invalidValue : List.of("0", "65", "two", "2 --cancel")) {

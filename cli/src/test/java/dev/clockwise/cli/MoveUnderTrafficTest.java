@@ -152,6 +152,7 @@ class MoveUnderTrafficTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aFleetGoesFromTheRingOfTwemproxyToSlots() throws Exception {
         List<String> keys =
                 IntStream.range(0, 1000).mapToObj(i -> "session:" + i * 7919).toList();

@@ -154,7 +154,6 @@ class RebalanceCommandTest {
     }
 
     @Test
-    @Tag("long")
     void weightsCannotBalanceASingleHotKey() {
         startTraffic(Stream.concat(keys(1).stream(), Collections.nCopies(KEYS, "star").stream())
                 .toList());

@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
@@ -62,6 +63,7 @@ class RecoverCommandTest {
     }
 
     @Test
+    @Tag("long")
     void previewNeverAdvisesEmptyingANodeAndNamesTheSourceOfTheValues() throws Exception {
         operator.startNodes(2, 1);
         operator.run(0, "move --replicas 2 --yes");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /** An imported twemproxy pool with 16 names on 4 servers, and 1,000 keys. Nodes a0 to a3 share the first server. */
+@Tag("long")
 class SharedServersTest {
 
     private static final List<String> KEYS =
@@ -199,7 +200,6 @@ class SharedServersTest {
     }
 
     @Test
-    @Tag("long")
     void movesKeepAllKeys() throws IOException {
         for (String change : List.of(
                 "--remove a0",

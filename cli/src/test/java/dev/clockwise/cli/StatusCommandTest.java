@@ -23,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /** {@code clockwise status}, and how verbs find a local {@code up}, against real processes. */
-@Tag("long")
 @ExtendWith(OwnTemporaryFolder.class)
 class StatusCommandTest {
 
@@ -70,6 +69,7 @@ class StatusCommandTest {
     }
 
     @Test
+    @Tag("long")
     void statusShowsNodesAMoveAndTheRemedyForACrash() throws Exception {
         RedisServer a = fleet.startServer("--maxmemory", "64mb");
         RedisServer b = fleet.startServer();
@@ -117,6 +117,7 @@ class StatusCommandTest {
     }
 
     @Test
+    @Tag("long")
     void verbsUseTheOnlyLocalTopologyAndRefuseToGuess() throws Exception {
         writeTopology(fleet.startServer(), fleet.startServer());
         Process standaloneRouter = up("shop.yaml");

@@ -125,7 +125,7 @@ class SuggestedCommandTest {
     void abandonedMoveAndServersThatStoppedOneByOneAreRepairedWithoutLoss() throws Exception {
         operator.startNodes(3, 1);
         operator.run(0, "move --replicas 2 --yes");
-        up("--port=0", "--admin-port=0", "--threads=1", "-t", "t.yaml");
+        up("--port=0", "--admin-port=0", "--threads=1", "-t", "topology.yaml");
 
         Revision currentRevision = operator.revision();
         Replication replication = currentRevision.replication().orElseThrow();

@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A live fleet with one node in one zone and four in another. */
+@Tag("long")
 class UnevenZonesTest {
 
     @RegisterExtension

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code up} starts real servers, with and without an installed Redis, and leaves nothing behind. The expected exit
  * codes are 128 plus the signal number: 130 for SIGINT, 137 for SIGKILL and 143 for SIGTERM.
  */
-@Tag("long")
 class UpEmbeddedTest {
 
     @TempDir
@@ -137,6 +136,7 @@ class UpEmbeddedTest {
     }
 
     @Test
+    @Tag("long")
     void aServerDocumentGetsServersThatAnswerUntilTheRouterHasDrained() throws Exception {
         Path topology =
                 Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: embedded }]");
@@ -169,6 +169,7 @@ class UpEmbeddedTest {
     }
 
     @Test
+    @Tag("long")
     void planAddsAnEmbeddedNode() throws Exception {
         Path file =
                 Files.writeString(folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a, address: '127.0.0.1:1' }]");
@@ -187,6 +188,7 @@ class UpEmbeddedTest {
     }
 
     @Test
+    @Tag("long")
     void storeRejectsEmbeddedNodesAndLocalCopySurvivesRestart() throws Exception {
         try (EtcdEnsemble etcd = EtcdEnsemble.start(1);
                 RedisServer redis = RedisServer.start();

@@ -10,6 +10,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests logging to an OS pipe that is full because nothing reads from it. */
 @Timeout(60)
+@Tag("long")
 class FullPipeTest {
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.clockwise.test");

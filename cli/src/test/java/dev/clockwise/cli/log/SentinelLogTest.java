@@ -14,10 +14,12 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a router logs a warning if it could miss the start of a Sentinel failover. */
+@Tag("long")
 class SentinelLogTest {
 
     @RegisterExtension

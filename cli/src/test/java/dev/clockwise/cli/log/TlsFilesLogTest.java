@@ -10,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that repeated polling of the TLS files logs each event only once. */
+@Tag("long")
 class TlsFilesLogTest {
 
     private static final Path FILES = Path.of("..", "redis", "server", "src", "test", "resources", "tls");

@@ -52,6 +52,7 @@ class ClusterTrialTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void movesASmallShareOnRedis8() throws Exception {
         moveWithMoverKills(OtherServers.redis8(), ATOMIC_MIGRATION_MESSAGE, 0, "0.04", 1, ADD);
     }

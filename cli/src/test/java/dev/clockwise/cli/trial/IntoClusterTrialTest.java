@@ -74,9 +74,15 @@ class IntoClusterTrialTest {
         workloads.forEach(ModelWorkload::close);
     }
 
+    @Test
+    void clientsOfRedis7SeeNoErrorAndLoseNothing() throws Exception {
+        clientsSeeNoErrorAndLoseNothing("Redis 7.0");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"Redis 7.0", "Redis 8", "Valkey 9"})
+    @ValueSource(strings = {"Redis 8", "Valkey 9"})
     @SuppressWarnings("try") // the subscribers run while open
+    @Tag("exhaustive")
     void clientsSeeNoErrorAndLoseNothing(String server) throws Exception {
         start(binary(server), 2, 60_000);
         try (PubSubWorkload subscribers =

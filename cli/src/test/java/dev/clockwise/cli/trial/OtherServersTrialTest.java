@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * target can restore the DUMP format of its source.
  */
 @Tag("long")
+@Tag("exhaustive")
 class OtherServersTrialTest {
 
     private static final String FAR_FUTURE_MILLIS = "4102444800000";

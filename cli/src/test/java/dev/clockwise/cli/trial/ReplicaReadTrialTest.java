@@ -77,6 +77,7 @@ class ReplicaReadTrialTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void redisReplicasStayWithinTheLagLimit() throws Exception {
         try (Deployment deployment = new Deployment()) {
             List<Integer> primaryPorts =

@@ -67,6 +67,7 @@ class SpringTrialTest {
 
     /** Two applications share their sessions. One connects to a router process, and the other embeds a router. */
     @Test
+    @Tag("exhaustive")
     void plainSessionsSurviveMove() throws Throwable {
         try (FrameworkFixture fixture = new FrameworkFixture(directory)) {
             fixture.start("Spring Session", TAG_PREFIX_SETTING);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class EmbeddingSourceTest implements TopologySource.Listener {
 
     @TempDir
@@ -216,7 +217,6 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     @Test
-    @Tag("long")
     void serversOfRemovedNodesAreStoppedAtTheLimit() throws Exception {
         long initialChildCount = ProcessHandle.current().children().count();
         try (EmbeddedServers servers = new EmbeddedServers(address -> {})) {

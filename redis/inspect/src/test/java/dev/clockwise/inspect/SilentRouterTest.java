@@ -21,12 +21,14 @@ import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the reported state of a router whose connections are open but idle, for example after its host has died. The
  * current topology version is 5, and a connection counts as idle after 15 seconds.
  */
+@Tag("long")
 class SilentRouterTest {
     private static final String ROUTER = "router/0123abcd";
     private static final Node NODE = Node.of("a").withAddress("127.0.0.1:1");

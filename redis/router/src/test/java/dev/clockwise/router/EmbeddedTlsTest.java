@@ -21,12 +21,14 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /** TLS to the nodes, configured with a JDK {@link SSLContext}. */
+@Tag("long")
 class EmbeddedTlsTest {
 
     private static final Path TLS_DIRECTORY =

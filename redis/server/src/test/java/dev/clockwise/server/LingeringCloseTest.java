@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a client which is still sending receives the reply to every executed command when the router disconnects it. */
+@Tag("long")
 class LingeringCloseTest {
     private static final Path TLS_DIRECTORY =
             Path.of("src", "test", "resources", "tls").toAbsolutePath();
@@ -56,7 +57,6 @@ class LingeringCloseTest {
     }
 
     @Test
-    @Tag("long")
     void slowWorkerHasUntilTheDrainDeadline() throws Exception {
         // Outside a drain, the router waits at most ten seconds for a client to read its replies.
         assertReceivesEveryJob(PLAINTEXT, "", Duration.ofSeconds(11));

@@ -30,12 +30,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the listener and its admin server during a move that adds node b to node a, and during shutdown. */
+@Tag("long")
 class ListenerLifecycleTest extends OnTwoServers {
 
     private ServedRouter server;

@@ -80,6 +80,7 @@ class ListenerLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void anIdleClientIsClosed() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", limits: { idle: 200ms }");
         TestClient idleClient = router.openClient();
@@ -89,6 +90,7 @@ class ListenerLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void incompleteRequestTimesOut() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", limits: { frame: 300ms }");
         TestClient slowClient = router.openClient();
@@ -103,6 +105,7 @@ class ListenerLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void tricklingBytesDoesNotAvoidRequestTimeout() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", limits: { frame: 300ms }");
         Socket socket = fleet.add(new Socket(InetAddress.getLoopbackAddress(), router.port()));

@@ -48,6 +48,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("long")
     void usersLogInByTheirPassword() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS);
         TestClient client = router.openClient();
@@ -67,6 +68,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("long")
     void commandsPipelinedAfterAuthWaitForIt() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS);
         TestClient client = router.openClient();
@@ -82,6 +84,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("long")
     void unauthenticatedRequestsAreLimitedInSize() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS);
         TestClient largeRequestClient = router.openClient();
@@ -96,6 +99,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("long")
     void wrongPasswordDoesNotLockOutTheClientAddress() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS);
         TestClient wrongPasswordClient = router.openClient();
@@ -136,6 +140,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("long")
     void previouslyVerifiedPasswordIsAcceptedAgain() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS);
         for (int i = 0; i < 200; i++) {
@@ -159,6 +164,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("long")
     void aClientThatDoesNotLogInIsClosed() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS + ", limits: { handshake: 200ms }");
         TestClient silentClient = router.openClient();

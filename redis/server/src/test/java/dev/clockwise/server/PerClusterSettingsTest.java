@@ -143,6 +143,7 @@ class PerClusterSettingsTest {
 
     /** Two clusters share a hung node. Only the client of the cluster with the short reply timeout gets an error. */
     @Test
+    @Tag("long")
     void nodeTimeoutsAreConfigurable() throws Exception {
         try (RedisServer redis = fleet.startServer();
                 ServedRouter router = ServedRouter.startDocument(

@@ -32,6 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -86,6 +87,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void allCommandsRunIfClientClosesWithoutReading() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS);
         try (SSLSocket socket = connect(router.port(), "server.crt")) {
@@ -106,6 +108,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void loginWorksOverTls() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(
                 fleet, TLS_FIELDS + ", users: [ { name: ada, password: \"" + ServedRouter.PASSWORD_HASH + "\" } ]");
@@ -116,6 +119,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void plaintextClientIsDisconnected() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS);
         Socket plaintextSocket = fleet.add(new Socket(InetAddress.getLoopbackAddress(), router.port()));
@@ -130,6 +134,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void clientWithoutHandshakeIsDisconnected() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS + ", limits: { handshake: 200ms }");
         Socket silentSocket = fleet.add(new Socket(InetAddress.getLoopbackAddress(), router.port()));
@@ -140,6 +145,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void oversizedCertificateFileIsRejectedWithTheLimit() throws IOException {
         Files.write(fleet.folder().resolve("huge.crt"), new byte[2 << 20]);
         assertThatThrownBy(() -> ServedRouter.startOnNewNodes(fleet, ", tls: { certificate: huge.crt, key: huge.crt }"))
@@ -148,6 +154,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void mismatchedCertificateAndKeyFailStartup() {
         assertThatThrownBy(() -> ServedRouter.startOnNewNodes(
                         fleet,
@@ -167,6 +174,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void supportsEd25519Certificates() throws Exception {
         ServedRouter router =
                 ServedRouter.startOnNewNodes(fleet, TLS_FIELDS.replaceAll("server[.](crt|key)", "ed25519.$1"));
@@ -177,6 +185,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void handshakeFailsIfTheClientTrustsAnotherCertificate() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS);
         assertThatThrownBy(() -> connect(router.port(), "other.crt")).isInstanceOf(SSLHandshakeException.class);
@@ -184,6 +193,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void certificateIsReloadedOnceItMatchesTheKey() throws Exception {
         Path certificate = fleet.folder().resolve("tls.crt");
         Path key = fleet.folder().resolve("tls.key");

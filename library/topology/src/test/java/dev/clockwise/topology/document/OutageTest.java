@@ -15,11 +15,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the outages in the replication section with a reference model that tracks each preference list separately.
  */
+@Tag("long")
+@Tag("cpu-bound")
 class OutageTest {
     @Test
     void outagesAgreeWithOneRecordForEachPreferenceList() {

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -156,6 +157,7 @@ class FileTopologySourceTest {
     }
 
     @Test
+    @Tag("long")
     void publishedFileNeverAppearsTruncated() {
         Revision next = revisionAt(8);
         // Find a document whose length is a multiple of 1,024 bytes, which a reader would take for truncation.

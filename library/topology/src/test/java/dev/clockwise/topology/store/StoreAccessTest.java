@@ -181,7 +181,6 @@ class StoreAccessTest {
     }
 
     @Test
-    @Tag("long")
     void authenticatesToEtcd() throws Exception {
         try (EtcdEnsemble ensemble = EtcdEnsemble.start(1);
                 Store router = openAs("router:s3cret@", ensemble)) {

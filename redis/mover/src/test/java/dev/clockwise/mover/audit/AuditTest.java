@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests stray key detection and removal. Server a starts with one key that it owns and one that b owns. */
+@Tag("long")
 class AuditTest {
     private final RedisServer serverA = RedisServer.start();
     private final RedisServer serverB = RedisServer.start("--requirepass", "s3cret");

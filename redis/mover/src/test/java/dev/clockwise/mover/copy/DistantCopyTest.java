@@ -18,11 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests copying over high-latency links. The proxies add the delay and count the request chunks they forward. */
+@Tag("long")
 class DistantCopyTest extends TwoServers {
 
     private static final int KEYS = 12_000;

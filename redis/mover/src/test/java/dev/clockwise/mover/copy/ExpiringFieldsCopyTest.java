@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.testkit.OtherServers;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests copying hashes with field TTLs. Active expiry is off, so HLEN at the source still counts expired fields. */
+@Tag("long")
 class ExpiringFieldsCopyTest extends TwoServers {
     private static final int FIELDS = 10_000;
 

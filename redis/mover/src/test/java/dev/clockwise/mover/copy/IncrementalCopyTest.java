@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only the changed members of a big collection are copied again, unless a change is not fully known. */
+@Tag("long")
 class IncrementalCopyTest extends TwoServers {
     /** Large enough that a collection cannot be copied in full during the hold. */
     private static final int MEMBERS = 10_000;
@@ -41,8 +43,14 @@ class IncrementalCopyTest extends TwoServers {
 
     IncrementalCopyTest() throws IOException, InterruptedException {}
 
+    @Test
+    void oneSequenceOfRandomWritesIsCopiedWithoutAFullCopy() throws IOException {
+        randomWritesAreCopiedWithoutAFullCopy(1);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = {2, 3})
+    @Tag("exhaustive")
     void randomWritesAreCopiedWithoutAFullCopy(long seed) throws IOException {
         Random random = new Random(seed);
         List<String> commands = new ArrayList<>(COMMANDS);

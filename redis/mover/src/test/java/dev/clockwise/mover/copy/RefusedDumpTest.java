@@ -9,12 +9,14 @@ import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The target is Redis 6.2, so it refuses the DUMP of the source. */
+@Tag("long")
 class RefusedDumpTest extends TwoServers {
 
     RefusedDumpTest() throws IOException, InterruptedException {

@@ -12,9 +12,11 @@ import dev.clockwise.topology.TopologySource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the documented ACL user has every permission that the router, the preflight checks and a move need. */
+@Tag("long")
 class DocumentedAclTest extends OnTwoServers {
 
     @Test

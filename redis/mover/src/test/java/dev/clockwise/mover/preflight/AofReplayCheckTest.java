@@ -12,10 +12,12 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares the preflight's finding with what a real server keeps when it loads its append-only file. */
+@Tag("long")
 class AofReplayCheckTest {
 
     @ParameterizedTest

@@ -33,8 +33,14 @@ class EvictingTargetTest {
         return fleet.startNode("c", "--maxmemory", "5mb", "--maxmemory-policy", "allkeys-lfu");
     }
 
+    @Test
+    void moveFailsIfOnlyTheNewServerEvicts() throws Exception {
+        moveFailsIfTheNewServerEvictsKeysThatTheFleetKeeps("noeviction", 2);
+    }
+
     @ParameterizedTest
-    @CsvSource({"noeviction,2", "noeviction,1", "volatile-lru,2"})
+    @CsvSource({"noeviction,1", "volatile-lru,2"})
+    @Tag("exhaustive")
     void moveFailsIfTheNewServerEvictsKeysThatTheFleetKeeps(String fleetPolicy, int replicasAfter) throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 2, 2);
         fill(router, fleetPolicy);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The mover recovers a replicated fleet in which some keys have lost every in-sync copy. */
+@Tag("long")
 class RecoveryTest {
 
     private static final int KEYS = 300;
@@ -41,7 +42,6 @@ class RecoveryTest {
     private final TestFleet fleet = new TestFleet();
 
     @Test
-    @Tag("long")
     void keysThatLostAllCopiesAreUnavailableUntilRecovery() throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 4, 2);
         TestClient client = router.openClient();
@@ -71,7 +71,6 @@ class RecoveryTest {
     }
 
     @Test
-    @Tag("long")
     void aFleetThatRestartsFromItsDisksIsRecoveredWhole(@TempDir Path disks) throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
         TestClient client = router.openClient();
@@ -84,7 +83,7 @@ class RecoveryTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("exhaustive")
     void aFleetThatRestartsFromItsDisksAfterAFailoverIsRecoveredWhole(@TempDir Path disks) throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
         TestClient client = router.openClient();
@@ -100,7 +99,6 @@ class RecoveryTest {
     }
 
     @Test
-    @Tag("long")
     void pausedLastHolderBlocksTheRecoveryAndKeepsItsKeys() throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
         TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));

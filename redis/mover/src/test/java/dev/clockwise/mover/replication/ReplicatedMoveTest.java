@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Moves of a replicated fleet on real servers. */
+@Tag("long")
 class ReplicatedMoveTest {
 
     private static final int KEYS = 400;
@@ -79,7 +80,6 @@ class ReplicatedMoveTest {
 
     @Test
     @SuppressWarnings("try") // the background traffic is never referenced in the body
-    @Tag("long")
     void replicationBeginsChangesAndEndsUnderTraffic() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(3, 1);
         Node d = fleet.startNode("d");
@@ -194,7 +194,6 @@ class ReplicatedMoveTest {
     }
 
     @Test
-    @Tag("long")
     void aMoveCopiesKeysBetweenServersWithDifferentDumpFormats() throws Exception {
         RedisBinary redis8 = OtherServers.redis8();
         ReplicatedRouter router = startAndReplicate(fleet, 3, 2);

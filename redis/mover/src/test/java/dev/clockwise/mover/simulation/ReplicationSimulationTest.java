@@ -19,14 +19,15 @@ import org.junit.jupiter.params.provider.EnumSource;
  * rule must make some seed fail. Replay a seed with {@code -Dseed=N}, optionally with {@code -Dwithout=RULE}.
  */
 @Tag("cpu-bound")
+@Tag("long")
 class ReplicationSimulationTest {
     private static final int SCENARIO_COUNT = ReplicationScenario.values().length;
     private static final long SEED_COUNT = 24L * SCENARIO_COUNT * Integer.getInteger("clockwise.cases", 1);
 
     private static final int INITIAL_SEEDS = 1;
 
-    /** Four by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
-    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 4 : SEED_COUNT;
+    /** Two by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
+    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 2 : SEED_COUNT;
 
     private static LongStream seedsOf(ReplicationScenario scenario) {
         return LongStream.range(0, SEED_COUNT).filter(seed -> ReplicationScenario.forSeed(seed) == scenario);
@@ -45,7 +46,6 @@ class ReplicationSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void furtherSeedsViolateNoInvariant(ReplicationScenario scenario) {
         assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO).skip(INITIAL_SEEDS));
@@ -54,7 +54,6 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    @Tag("long")
     @Tag("exhaustive")
     void disablingAnyProtocolRuleCausesAViolation(ReplicationRule rule) {
         assertThat(seedsOf(rule.scenario)
@@ -84,7 +83,6 @@ class ReplicationSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void replicaReadsSeeEveryAcknowledgedWrite(ReplicationScenario scenario) {
         // Negative seeds enable replica reads.

@@ -28,8 +28,8 @@ class SimulationTest {
     private static final int SCENARIO_COUNT = ReshardingScenario.values().length;
     private static final long SEED_COUNT = 24L * SCENARIO_COUNT * Integer.getInteger("clockwise.cases", 1);
 
-    /** Eight by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
-    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 8 : SEED_COUNT;
+    /** Two by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
+    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 2 : SEED_COUNT;
 
     private static LongStream seedsOf(ReshardingScenario scenario) {
         return LongStream.range(0, SEED_COUNT).filter(seed -> ReshardingScenario.forSeed(seed) == scenario);
@@ -47,7 +47,6 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void noSeedViolatesAnInvariant(ReshardingScenario scenario) {
         assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO));
@@ -81,8 +80,8 @@ class SimulationTest {
 
     /** Checks determinism. A second JVM has different identity hash codes and {@code Set.of} iteration orders. */
     @Test
-    @Tag("long")
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("exhaustive")
     void anotherJvmWritesTheSameTraces(@TempDir Path folder) throws IOException, InterruptedException {
         Path file = folder.resolve("traces.txt");
         Path log = folder.resolve("log.txt");

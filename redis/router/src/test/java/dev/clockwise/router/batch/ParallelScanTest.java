@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks on real servers that a split scan misses no key. Each round trip carries up to 16 pages of 100 keys. */
 @Tag("every-redis")
+@Tag("long")
 class ParallelScanTest {
 
     private static final int KEYS = 40_000;
@@ -103,8 +104,14 @@ class ParallelScanTest {
         }
     }
 
+    @Test
+    void tableOfTheDefaultServerMayGrowAndShrinkDuringTheScan() throws Exception {
+        tableMayGrowAndShrinkDuringTheScan("default");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"default", "redis8", "valkey"})
+    @ValueSource(strings = {"redis8", "valkey"})
+    @Tag("exhaustive")
     void tableMayGrowAndShrinkDuringTheScan(String kind) throws Exception {
         try (RedisServer server = start(kind, "--hz", "500");
                 TestClient client = server.connect()) {

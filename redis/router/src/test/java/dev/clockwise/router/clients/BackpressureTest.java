@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that the router stops reading from clients while their node is connecting, instead of buffering requests. */
+@Tag("long")
 class BackpressureTest {
 
     private static final int CLIENTS = 8;

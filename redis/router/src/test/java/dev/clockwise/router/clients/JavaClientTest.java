@@ -39,6 +39,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -226,6 +227,7 @@ class JavaClientTest {
     }
 
     @Test
+    @Tag("long")
     void closeFailsPendingCommands() throws Exception {
         try (ScriptedNode silentNode = new ScriptedNode((connection, command) -> switch (command.get(0)) {
             case "SET" -> null;
@@ -283,6 +285,7 @@ class JavaClientTest {
 
     @Test
     @SuppressWarnings("NullAway") // passes null deliberately
+    @Tag("long")
     void invalidArgumentsDoNotLeakPendingRequests() {
         byte[] nullKey = null;
         // Make one call more than InProcessClient.MAX_PENDING_REQUESTS, so that a leak would reach that limit.
@@ -294,6 +297,7 @@ class JavaClientTest {
 
     /** Every future must complete, whether its command was submitted before or after the close. */
     @Test
+    @Tag("long")
     void commandsThatRaceWithCloseComplete() throws Exception {
         for (int round = 0; round < 100; round++) {
             Connection dedicatedConnection = router.connection();

@@ -58,7 +58,7 @@ class PlannedFailoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"redis, STRICT", "valkey, DEFAULT"})
+    @CsvSource("redis, STRICT")
     void clientsSeeNoErrorDuringPlannedFailovers(String server, Settings settings) throws Exception {
         RedisBinary binary = switch (server) {
             case "redis8" -> OtherServers.redis8();

@@ -8,11 +8,13 @@ import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** WATCH and blocking commands borrow a connection to a node, and return it without state. */
+@Tag("long")
 class BorrowedConnectionsTest extends OnTwoServers {
 
     @BeforeEach

@@ -8,6 +8,7 @@ import dev.clockwise.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Redis 7.0 copies CRLF from a script into its error reply, so the rest of the error looks like another reply. These
  * tests check that the router never delivers it as the reply to another command.
  */
+@Tag("long")
 class ForgedRepliesTest extends OnTwoServers {
 
     private static final String VALUE = "$1\r\nv\r\n";

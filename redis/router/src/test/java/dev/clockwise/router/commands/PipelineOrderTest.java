@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that pipelines behave as on Redis when the client disconnects early, sends RESET, or a node fails. */
+@Tag("long")
 class PipelineOrderTest {
 
     @RegisterExtension
@@ -103,7 +104,6 @@ class PipelineOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
-    @Tag("long")
     void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
         RedisServer server = fleet.startServer();
         TestRouter router =

@@ -348,6 +348,7 @@ class RoutedCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void commandsTimeOutOnAnUnresponsiveNode() throws Exception {
         ServerSocket silentNode = fleet.add(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
         TestRouter silentRouter = fleet.newFleet()

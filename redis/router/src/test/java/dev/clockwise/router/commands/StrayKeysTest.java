@@ -11,11 +11,13 @@ import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients see neither the fence nor a stray key: a key on a node that does not own it. */
+@Tag("long")
 class StrayKeysTest extends OnTwoServers {
 
     private TestClient start(int protocolVersion) throws Exception {

@@ -10,8 +10,10 @@ import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the conformance suite with a near cache that holds the suite's keys. */
+@Tag("exhaustive")
 class NearCacheConformanceTest extends CommandConformance {
 
     @Override

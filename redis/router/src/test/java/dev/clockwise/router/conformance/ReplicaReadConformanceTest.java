@@ -3,8 +3,10 @@ package dev.clockwise.router.conformance;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestRouter;
+import org.junit.jupiter.api.Tag;
 
 /** With reads on the ring's replicas, every command replies as a single server does. */
+@Tag("exhaustive")
 class ReplicaReadConformanceTest extends CommandConformance {
     @Override
     TestRouter startRouter() throws Exception {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that runs an endless script is busy, not down. Clients can end the script. */
+@Tag("long")
 class BusyNodeTest extends OnTwoServers {
 
     /** Uses tabs because the test client splits arguments at spaces. */
@@ -102,7 +103,6 @@ class BusyNodeTest extends OnTwoServers {
     /** Runs on each event loop, because only one of them also sends the health checks. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    @Tag("long")
     void slowScriptSentThroughTheRouterCanBeKilled(int loop) throws Exception {
         start(Duration.ofSeconds(1));
         TestClient caller = List.of(client(), client()).get(loop);

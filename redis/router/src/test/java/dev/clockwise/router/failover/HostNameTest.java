@@ -117,6 +117,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void editedHostsFileIsFollowed() throws Exception {
         MockDns dns = startDns(FAST_REFRESH);
         dns.writeHostsFile(OLD_IP + " " + NAME + "\n");
@@ -127,6 +128,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void deadFirstAddressIsSkipped() throws Exception {
         oldAddress.close();
         startDns(NEVER, OLD_IP, NEW_IP);
@@ -135,6 +137,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void replicaAmongTheAddressesIsSkipped() throws Exception {
         oldServer.call("REPLICAOF 127.0.0.1 " + ports.get(1));
         startDns(NEVER, OLD_IP, NEW_IP);
@@ -142,6 +145,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void rotatingAndFlappingAnswersKeepAllConnectionsOnOneServer() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP, NEW_IP);
         TestRouter router = startRouter("old");
@@ -153,6 +157,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void lastAnswerStaysInUseWhileDnsFails() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestRouter router = startRouter("old");
@@ -169,6 +174,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void shutdownFailsTheCallsThatWaitForDns() throws Exception {
         MockDns dns = startDns(NEVER, OLD_IP);
         dns.stopAnswering();
@@ -188,6 +194,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void deadAddressIsLeftAfterOneAnswer() throws Exception {
         MockDns dns = startDns(NEVER, OLD_IP);
         TestRouter router = startRouter("old");
@@ -197,6 +204,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void addressTakenOverByAnotherServerIsLeftAfterOneAnswer() throws Exception {
         MockDns dns = startDns(NEVER, OLD_IP);
         TestRouter router = startRouter("old");
@@ -207,6 +215,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void workingAddressIsKeptUntilItsReplacementPassesTheHandshake() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestRouter router = startRouter("old");
@@ -224,6 +233,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void workingAddressIsNotLeftForANonemptyServerWithoutAMark() throws Exception {
         newServer.call("DEL clockwise:replication");
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
@@ -234,6 +244,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void switchFailsNoWriteAndNeverReturnsToTheOldServer() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestRouter router = startRouter("old");
@@ -256,6 +267,7 @@ class HostNameTest {
     }
 
     @Test
+    @Tag("long")
     void switchMovesBlockedCommandsAndEndsWatchesAndSubscriptions() throws Exception {
         MockDns dns = startDns(FAST_REFRESH, OLD_IP);
         TestRouter router = startRouter("old");

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests how the router connects to nodes, disconnects from them, and tracks their health. Each of its two event loops
  * has one connection per node, which CLIENT LIST shows with the prefix {@code name=test/}.
  */
+@Tag("long")
 class NodeLifecycleTest {
 
     private static final String NULL = "$-1\r\n";

@@ -101,6 +101,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void theNodeSeesTouchesInPlaceOfReadsUntilTheKeyIsReleased() throws IOException {
         awaitCacheHit(client, "GET k");
         long getsBefore = calls("get");
@@ -134,6 +135,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void clientSeesItsOwnWriteOfAnUndeclaredKey() throws IOException {
         awaitCacheHit(client, "GET k");
         freezeTracking();
@@ -142,6 +144,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void aReadBehindAWriteInOnePipelineSeesIt() throws IOException {
         awaitCacheHit(client, "GET k");
         freezeTracking();
@@ -152,6 +155,7 @@ class NearCacheTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SET k new", "MSET k new {k}2 x", "MULTI;SET k new;EXEC"})
+    @Tag("long")
     void clientSeesAnotherClientsAcknowledgedWrite(String lines) throws IOException {
         awaitCacheHit(client, "GET k");
         freezeTracking();
@@ -165,6 +169,7 @@ class NearCacheTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"MGET k", "GETRANGE k 0 -1"})
+    @Tag("long")
     void readsStayMonotonicAfterAnUncachedRead(String read) throws IOException {
         awaitCacheHit(client, "GET k");
         freezeTracking();
@@ -175,6 +180,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void readsStayMonotonicWhenAKeyBecomesHot() throws IOException {
         setHotKeys("h");
         until(() -> !cache.isCaching("k".getBytes(UTF_8)));
@@ -192,6 +198,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void cachedReplyExpiresWithTheLease() {
         awaitCacheHit(client, "GET k");
 
@@ -205,6 +212,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void aFrozenOrKilledTrackingConnectionIsReplaced() throws IOException {
         awaitCacheHit(client, "GET k");
         long resets = cache.meter().resets();
@@ -221,6 +229,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void aReadAfterWatchGoesToTheNode() throws IOException {
         client.call("WATCH k");
         until(() -> cache.isCaching("k".getBytes(UTF_8)));
@@ -232,6 +241,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void entryExpiresWithItsKeyWithoutAnInvalidation() throws Exception {
         awaitCacheHit(client, "GET k");
         HotKey key = requireNonNull(cache.keys().find("k".getBytes(UTF_8)));
@@ -247,6 +257,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void ownerChangeInvalidatesTheEntry() throws Exception {
         awaitCacheHit(client, "GET k");
         RedisServer newServer = fleet.startServer();
@@ -259,6 +270,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void aReplyThatDoesNotFitIsNotKept() throws IOException {
         awaitCacheHit(client, "HGET h f");
         // The cache holds 100,000 bytes.
@@ -270,6 +282,7 @@ class NearCacheTest {
     }
 
     @Test
+    @Tag("long")
     void writeBeforeTheLastHeartbeatNeedsNoCacheFill() throws IOException {
         awaitCacheHit(client, "GET k");
         until(() -> {
@@ -286,6 +299,7 @@ class NearCacheTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"k", "absent"})
+    @Tag("long")
     void anEntryExpiresAfterASwapdbThatTheNodeDoesNotReport(String key) throws IOException {
         setHotKeys(key);
         direct.call("SELECT 1");

@@ -60,6 +60,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void swappedServersAreRejectedUntilTheAddressesAreCorrect() throws Exception {
         Router runningRouter = connectAndAwaitMarks(OPTIONS);
         redirect(addressA, serverB.port());
@@ -97,6 +98,7 @@ class StandaloneIdentityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"FLUSHALL", "DEL " + ReservedKeys.REPLICATION})
+    @Tag("long")
     void lostMarkIsRestored(String command) throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
         call(serverA, command);
@@ -108,6 +110,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void mistypedAddressDoesNotMakeAnUnrelatedServerTrusted() throws Exception {
         TestRouter router = fleet.newRouter(addressA.port(), addressB.port())
                 .options(options -> options.withChecks(OPTIONS.checks()))
@@ -123,6 +126,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void fullServerIsMarked() throws Exception {
         call(serverA, "CONFIG SET maxmemory 1");
 
@@ -131,6 +135,7 @@ class StandaloneIdentityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-hgetall", "-hset", "-exists", "-info"})
+    @Tag("long")
     void narrowAclNeitherStopsNorDegradesTheFleet(String rule) throws Exception {
         RedisServer replacement = startNonempty();
         for (RedisServer server : List.of(serverA, serverB, replacement)) {
@@ -146,6 +151,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void promotedReplicaAndEmptyServerAreVerifiedByEveryRouter() throws Exception {
         List<Router> routers = List.of(connectAndAwaitMarks(OPTIONS), connect(OPTIONS));
         call(serverA, "CONFIG SET repl-diskless-sync-delay 0");
@@ -163,6 +169,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void emptyServerThatWasBrieflyReachedThroughAnotherNodesAddressIsNotRejected() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
         RedisServer restartedB = fleet.startServer();
@@ -178,6 +185,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void nodesMayShareAServerUnderTwoAddresses() throws Exception {
         redirect(addressB, serverA.port());
         connect(OPTIONS);
@@ -190,6 +198,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void topologiesWithOverlappingIdsMayShareServers() throws Exception {
         connectAndAwaitMarks(OPTIONS);
         Router routerWithOtherIds = connect(OPTIONS, node("b", addressA), node("c", addressB));
@@ -201,6 +210,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void unknownServerIsServedAndReportedByRunningAndNewRouters() throws Exception {
         Router runningRouter = connectAndAwaitMarks(OPTIONS);
         RedisServer foreignServer = startNonempty();
@@ -215,6 +225,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void serverOfAnotherFleetWithTheSameIdsIsReported() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
         RedisServer otherFleetServer = startNonempty();
@@ -227,6 +238,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void startingRouterReportsTheServerWhoseFleetIdDiffersFromTheOthers() throws Exception {
         RedisServer serverC = startNonempty();
         RedisServer otherFleetServer = startNonempty();
@@ -247,6 +259,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void sharingOneServerWithAnotherTopologyDoesNotVerifyItsOtherServers() throws Exception {
         RedisServer unsharedServer = startNonempty();
         connect(OPTIONS, node("x", addressB), TestFleet.node("y", unsharedServer.port()));
@@ -263,6 +276,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void nodesThatEndUpOnTheSameEmptyServerAreReported() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
         RedisServer restartedB = fleet.startServer();
@@ -275,6 +289,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void rerouteFlushesARestoredServerButNotAnUnknownOne() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS.withPolicy(FailurePolicy.REROUTE));
         call(serverA, "SAVE");
@@ -298,6 +313,7 @@ class StandaloneIdentityTest {
     }
 
     @Test
+    @Tag("long")
     void rerouteDeletesOnlyItsTrackedKeysOnAnUnknownServer() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS.withPolicy(FailurePolicy.REROUTE));
         redirect(addressA, FreePorts.take());

@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long pipelines must neither exhaust the memory of a router with a 256 MiB heap nor crowd out other clients. */
+@Tag("long")
 class ReadAheadTest extends GatedRouterTestBase {
     /** The number of commands that a new client may always have in flight. */
     private static final int INITIAL_WINDOW = 8;

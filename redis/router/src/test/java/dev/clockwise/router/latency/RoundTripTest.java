@@ -33,6 +33,7 @@ class RoundTripTest extends GatedRouterTestBase {
     }
 
     @Test
+    @Tag("long")
     void replicatedWritesTakeTwoRoundTrips() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(3, 2);
         startRouter(TopologySource.open(fleet.topologyFile().toString()));
@@ -103,6 +104,7 @@ class RoundTripTest extends GatedRouterTestBase {
     }
 
     @Test
+    @Tag("long")
     void transactionsOfManyClientsShareOneConnection() throws Exception {
         startRouter(startServers(1));
         int connections = network.openedConnections();
@@ -115,6 +117,7 @@ class RoundTripTest extends GatedRouterTestBase {
     }
 
     @Test
+    @Tag("long")
     void windowGrowsForLongPipelinesOfFastCommands() throws Exception {
         startRouter(startServers(1));
         GatedClient client = newClient();
@@ -126,6 +129,7 @@ class RoundTripTest extends GatedRouterTestBase {
     }
 
     @Test
+    @Tag("long")
     void aFewDedicatedConnectionsStayOpen() throws Exception {
         startRouter(startServers(1));
         long sharedConnections = network.openConnections();
@@ -150,6 +154,7 @@ class RoundTripTest extends GatedRouterTestBase {
     }
 
     @Test
+    @Tag("long")
     void pipelinedTransactionsWaitForTheReplicationBacklog() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         startRouter(TopologySource.open(fleet.topologyFile().toString()));
@@ -159,6 +164,7 @@ class RoundTripTest extends GatedRouterTestBase {
     }
 
     @Test
+    @Tag("long")
     void onlyWritesWaitForReplicaReads() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         startRouter(
@@ -174,6 +180,7 @@ class RoundTripTest extends GatedRouterTestBase {
     }
 
     @Test
+    @Tag("long")
     void aPipelineWaitsForAtMostOneNearCacheFill() throws Exception {
         startRouter(startServers(3), OPTIONS, NearCacheOptions.DEFAULT);
         GatedClient client = newClient();

@@ -308,6 +308,7 @@ class RoutedPubSubTest {
     }
 
     @Test
+    @Tag("long")
     void aThousandSubscribersShareTheConnectionsToANode() throws IOException {
         String channelOnA = channelOf("a");
         List<TestClient> subscribers = new ArrayList<>();
@@ -341,6 +342,7 @@ class RoutedPubSubTest {
     }
 
     @Test
+    @Tag("long")
     void subscriberThatStopsReadingIsDisconnected() throws IOException {
         String channelOnA = channelOf("a");
         client.call("SUBSCRIBE " + channelOnA);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Availability is decided for each preference list, however many nodes are down. Fleets are created with a node count
  * and the copies per key. With zones, nodes a and d share one, as do b and e, and c and f.
  */
+@Tag("long")
 class AvailabilityTest {
     private static final int KEYS = 300;
     private static final String NIL = "$-1\r\n";
@@ -60,7 +61,6 @@ class AvailabilityTest {
     }
 
     @Test
-    @Tag("long")
     void onlyKeysWithoutACopyFailAndTheyReturnWithTheirLastHolder() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(4))
                 .timeout(Duration.ofSeconds(2))
@@ -95,7 +95,6 @@ class AvailabilityTest {
     }
 
     @Test
-    @Tag("long")
     void keysWithALiveCopyAreWrittenAfterMostNodesHaveCrashed() throws Exception {
         ReplicatedRouter router =
                 fleet.newRouter(ReplicatedRouter.inZones(fleet.startNodes(6))).startReplicated(2);
@@ -110,7 +109,6 @@ class AvailabilityTest {
     }
 
     @Test
-    @Tag("long")
     void routerThatReachesOnlyAMinorityStartsNoFailover() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
                 .timeout(Duration.ofSeconds(2))
@@ -129,7 +127,6 @@ class AvailabilityTest {
     }
 
     @Test
-    @Tag("long")
     void nodesRejoinWhileTheLastInSyncNodeStaysSilent() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
                 .timeout(Duration.ofSeconds(2))
@@ -157,7 +154,6 @@ class AvailabilityTest {
 
     /** A router that objects to the failover might be connected only to the node whose clients cannot be listed. */
     @Test
-    @Tag("long")
     void failoverThatMakesKeysUnavailableWaitsForTheRouterListOfEveryReachableNode() throws Exception {
         assumeTrue(RedisServer.version().isAtLeast(7, 0), "an ACL can deny a subcommand since Redis 7.0");
         try (ReplicatedRouter router = fleet.startReplicated(4, 2)) {
@@ -178,7 +174,6 @@ class AvailabilityTest {
 
     /** Simulates a 1.0 router, which sends health checks but does not report their results. */
     @Test
-    @Tag("long")
     void aFailoverThatMakesKeysUnavailableWaitsForTheLastOldRouter() throws Exception {
         try (ReplicatedRouter router = fleet.startReplicated(4, 2)) {
             try (TestClient oldRouter = fleet.server("c").connect()) {
@@ -199,7 +194,6 @@ class AvailabilityTest {
     }
 
     @Test
-    @Tag("long")
     void inACacheLostKeysBecomeMissesAndNoOldValueReturns(@TempDir Path snapshotDirectory) throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(4))
                 .options(options -> options.withReplication(ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS)))
@@ -227,7 +221,6 @@ class AvailabilityTest {
     }
 
     @Test
-    @Tag("long")
     void aCacheWhoseServersHaveAllRestartedServesAgainByItself() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
                 .options(options -> options.withReplication(ReplicationOptions.DEFAULT.withLostKeys(LostKeys.MISS)))
@@ -246,7 +239,6 @@ class AvailabilityTest {
     }
 
     @Test
-    @Tag("long")
     void readsAtAHungPrimaryAreAnsweredByAReplicaUnlessTheirCostIsUnbounded() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
                 .timeout(Duration.ofSeconds(2))

@@ -107,6 +107,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aStaleConnectionOfARouterDoesNotLetANodeJoin() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         String setNamePrefix = "CLIENT SETNAME other/0123abcd,version:";
@@ -153,6 +154,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeThatRestartsFromAnOldSnapshotLosesItsOldValues(@TempDir Path snapshotDirectory) throws Exception {
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         TestClient client = router.openClient();
@@ -175,6 +177,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void writesAndQuorumReadsFailWithoutAQuorum() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
                 .options(options ->
@@ -198,6 +201,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void primaryAcknowledgmentSkipsReplicasButWaitCommandDoesNot() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(2))
                 .options(options ->
@@ -218,6 +222,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void rejectedCopyIsRetriedWithoutFailingItsBatch() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(2))
                 .options(options ->

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers at their {@code maxmemory}: those that evict stay in service, and those that do not stop growing. */
+@Tag("long")
 class MemoryPressureTest {
     private static final String STATE_KEY = "clockwise:replication";
     private static final String OK = "+OK\r\n";
@@ -48,9 +49,14 @@ class MemoryPressureTest {
         assertThat(info(router, id, "evicted_keys")).isPositive();
     }
 
+    @Test
+    void lruCacheWithFastTurnoverStaysInSync() throws Exception {
+        aCacheWithFastTurnoverStaysInSyncAndReturnsNoOverwrittenValue("allkeys-lru");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"allkeys-random", "allkeys-lru"})
-    @Tag("long")
+    @ValueSource(strings = "allkeys-random")
+    @Tag("exhaustive")
     void aCacheWithFastTurnoverStaysInSyncAndReturnsNoOverwrittenValue(String policy) throws Exception {
         ReplicatedRouter router = fleet.startReplicated(3, 2);
         TestClient client = router.openClient();
@@ -137,7 +143,6 @@ class MemoryPressureTest {
     }
 
     @Test
-    @Tag("long")
     void resyncStopsAtAFullNodeAndResumesWhenItHasMemory() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));

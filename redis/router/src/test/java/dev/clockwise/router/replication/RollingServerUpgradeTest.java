@@ -63,6 +63,7 @@ class RollingServerUpgradeTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void nodesGoOneByOneToRedis8AndOnToValkeyUnderTraffic() throws Exception {
         List<RedisBinary> upgrades = List.of(OtherServers.redis8(), OtherServers.valkey());
         ReplicatedRouter router = fleet.startReplicated(3, 2);

@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how node connections are opened and closed when the topology changes. */
+@Tag("long")
 class ChangedConnectionsTest extends OnTwoServers {
 
     private static final Checks NO_CHECKS = new Checks(null, 3, 3);

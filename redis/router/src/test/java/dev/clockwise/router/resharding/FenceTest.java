@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * at version 3 and read the fence with GETRANGE. {@code SteeredSource.away()} makes the store unreachable.
  */
 @Tag("every-redis")
+@Tag("long")
 class FenceTest {
     private static final String OK = "+OK\r\n";
     private static final NodeOptions LONG_TIMEOUTS =

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that scripts, functions and pub/sub message order are preserved when a node joins. */
 @Tag("every-redis")
+@Tag("long")
 class JoiningNodeTest {
     private static final String OK = "+OK\r\n";
 
@@ -54,7 +55,6 @@ class JoiningNodeTest {
     /** The first message is either published already, or still on its way to the old node. */
     @ParameterizedTest
     @ValueSource(strings = {"SUBSCRIBE news,published", "PSUBSCRIBE n*,published", "SUBSCRIBE news,pipelined"})
-    @Tag("long")
     void aMessageFromTheNewNodeDoesNotOvertake(String scenario) throws Exception {
         try (RedisServer oldServer = fleet.startServer();
                 RedisServer newServer = fleet.startServer();

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** HSCAN, SSCAN and ZSCAN miss no element when their key changes its server. */
+@Tag("long")
 class MovedScansTest extends OnTwoServers {
     private static final List<String> ELEMENTS =
             IntStream.range(0, 1000).mapToObj(i -> "e" + i).toList();

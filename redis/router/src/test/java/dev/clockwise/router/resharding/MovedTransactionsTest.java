@@ -8,12 +8,14 @@ import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a transaction runs on its keys' new owner, and aborts if they are split up or a watched key moves. */
+@Tag("long")
 class MovedTransactionsTest extends OnTwoServers {
 
     private static final String NULL_ARRAY = "*-1\r\n";

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * copy has version 3, so a fence at version 4 shows that it is outdated.
  */
 @Tag("every-redis")
+@Tag("long")
 class TopologyCopyFencingTest {
     private static final String OK = "+OK\r\n";
     private static final String EARLIER_RUN_ID = "earlier";

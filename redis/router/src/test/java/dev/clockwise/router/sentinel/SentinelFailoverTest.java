@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests failovers of a node that consists of a primary, two Redis replicas and three real Sentinels. */
-@Tag("long")
 class SentinelFailoverTest {
 
     private static final int DOWN_AFTER_MILLIS = 60_000;
@@ -144,6 +143,7 @@ class SentinelFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void crashLosesOnlyUnreplicatedWritesAndTheOldPrimaryGetsNoMore() throws Exception {
         // The Sentinels consider the primary down after 1,000 ms.
         MonitoredPrimary group = new MonitoredPrimary(fleet, 1000);
@@ -203,6 +203,7 @@ class SentinelFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void wrongCredentialsOrPrimaryNameAreReported() throws Exception {
         MonitoredPrimary group = new MonitoredPrimary(fleet, DOWN_AFTER_MILLIS);
         String validAddress = String.valueOf(group.node("a").address());

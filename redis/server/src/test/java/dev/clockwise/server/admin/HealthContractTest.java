@@ -103,8 +103,14 @@ class HealthContractTest {
         }
     }
 
+    @Test
+    void fullAndCrashedStandaloneNodesAreReported() throws Exception {
+        fullAndCrashedNodesAreReported(Backend.STANDALONE);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "STANDALONE", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("exhaustive")
     void fullAndCrashedNodesAreReported(Backend backend) throws Exception {
         HealthAssertions health = start(backend, "");
         send(0, "CONFIG SET maxmemory 1");

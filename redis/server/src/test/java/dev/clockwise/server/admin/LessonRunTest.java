@@ -30,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests {@code POST /page/run}, which runs the lesson's commands on a real Redis server. */
+@Tag("long")
 class LessonRunTest {
 
     private static final String TOKEN = "0123456789abcdef";

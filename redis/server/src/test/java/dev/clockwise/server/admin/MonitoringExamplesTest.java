@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The dashboard and the alert rules in {@code examples/monitoring}, against a real router and Prometheus' own tool. */
+@Tag("long")
 class MonitoringExamplesTest {
 
     private static final Path EXAMPLES = Path.of("..", "..", "examples", "monitoring");

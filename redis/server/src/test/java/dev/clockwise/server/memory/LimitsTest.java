@@ -139,6 +139,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void servesLargeValues() throws Exception {
         byte[] value = new byte[10 * MEBIBYTE];
         new SplittableRandom(3).nextBytes(value);
@@ -172,6 +173,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void handlesManyIdleClients() throws Exception {
         Process idleClientsProcess = startJvm(IdleClients.class, "-Xmx64m", "" + port, "1000");
         assertThat(readOutputLine(idleClientsProcess)).isEqualTo("open");
@@ -187,6 +189,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void handlesSlowReaders() throws Exception {
         assertServedDespiteSlowReaders(50);
     }

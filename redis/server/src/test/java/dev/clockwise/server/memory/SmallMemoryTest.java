@@ -118,8 +118,14 @@ class SmallMemoryTest {
         writeAndRead(client(), key, 2 * MIB);
     }
 
+    @Test
+    void survivesLargeHalfSentRequests() throws IOException {
+        survivesHalfSentRequests(20);
+    }
+
     @ParameterizedTest(name = "half-sent requests of {0} MiB")
-    @ValueSource(ints = {1, 20})
+    @ValueSource(ints = 1)
+    @Tag("exhaustive")
     void survivesHalfSentRequests(int mebibytes) throws IOException {
         byte[] completeRequest = setRequest("half", mebibytes * MIB);
         byte[] partialRequest = Arrays.copyOf(completeRequest, completeRequest.length - 2);

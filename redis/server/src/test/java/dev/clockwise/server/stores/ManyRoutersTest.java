@@ -64,6 +64,7 @@ class ManyRoutersTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void routersFollowChangesInZooKeeper() throws Exception {
         start("zk");
         assertConcurrentWritersLoseNoChange();

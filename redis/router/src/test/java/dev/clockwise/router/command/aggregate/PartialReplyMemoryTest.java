@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that partial replies to a multi-node command count toward the client's memory usage. */
+@Tag("long")
 class PartialReplyMemoryTest {
 
     private static final int VALUE_BYTES = 1 << 20;
@@ -107,7 +108,6 @@ class PartialReplyMemoryTest {
     }
 
     @Test
-    @Tag("long")
     void partialRepliesCountTowardClientMemoryUntilTheCommandCompletes() throws Exception {
         try (RedisServer node = RedisServer.start();
                 ServerSocket silentNode = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
