@@ -17,6 +17,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.local.LocalAddress;
 import java.net.ConnectException;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,14 +43,14 @@ final class SimulatedChannel extends AbstractChannel {
     void completeConnect(ChannelPromise promise) {
         connected = true;
         if (!open) {
-            promise.tryFailure(new ConnectException("Connection reset"));
+            promise.tryFailure(new SocketException("Connection reset"));
         } else if (promise.trySuccess()) {
             pipeline().fireChannelActive();
         }
     }
 
     void failConnect(ChannelPromise promise) {
-        promise.tryFailure(new ConnectException("Connection refused"));
+        promise.tryFailure(new ConnectException("Verbindungsaufbau abgelehnt")); // the message is localized
         unsafe().close(voidPromise());
     }
 

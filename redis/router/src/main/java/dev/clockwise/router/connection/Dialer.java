@@ -3,6 +3,7 @@ package dev.clockwise.router.connection;
 import dev.clockwise.Node;
 import dev.clockwise.router.io.Backoff;
 import dev.clockwise.router.io.DescriptorBudget;
+import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.WriteBatcher;
 import dev.clockwise.router.node.Environment;
@@ -171,10 +172,15 @@ public final class Dialer {
             link.fail(DisconnectReason.of(DescriptorBudget.EXHAUSTED_MESSAGE));
             return;
         }
+        long startNanos = LoopClock.nanoTime(loop);
         ChannelFuture connecting = environment.connect(loop, address, options.connectTimeout(), handler);
         Future<?> unused = connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                link.fail(DisconnectReason.of(NodeLink.describe(done.cause())));
+                boolean refused = environment.isRefusal(done.cause(), LoopClock.nanoTime(loop) - startNanos);
+                link.fail(
+                        refused
+                                ? DisconnectReason.NOT_LISTENING
+                                : DisconnectReason.of(NodeLink.describe(done.cause())));
             }
             if (forClient) {
                 Future<?> finished = done.isSuccess() ? connecting.channel().closeFuture() : done;

@@ -6,11 +6,16 @@ public record DisconnectReason(Kind kind, String text) {
     public static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "the server is busy running a script");
     static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
 
+    /** The text is the same in every locale, because {@code status} of earlier releases looks for it. */
+    static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
+
     /** The categories that the router handles differently. */
     public enum Kind {
         /** The node is alive but is running a script. */
         BUSY,
         TIMEOUT,
+        /** The machine is reachable, but nothing listens on the port ({@code ECONNREFUSED}). */
+        NOT_LISTENING,
         /** The node closed an established connection. */
         CLOSED_BY_PEER,
         /** The server is running, but sent an error reply or has the wrong role, credentials or certificate. */

@@ -57,8 +57,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         void onLost(NodeLink link, DisconnectReason reason);
     }
 
-    private static final String CONNECTION_REFUSED = "Connection refused";
-
     /** The number of leading bytes that are kept when a message is dropped, to identify its Pub/Sub channel. */
     private static final int DROPPED_PREFIX_BYTES = 1 << 10;
 
@@ -304,8 +302,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 ? "closed"
                 : Objects.requireNonNullElse(
                         cause.getMessage(), cause.getClass().getSimpleName());
-        // Each Netty transport wraps this operating system message differently.
-        String normalized = message.contains(CONNECTION_REFUSED) ? CONNECTION_REFUSED : message;
-        return Failure.sanitize(normalized);
+        return Failure.sanitize(message);
     }
 }

@@ -5,7 +5,9 @@ import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.io.MemoryBudget;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -55,4 +57,14 @@ public interface Environment {
 
     /** Starts connecting to a node in the given event loop, with a timeout. */
     ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler);
+
+    /**
+     * Returns whether {@link #connect} failed with {@code ECONNREFUSED}. The JDK uses the same type, with a localized
+     * message, for {@code ETIMEDOUT}, which takes at least three seconds even with only one SYN retry.
+     */
+    default boolean isRefusal(Throwable error, long elapsedNanos) {
+        return error instanceof ConnectException
+                && !(error instanceof ConnectTimeoutException)
+                && elapsedNanos < Duration.ofMillis(2500).toNanos();
+    }
 }

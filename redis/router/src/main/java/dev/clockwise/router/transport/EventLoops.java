@@ -28,6 +28,7 @@ import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.Errors;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
@@ -143,6 +144,18 @@ public final class EventLoops implements Environment, AutoCloseable {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .handler(handler)
                 .connect(InetSocketAddress.createUnresolved(address.host(), address.port()));
+    }
+
+    /** With epoll, most errors share one type, so this compares with the system's own text for {@code ECONNREFUSED}. */
+    @Override
+    public boolean isRefusal(Throwable error, long elapsedNanos) {
+        if (!epoll) {
+            return Environment.super.isRefusal(error, elapsedNanos);
+        }
+        String expected = String.valueOf(
+                Errors.newIOException("", Errors.ERROR_ECONNREFUSED_NEGATIVE).getMessage());
+        return String.valueOf(error.getMessage())
+                .contains(expected.substring(expected.indexOf(':')) + ":"); // Netty appends the address
     }
 
     /** Creates a server channel of the address's protocol family, so that 0.0.0.0 accepts only IPv4. */
