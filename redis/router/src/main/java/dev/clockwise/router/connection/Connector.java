@@ -432,10 +432,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         if (busy) {
             observer.onBusy(node);
         } else if (wasReady) {
-            observer.onConnectionLost(node, reason.text());
-            if (reason.kind() == DisconnectReason.Kind.TIMEOUT) {
-                observer.onTimeout(node);
-            }
+            observer.onConnectionLost(node, reason);
         } else {
             observer.onConnectFailed(node, reason);
         }

@@ -14,11 +14,8 @@ public interface NodeObserver {
     /** Called when the node rejects a write with READONLY. */
     default void onReadOnly(Node node) {}
 
-    /** Called when an established connection is closed because the node stopped responding. */
-    default void onTimeout(Node node) {}
-
     /** Called when an established connection breaks. */
-    default void onConnectionLost(Node node, String reason) {}
+    default void onConnectionLost(Node node, DisconnectReason reason) {}
 
     /** Called when a connection attempt fails. */
     default void onConnectFailed(Node node, DisconnectReason reason) {}

@@ -1,7 +1,6 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeObserver;
 import dev.clockwise.router.node.Handshake;
 import io.netty.channel.EventLoop;
 
@@ -16,10 +15,11 @@ public interface ConnectionPolicy {
     /** Returns the last step of each handshake in an event loop. */
     Handshake.Step handshakeStep(EventLoop loop);
 
-    /** Returns the observer of a loop's shared connections, which passes events on to {@code next}. */
-    default NodeObserver observer(FleetLoop loop, NodeObserver next) {
-        return next;
-    }
+    /** Called when a node rejects a write on a shared connection with READONLY. */
+    default void onReadOnly(FleetLoop loop, Node node) {}
+
+    /** Called when a shared connection is closed because the node stopped responding. */
+    default void onTimeout(Node node) {}
 
     /** Called at each health check for an active or joining node. */
     default void onHealthCheck(FleetLoop loop, Node node) {}

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -57,7 +58,7 @@ public final class FleetLoop {
     private final Sentinels sentinels;
     private final FleetState state;
     private final ConnectionPolicies policies;
-    private final NodeObserver health;
+    private final boolean isControlLoop;
     private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
     private final ConnectionPool pool;
     private final Set<NodeConnection> exclusiveConnections = new LinkedHashSet<>();
@@ -113,7 +114,7 @@ public final class FleetLoop {
         this.dialer = dialer;
         this.sentinels = sentinels;
         this.state = state;
-        this.health = state.observer(isControlLoop, node -> watchers.forEach(watcher -> watcher.onConnected(node)));
+        this.isControlLoop = isControlLoop;
 
         this.table = state.table();
         this.pool = new ConnectionPool(this, environment.descriptors());
@@ -232,8 +233,7 @@ public final class FleetLoop {
                 return connections.get(i);
             }
         }
-        NodeConnection opened = NodeConnection.shared(
-                node, protocol, dialer, versions, policies.policyFor(node).observer(this, health));
+        NodeConnection opened = NodeConnection.shared(node, protocol, dialer, versions, new SharedConnectionObserver());
         connections.add(opened);
         return opened;
     }
@@ -284,6 +284,19 @@ public final class FleetLoop {
         return List.copyOf(sharedByEndpoint.getOrDefault(Endpoint.of(node), List.of()));
     }
 
+    /**
+     * Retries a node's shared connections without waiting for their reconnect delays. The future completes when each is
+     * connected, or has failed an attempt that started after this call. Thread-safe.
+     */
+    public CompletableFuture<Void> connectNow(Node node) {
+        Function<Object, CompletableFuture<Void>> attempt = unused -> Futures.allOf(
+                sharedConnections(node).stream().map(NodeConnection::connectNow).toList());
+        // The first call may only join an earlier attempt.
+        return CompletableFuture.completedFuture(node)
+                .thenComposeAsync(attempt, loop)
+                .thenComposeAsync(attempt, loop);
+    }
+
     private List<NodeConnection> allShared() {
         return sharedByEndpoint.values().stream().flatMap(List::stream).toList();
     }
@@ -296,6 +309,12 @@ public final class FleetLoop {
     /** Returns why some event loop cannot connect to a node; null if all can. Thread-safe. */
     public @Nullable DisconnectReason connectFailure(Node node) {
         return state.connectFailure(node);
+    }
+
+    /** Returns whether the node has a {@link #connectFailure} of this kind. Thread-safe. */
+    public boolean failsToConnect(Node node, DisconnectReason.Kind kind) {
+        DisconnectReason failure = connectFailure(node);
+        return failure != null && failure.kind() == kind;
     }
 
     /** Records that a server knew no newer topology version than this router when it was asked. Thread-safe. */
@@ -396,5 +415,36 @@ public final class FleetLoop {
         sharedByNode.clear();
         List.copyOf(exclusiveConnections).forEach(NodeConnection::abort);
         exclusiveConnections.clear();
+    }
+
+    private final class SharedConnectionObserver implements NodeObserver {
+        @Override
+        public void onConnected(Node node) {
+            state.onConnected(node, FleetLoop.this, isControlLoop);
+            watchers.forEach(watcher -> watcher.onConnected(node));
+        }
+
+        @Override
+        public void onBusy(Node node) {
+            state.updateHealth(node, NodeHealth::onBusy);
+        }
+
+        @Override
+        public void onReadOnly(Node node) {
+            policies.policyFor(node).onReadOnly(FleetLoop.this, node);
+        }
+
+        @Override
+        public void onConnectionLost(Node node, DisconnectReason reason) {
+            state.updateHealth(node, health -> health.onConnectionLost(reason.text()));
+            if (reason.kind() == DisconnectReason.Kind.TIMEOUT) {
+                policies.policyFor(node).onTimeout(node);
+            }
+        }
+
+        @Override
+        public void onConnectFailed(Node node, DisconnectReason reason) {
+            state.onConnectFailed(node, FleetLoop.this, isControlLoop, reason);
+        }
     }
 }

@@ -3,8 +3,8 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.NodeObserver;
-import dev.clockwise.router.membership.ReachabilityTracker;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.membership.ReachabilitySnapshot;
 import dev.clockwise.router.membership.ReadLease;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.resharding.CrossSlotCommands;
@@ -12,10 +12,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +25,10 @@ final class FleetState {
 
     private final FleetOptions options;
     private final Consumer<Node> onReturning;
-    private final Map<String, NodeHealth> healthById = new HashMap<>();
+    private final Map<Endpoint, NodeHealth> healthByEndpoint = new HashMap<>();
     /** The last reported connection failure of each joining node, by node id. */
     private final Map<String, String> reportedJoinFailures = new HashMap<>();
 
-    private final ReachabilityTracker reachability = new ReachabilityTracker();
     private final CrossSlotCommands crossSlotCommands = new CrossSlotCommands();
     private final Scheduler scheduler;
     private final ReadLease lease;
@@ -41,6 +39,10 @@ final class FleetState {
 
     /** Identifies the latest failover wait, so that timers of earlier waits are ignored. */
     private long failoverWaitId;
+
+    private boolean awaitingFailover;
+    private long newestSeenVersion;
+    private long reachabilityChanges;
 
     /** Access to the router's event loops. */
     interface Scheduler {
@@ -69,7 +71,6 @@ final class FleetState {
                 options.replication().refusesStaleReads(),
                 options.replication().lostKeys() == ReplicationOptions.LostKeys.MISS);
         this.leaseCheckNanos = scheduler.nanoTime();
-        initial.topology().nodes().forEach(node -> healthById.put(node.id(), newHealth(node)));
     }
 
     FleetOptions options() {
@@ -114,8 +115,9 @@ final class FleetState {
     private synchronized void checkLease() {
         Membership membership = table.membership();
         long nowNanos = scheduler.nanoTime();
-        updateReachability(tracker ->
-                membership != null && !unconfirmedAt(membership, nowNanos).equals(membership.unconfirmedServers()));
+        if (membership != null && !unconfirmedAt(membership, nowNanos).equals(membership.unconfirmedServers())) {
+            onReachabilityChanged();
+        }
         leaseCheckNanos = nowNanos + lease.nanosUntilExpiry(nowNanos);
     }
 
@@ -123,9 +125,8 @@ final class FleetState {
         return lease.unconfirmedAt(membership.holders(), membership.replicas, nanos);
     }
 
-    private NodeHealth newHealth(Node node) {
-        return new NodeHealth(
-                node, options.checks(), options.policy() == FailurePolicy.REROUTE, this::onNodeStateChanged);
+    private NodeHealth healthOf(Node node) {
+        return healthByEndpoint.computeIfAbsent(Endpoint.of(node), unused -> new NodeHealth(node, this));
     }
 
     /**
@@ -155,19 +156,13 @@ final class FleetState {
                         .toList()
                         .equals(before.nodes().stream().map(Node::id).toList());
         reportedJoinFailures.clear();
-        healthById.keySet().removeIf(id -> after.node(id).isEmpty());
-        for (Node node : after.nodes()) {
-            if (!Endpoint.of(node).isIn(before)) {
-                healthById.put(node.id(), newHealth(node));
-                if (next.isCluster()) {
-                    reachability.remove(MovingKeys.server(
-                            node)); // discard state from an earlier period in which this server was a primary
-                }
-            }
-        }
+        // A joining node keeps its failures. A new cluster primary does not, as they may be from an earlier term.
+        healthByEndpoint
+                .keySet()
+                .removeIf(endpoint ->
+                        endpoint.isIn(before) ? !endpoint.isIn(after) : next.isCluster() || !next.has(endpoint));
         for (Node node : table.activeOrJoining()) {
             if (!next.has(Endpoint.of(node))) {
-                reachability.remove(MovingKeys.server(node));
                 lease.remove(MovingKeys.server(node));
             }
         }
@@ -176,9 +171,7 @@ final class FleetState {
         }
         updateTable(table.isOverdue() && next.version() == table.version() ? next.asOverdue() : next);
         beforeListeners.run();
-        for (Node node : after.nodes()) {
-            Objects.requireNonNull(healthById.get(node.id())).updateNode(node);
-        }
+        after.nodes().forEach(node -> healthOf(node).updateNode(node));
         if (!onlySlotsChanged) {
             options.events().forEach(events -> events.onTopology(next.revision()));
         }
@@ -192,59 +185,56 @@ final class FleetState {
         Set<String> ejected = new HashSet<>();
         Set<String> returning = new HashSet<>();
         if (options.policy() == FailurePolicy.REROUTE) {
-            healthById.forEach((id, health) -> {
-                switch (health.state()) {
-                    case DOWN -> ejected.add(id);
-                    case RETURNING -> returning.add(id);
+            for (Node node : next.topology().nodes()) {
+                switch (healthOf(node).state()) {
+                    case DOWN -> ejected.add(node.id());
+                    case RETURNING -> returning.add(node.id());
                     default -> {}
                 }
-            });
+            }
         }
         Membership membership = next.membership();
         table = membership == null
                 ? next.withNodeHealth(ejected, returning)
-                : next.withReachability(reachability.nextSnapshot(unconfirmedAt(membership, scheduler.nanoTime())));
+                : next.withReachability(nextSnapshot(membership));
+    }
+
+    private ReachabilitySnapshot nextSnapshot(Membership membership) {
+        Map<String, DisconnectReason> unreachable = new HashMap<>();
+        membership
+                .holders()
+                .forEach(holder ->
+                        unreachable.compute(holder.server(), (server, none) -> connectFailure(holder.node())));
+        return new ReachabilitySnapshot(
+                Map.copyOf(unreachable),
+                unconfirmedAt(membership, scheduler.nanoTime()),
+                newestSeenVersion,
+                awaitingFailover,
+                ++reachabilityChanges);
     }
 
     private void startFailoverWait() {
         long waitId = ++failoverWaitId;
-        reachability.setAwaitingFailover(true);
+        awaitingFailover = true;
         scheduler.afterFailoverWait(() -> endFailoverWait(waitId));
     }
 
     private synchronized void endFailoverWait(long waitId) {
         if (waitId == failoverWaitId) {
-            reachability.setAwaitingFailover(false);
+            awaitingFailover = false;
             publishReachability();
         }
     }
 
-    /** Updates reachability, which replicated routing depends on. {@code update} returns whether anything changed. */
-    private synchronized void updateReachability(Predicate<ReachabilityTracker> update) {
-        if (update.test(reachability) && table.membership() != null) {
+    private void onReachabilityChanged() {
+        if (table.membership() != null) {
             startFailoverWait();
             publishReachability();
         }
     }
 
-    /**
-     * Records a failed connection attempt. A changed reason updates client errors but does not restart the failover
-     * wait.
-     */
-    private synchronized void onUnreachable(String server, Object loop, DisconnectReason reason) {
-        DisconnectReason before = reachability.cause(server);
-        updateReachability(tracker -> tracker.onConnectFailed(server, loop, reason));
-        if (before != null && !before.equals(reason)) {
-            publishReachability();
-        }
-    }
-
-    @Nullable
-    DisconnectReason connectFailure(Node node) {
-        String server = MovingKeys.server(node);
-        synchronized (this) {
-            return reachability.cause(server);
-        }
+    synchronized @Nullable DisconnectReason connectFailure(Node node) {
+        return healthOf(node).connectFailure();
     }
 
     private void publishReachability() {
@@ -258,11 +248,14 @@ final class FleetState {
      * Records a topology version that a server has reported. With a replicated topology, no keys are served until the
      * table reaches that version.
      */
-    void onNewerVersionSeen(long version) {
-        updateReachability(tracker -> tracker.onVersionSeen(version));
+    synchronized void onNewerVersionSeen(long version) {
+        if (version != newestSeenVersion) {
+            newestSeenVersion = version;
+            onReachabilityChanged();
+        }
     }
 
-    private void onNodeStateChanged(Node node, NodeState before, NodeState after, String reason) {
+    void onNodeStateChanged(Node node, NodeState before, NodeState after, String reason) {
         updateTable(table);
         if (table.membership() != null) {
             scheduler.wake();
@@ -275,52 +268,40 @@ final class FleetState {
 
     /** Updates a node's health, unless the node has left the topology or changed its address. */
     synchronized void updateHealth(Node node, Consumer<NodeHealth> update) {
-        NodeHealth health = healthById.get(node.id());
-        if (health != null && Endpoint.of(node).isIn(table.topology())) {
-            update.accept(health);
+        if (Endpoint.of(node).isIn(table.topology())) {
+            update.accept(healthOf(node));
         }
     }
 
-    /**
-     * Returns the connection observer for an event loop.
-     *
-     * @param isControlLoop whether this loop's failures are counted; counting in every loop would multiply each failure
-     * @param onConnected called for each connection that becomes ready
-     */
-    NodeObserver observer(boolean isControlLoop, Consumer<Node> onConnected) {
-        return new NodeObserver() {
-            @Override
-            public void onConnected(Node node) {
-                if (isControlLoop) {
-                    updateHealth(node, NodeHealth::onConnected);
-                }
-                updateReachability(tracker -> tracker.onConnected(MovingKeys.server(node), this));
-                onConnected.accept(node);
-            }
-
-            @Override
-            public void onBusy(Node node) {
-                updateHealth(node, NodeHealth::onBusy);
-            }
-
-            @Override
-            public void onConnectionLost(Node node, String reason) {
-                updateHealth(node, health -> health.onConnectionLost(reason));
-            }
-
-            @Override
-            public void onConnectFailed(Node node, DisconnectReason cause) {
-                String reason = cause.text();
-                onUnreachable(MovingKeys.server(node), this, cause);
-                updateHealth(
-                        node,
-                        isControlLoop ? health -> health.onFailure(reason) : health -> health.onConnectionLost(reason));
-                reportUnreachableJoiner(node, reason);
-            }
-        };
+    /** Records a successful connection, and makes the failing connections retry. Called in the given loop. */
+    synchronized void onConnected(Node node, FleetLoop loop, boolean isControlLoop) {
+        NodeHealth health = healthOf(node);
+        if (loop.sharedConnections(node).stream().noneMatch(NodeConnection::isDown) && health.removeFailingLoop(loop)) {
+            onReachabilityChanged();
+        }
+        CompletableFuture<?> unused = health.retryFailingLoops();
+        if (isControlLoop || health.connectFailure() == null) {
+            updateHealth(node, NodeHealth::onConnected);
+        }
     }
 
-    private synchronized void reportUnreachableJoiner(Node node, String reason) {
+    /** Records a failed attempt. Only those of the control loop add up, or each failure would count once per loop. */
+    synchronized void onConnectFailed(Node node, FleetLoop loop, boolean isControlLoop, DisconnectReason cause) {
+        String reason = cause.text();
+        DisconnectReason before = connectFailure(node);
+        boolean isFirstFailure = healthOf(node).addFailingLoop(loop, cause);
+        if (before == null) {
+            onReachabilityChanged();
+        } else if (!before.equals(cause)) {
+            publishReachability(); // updates client errors, but does not restart the failover wait
+        }
+        // Only an unreplicated node can serve over some of its connections while others keep failing.
+        boolean replicated = table.membership() != null;
+        if (isControlLoop && (replicated || !loop.connectionTo(node).isReady())) {
+            updateHealth(node, health -> health.onFailure(reason));
+        } else if (replicated || isFirstFailure) {
+            updateHealth(node, health -> health.onConnectionLost(reason));
+        }
         boolean isJoining = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
         if (isJoining && !reason.equals(reportedJoinFailures.put(node.id(), reason))) {
             options.events().forEach(events -> events.onUnreachableJoiner(node, reason));
@@ -330,10 +311,8 @@ final class FleetState {
     /** Returns the status of each node, ordered by id. */
     synchronized List<NodeStatus> statuses() {
         return table.topology().nodes().stream()
-                .map(node -> {
-                    NodeHealth health = Objects.requireNonNull(healthById.get(node.id()));
-                    return new NodeStatus(node, health.state(), health.reason());
-                })
+                .map(node -> new NodeStatus(
+                        node, healthOf(node).state(), healthOf(node).reason()))
                 .toList();
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.router.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.membership.ReachabilitySnapshot;
 import dev.clockwise.router.resharding.RecentPlacements;
@@ -205,7 +206,8 @@ public final class Membership {
     }
 
     public String unreachableReason(Holder holder) {
-        return reachability.unreachable().getOrDefault(holder.server(), "it is reachable");
+        DisconnectReason reason = reachability.unreachable().get(holder.server());
+        return reason == null ? "it is reachable" : reason.text();
     }
 
     /** Returns whether a server has reported a version that this router cannot read from the store. */

@@ -1,33 +1,37 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.io.BackgroundTasks;
+import dev.clockwise.router.io.Futures;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** The health state machine of one node, driven by consecutive failures and successful checks. Not thread-safe. */
+/**
+ * What a router knows about one node: its state, the event loops that cannot connect to it, and why. The state of a
+ * joining node does not change until it is in the topology. Guarded by the lock of its {@link FleetState}.
+ */
 final class NodeHealth {
-
-    interface Listener {
-        void onStateChanged(Node node, NodeState oldState, NodeState newState, String reason);
-    }
-
+    private final FleetState fleet;
     private final Checks checks;
-    private final Listener listener;
-    private final boolean needsReadmission;
+
+    /** The event loops in which a shared connection has failed to connect, and so fails commands immediately. */
+    private final Set<FleetLoop> failingLoops = new LinkedHashSet<>();
+
+    private @Nullable DisconnectReason connectFailure;
+    private boolean recovering;
     private Node node;
     private NodeState state;
     private int consecutiveFailures;
     private int consecutiveSuccesses;
     private String reason = "not checked yet";
 
-    /**
-     * Creates the state machine. An active node starts as up.
-     *
-     * @param needsReadmission whether a recovered node passes through {@link NodeState#RETURNING}
-     */
-    NodeHealth(Node node, Checks checks, boolean needsReadmission, Listener listener) {
+    NodeHealth(Node node, FleetState fleet) {
         this.node = node;
-        this.checks = checks;
-        this.needsReadmission = needsReadmission;
-        this.listener = listener;
+        this.fleet = fleet;
+        this.checks = fleet.options().checks();
         this.state = node.isActive() ? NodeState.UP : NodeState.DRAINED;
     }
 
@@ -38,6 +42,28 @@ final class NodeHealth {
     /** Returns the latest reason for the current state. */
     String reason() {
         return reason;
+    }
+
+    /** Returns the latest reason why some event loop cannot connect; null if all can. */
+    @Nullable
+    DisconnectReason connectFailure() {
+        return failingLoops.isEmpty() ? null : connectFailure;
+    }
+
+    /** Returns true if the loop was not failing before. */
+    boolean addFailingLoop(FleetLoop loop, DisconnectReason cause) {
+        connectFailure = cause;
+        return failingLoops.add(loop);
+    }
+
+    /** Returns true if this was the last failing loop. */
+    boolean removeFailingLoop(FleetLoop loop) {
+        return failingLoops.remove(loop) && failingLoops.isEmpty();
+    }
+
+    CompletableFuture<Void> retryFailingLoops() {
+        return Futures.allOf(
+                failingLoops.stream().map(loop -> loop.connectNow(node)).toList());
     }
 
     /** Applies a changed node definition. A weight of 0 drains the node. */
@@ -94,16 +120,31 @@ final class NodeHealth {
         onSuccess(1);
     }
 
+    /**
+     * Before the node recovers, every failing loop retries, so that none fails commands because of an outdated result.
+     * A retry need not succeed: a server at {@code maxclients} could otherwise stay ejected forever.
+     */
     private void onSuccess(int successes) {
         consecutiveFailures = 0;
-        if (state == NodeState.SUSPECT) {
+        consecutiveSuccesses += state == NodeState.DOWN ? successes : 0;
+        if (mayRecover() && !recovering) {
+            recovering = true;
+            CompletableFuture<?> unused = retryFailingLoops()
+                    .thenRun(() -> BackgroundTasks.runGuarded(() -> fleet.updateHealth(node, NodeHealth::recover)));
+        }
+    }
+
+    private boolean mayRecover() {
+        return state == NodeState.SUSPECT ? consecutiveFailures == 0 : consecutiveSuccesses >= checks.good();
+    }
+
+    private void recover() {
+        recovering = false;
+        if (mayRecover() && state == NodeState.SUSPECT) {
             transitionTo(NodeState.UP, "the node is responding");
-        } else if (state == NodeState.DOWN) {
-            consecutiveSuccesses += successes;
-            if (consecutiveSuccesses >= checks.good()) {
-                consecutiveSuccesses = 0;
-                transitionTo(needsReadmission ? NodeState.RETURNING : NodeState.UP, "the node is responding again");
-            }
+        } else if (mayRecover()) {
+            boolean needsReadmission = fleet.options().policy() == FailurePolicy.REROUTE;
+            transitionTo(needsReadmission ? NodeState.RETURNING : NodeState.UP, "the node is responding again");
         }
     }
 
@@ -118,6 +159,7 @@ final class NodeHealth {
         NodeState oldState = state;
         state = newState;
         reason = cause;
-        listener.onStateChanged(node, oldState, newState, cause);
+        consecutiveSuccesses = 0;
+        fleet.onNodeStateChanged(node, oldState, newState, cause);
     }
 }

@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
-import dev.clockwise.router.connection.NodeObserver;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
@@ -26,7 +25,6 @@ import java.util.function.Predicate;
  */
 final class StandaloneConnectionPolicy implements ConnectionPolicy {
 
-    /** The server module's {@code NodeFault} classifies this reason by its prefix, "it is a". */
     private static final String REPLICA_REASON = "it is a replica: point the node's address at the primary";
 
     private final Collection<FleetLoop> loops;
@@ -139,39 +137,13 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
         }
     }
 
-    /** Returns an observer that reacts to READONLY replies and timeouts, and forwards other events. */
     @Override
-    public NodeObserver observer(FleetLoop loop, NodeObserver next) {
-        return new NodeObserver() {
-            @Override
-            public void onConnected(Node node) {
-                next.onConnected(node);
-            }
+    public void onReadOnly(FleetLoop loop, Node node) {
+        loop.sharedConnections(node).forEach(connection -> checkRole(connection, true));
+    }
 
-            @Override
-            public void onReadOnly(Node node) {
-                loop.sharedConnections(node).forEach(connection -> checkRole(connection, true));
-            }
-
-            @Override
-            public void onTimeout(Node node) {
-                disconnect(node, "the server stopped responding", NodeConnection::isBlocked);
-            }
-
-            @Override
-            public void onBusy(Node node) {
-                next.onBusy(node);
-            }
-
-            @Override
-            public void onConnectionLost(Node node, String reason) {
-                next.onConnectionLost(node, reason);
-            }
-
-            @Override
-            public void onConnectFailed(Node node, DisconnectReason reason) {
-                next.onConnectFailed(node, reason);
-            }
-        };
+    @Override
+    public void onTimeout(Node node) {
+        disconnect(node, "the server stopped responding", NodeConnection::isBlocked);
     }
 }

@@ -11,7 +11,7 @@ import dev.clockwise.topology.text.Formatting;
  */
 public record Verdict(Status status, Node node, Node otherNode, ServerIdentity identity) {
 
-    /** The prefix of every {@link #problem}, by which health classifies a rejected connection. */
+    /** The prefix of every {@link #problem}. */
     public static final String PROBLEM_PREFIX = "unexpected data: ";
 
     /** The command in {@link #problemAndRemedy}. Callers that know the topology's location replace it. */

@@ -1,5 +1,6 @@
 package dev.clockwise.router.membership;
 
+import dev.clockwise.router.connection.DisconnectReason;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,7 +15,7 @@ import java.util.Set;
  * @param changeCount the number of times that these observations have changed
  */
 public record ReachabilitySnapshot(
-        Map<String, String> unreachable,
+        Map<String, DisconnectReason> unreachable,
         Set<String> unconfirmed,
         long newestSeenVersion,
         boolean awaitingFailover,

@@ -1,13 +1,12 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.fleet.NodeStatus;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
-import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
@@ -98,16 +97,10 @@ final class Failover {
 
     private boolean isDown(Holder holder) {
         return holder.isInSync()
-                ? status(holder)
-                        .filter(status -> status.state() == NodeState.DOWN)
-                        .isPresent()
+                ? fleet.statuses().stream()
+                        .anyMatch(status -> status.state() == NodeState.DOWN
+                                && status.node().id().equals(holder.node().id()))
                 : isUnreachableFor(holder, JOINING_NODE_GRACE_NANOS);
-    }
-
-    private Optional<NodeStatus> status(Holder holder) {
-        return fleet.statuses().stream()
-                .filter(status -> status.node().id().equals(holder.node().id()))
-                .findFirst();
     }
 
     private boolean isUnreachableFor(Holder holder, long nanos) {
@@ -115,9 +108,7 @@ final class Failover {
     }
 
     private boolean hasRestarted(Holder holder) {
-        return status(holder)
-                .filter(status -> status.why().equals(ReplicationException.DATA_LOST_REASON))
-                .isPresent();
+        return loop.failsToConnect(holder.node(), DisconnectReason.Kind.DATA_LOST);
     }
 
     /**
@@ -127,10 +118,8 @@ final class Failover {
     private boolean isMachineReachable(Membership membership, Holder holder) {
         return isResponding(membership, holder)
                 || hasRestarted(holder)
-                || status(holder)
-                        .filter(status -> status.why().contains("Connection refused")
-                                || status.why().startsWith(Verdict.PROBLEM_PREFIX))
-                        .isPresent();
+                || loop.failsToConnect(holder.node(), DisconnectReason.Kind.NOT_LISTENING)
+                || loop.failsToConnect(holder.node(), DisconnectReason.Kind.WRONG_SERVER);
     }
 
     private boolean isAtLeastHalfReachable(Membership membership, Collection<Holder> nodes) {

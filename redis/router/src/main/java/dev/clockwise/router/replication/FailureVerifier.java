@@ -4,7 +4,6 @@ import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.topology.TopologySource;
 import java.util.HashMap;
@@ -85,7 +84,7 @@ final class FailureVerifier {
         CompletableFuture<?> unused = connection
                 .connectNow()
                 .thenCompose(settled -> connection.isReady()
-                        ? fleet.inEachLoop(each -> reconnect(each, holder))
+                        ? fleet.inEachLoop(each -> each.connectNow(holder.node()))
                         : CompletableFuture.<Void>completedFuture(null))
                 .whenCompleteAsync(
                         (done, error) -> {
@@ -99,13 +98,6 @@ final class FailureVerifier {
                             }
                         },
                         loop.eventLoop());
-    }
-
-    /** Retries the shared connections. The first call may only join an attempt that started before the probe. */
-    private static CompletableFuture<Void> reconnect(FleetLoop loop, Holder holder) {
-        return Futures.allOf(loop.sharedConnections(holder.node()).stream()
-                .map(shared -> shared.connectNow().thenComposeAsync(settled -> shared.connectNow(), loop.eventLoop()))
-                .toList());
     }
 
     /** Returns whether the server has just failed a connection attempt that started after the store had responded. */

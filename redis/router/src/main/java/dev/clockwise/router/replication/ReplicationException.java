@@ -15,7 +15,7 @@ public final class ReplicationException extends RuntimeException {
     /**
      * The reason for rejecting a server that has restarted or was flushed, as shown by a changed {@link Incarnation}.
      */
-    public static final String DATA_LOST_REASON = "the server has restarted or was flushed, so it may lack keys";
+    private static final String DATA_LOST_REASON = "the server has restarted or was flushed, so it may lack keys";
 
     public enum Kind {
         /** The key must be read from the source again, which can be done immediately. */

@@ -1,7 +1,6 @@
 package dev.clockwise.router.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
@@ -15,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,13 +58,7 @@ class RerouteTest {
 
     private void resumeOwner() throws Exception {
         servers.get(0).signal("CONT");
-        awaitRecovery("a");
-    }
-
-    /** With these short health checks, a node can be up before the reconnect delay of another event loop has passed. */
-    private void awaitRecovery(String id) throws InterruptedException {
-        router.await(id, NodeState.UP);
-        await().ignoreException(CompletionException.class).untilAsserted(() -> router.awaitRepliesFrom(id));
+        router.await("a", NodeState.UP);
     }
 
     private String keyOnNodeA() {
@@ -179,7 +171,7 @@ class RerouteTest {
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
         fallback.signal("CONT");
-        awaitRecovery(fallbackId);
+        router.await(fallbackId, NodeState.UP);
         stopOwner();
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         resumeOwner();
@@ -203,7 +195,7 @@ class RerouteTest {
                     .isEqualTo(NULL);
             assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
             fallback.signal("CONT");
-            awaitRecovery(fallbackId);
+            router.await(fallbackId, NodeState.UP);
             assertThat(client.call("GET " + key))
                     .as("the first stands in again, turn %s", turn)
                     .isEqualTo(NULL);

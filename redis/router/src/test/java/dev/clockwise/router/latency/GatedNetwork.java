@@ -20,6 +20,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.DefaultChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.local.LocalAddress;
@@ -30,7 +31,9 @@ import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -43,15 +46,25 @@ import java.util.random.RandomGenerator;
  */
 final class GatedNetwork implements Environment, AutoCloseable {
     private final AtomicLong nanos = new AtomicLong();
-    private final ManualIoEventLoop loop =
-            new ManualIoEventLoop(null, Thread.currentThread(), LocalIoHandler.newFactory(), new VirtualTicker());
+    private final List<ManualIoEventLoop> loops = new ArrayList<>();
     private final RandomGenerator random = new SplittableRandom(1);
     private final MemoryBudget memory = new MemoryBudget(256 << 20);
     private final List<Relay> relays = new ArrayList<>();
+    private final Map<Link, IOException> connectErrors = new HashMap<>();
+    private int failedConnects;
+
+    private record Link(EventLoop loop, int port) {}
+
+    GatedNetwork(int loopCount) {
+        while (loops.size() < loopCount) {
+            loops.add(new ManualIoEventLoop(
+                    null, Thread.currentThread(), LocalIoHandler.newFactory(), new VirtualTicker()));
+        }
+    }
 
     @Override
     public List<EventLoop> loops() {
-        return List.of(loop);
+        return List.copyOf(loops);
     }
 
     @Override
@@ -65,7 +78,12 @@ final class GatedNetwork implements Environment, AutoCloseable {
     }
 
     @Override
-    public ChannelFuture connect(EventLoop unused, NodeAddress address, Duration timeout, ChannelHandler handler) {
+    public ChannelFuture connect(EventLoop loop, NodeAddress address, Duration timeout, ChannelHandler handler) {
+        IOException error = connectErrors.get(new Link(loop, address.port()));
+        if (error != null) {
+            failedConnects++;
+            return new DefaultChannelPromise(new LocalChannel(), loop).setFailure(error);
+        }
         LocalAddress gate = new LocalAddress(UUID.randomUUID().toString());
         ChannelFuture unusedListener = new ServerBootstrap()
                 .group(loop)
@@ -77,6 +95,19 @@ final class GatedNetwork implements Environment, AutoCloseable {
                 .channel(LocalChannel.class)
                 .handler(handler)
                 .connect(gate);
+    }
+
+    /** Makes an event loop's new connections to a server fail. */
+    void failConnects(int loop, int port, IOException error) {
+        connectErrors.put(new Link(loops.get(loop), port), error);
+    }
+
+    void allowConnects(int loop, int port) {
+        connectErrors.remove(new Link(loops.get(loop), port));
+    }
+
+    int failedConnects() {
+        return failedConnects;
     }
 
     /** Returns the number of connections that the router has ever opened. */
@@ -98,7 +129,7 @@ final class GatedNetwork implements Environment, AutoCloseable {
     }
 
     void runTasks() {
-        while (loop.runNow() > 0) {
+        while (loops.stream().mapToInt(ManualIoEventLoop::runNow).sum() > 0) {
             // A task may schedule another one.
         }
     }

@@ -47,6 +47,10 @@ abstract class GatedRouterTestBase {
 
     private RedisCommands commands;
 
+    int loopCount() {
+        return 1;
+    }
+
     final TopologySource startServers(int count, String... options) throws Exception {
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < count) {
@@ -64,7 +68,7 @@ abstract class GatedRouterTestBase {
     final void startRouter(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache)
             throws IOException {
         fleet.add(source);
-        network = fleet.add(new GatedNetwork());
+        network = fleet.add(new GatedNetwork(loopCount()));
         router = fleet.add(
                 new RedisRouter(source, network, options, FailurePolicy.STAND_IN_LIFE, KeySampleSink.NONE, nearCache));
         Compatibility splitting = new Compatibility(MultiKeyRule.SAME_TAG, true, false);

@@ -1,0 +1,123 @@
+package dev.clockwise.router.latency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.fleet.Checks;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetEvents;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.NodeStatus;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.TopologySource;
+import io.netty.channel.ConnectTimeoutException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how the connections of two event loops determine a node's state, on a virtual clock. */
+class NodeRecoveryTest extends GatedRouterTestBase {
+    private static final String REFUSED_IN_GERMAN = "Verbindungsaufbau abgelehnt";
+
+    private final List<NodeConnection> connections = new ArrayList<>();
+    private final List<Long> failingWhenUp = new ArrayList<>();
+    private int port;
+
+    @Override
+    int loopCount() {
+        return 2;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodeIsReadmittedOnlyAfterEveryConnectionHasReconnected(boolean healthChecks) throws Exception {
+        start(healthChecks);
+        for (int outage = 0; outage < 5; outage++) {
+            failNode(new ConnectException(REFUSED_IN_GERMAN));
+            network.allowConnects(0, port);
+            network.allowConnects(1, port);
+            network.idle(Duration.ofSeconds(4));
+        }
+
+        assertThat(failingWhenUp).hasSize(5).containsOnly(0L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void loopThatCannotConnectKeepsItsBackoffAndDoesNotBlockReadmission(boolean healthChecks) throws Exception {
+        start(healthChecks);
+        failNode(new ConnectException(REFUSED_IN_GERMAN));
+        network.allowConnects(0, port);
+        network.idle(Duration.ofSeconds(4));
+        int attempts = network.failedConnects();
+        network.idle(Duration.ofSeconds(10));
+
+        assertThat(status().state()).isEqualTo(NodeState.UP);
+        assertThat(failingWhenUp).containsExactly(2L);
+        assertThat(network.failedConnects() - attempts)
+                .as("two connections, at most once a second")
+                .isLessThanOrEqualTo(20);
+        assertThat(router.fleet().controlLoop().connectFailure(status().node())).isNotNull();
+        assertThat(newClient().roundTrips("SET key value;")).isOne();
+    }
+
+    @Test
+    void refusalIsRecognizedByItsTypeAndNotByItsMessage() throws Exception {
+        start(false);
+        failNode(new ConnectException(REFUSED_IN_GERMAN));
+        assertThat(status().why()).isEqualTo("Connection refused");
+
+        for (IOException other :
+                List.of(new ConnectTimeoutException("timeout"), new NoRouteToHostException("no route"))) {
+            failNode(other);
+            assertThat(status().why()).isEqualTo(other.getMessage());
+        }
+    }
+
+    private void start(boolean healthChecks) throws Exception {
+        TopologySource source = startServers(1);
+        FleetEvents recorder = new FleetEvents() {
+            @Override
+            public void onNode(Node node, NodeState oldState, NodeState newState, String reason) {
+                if (newState == NodeState.UP) {
+                    failingWhenUp.add(
+                            connections.stream().filter(NodeConnection::isDown).count());
+                }
+            }
+        };
+        startRouter(
+                source,
+                OPTIONS.withPolicy(FailurePolicy.REROUTE)
+                        .withChecks(new Checks(healthChecks ? Checks.SHORTEST : null, 3, 2))
+                        .plus(recorder),
+                null);
+        Node node = status().node();
+        port = NodeAddress.of(node).port();
+        for (RedisProtocol protocol : List.of(RedisProtocol.RESP2, RedisProtocol.RESP3)) {
+            router.fleet().loops().forEach(loop -> connections.add(loop.connectionTo(node, protocol)));
+        }
+        connections.forEach(NodeConnection::connect);
+        network.idle(Duration.ofSeconds(1));
+    }
+
+    /** Fails all connections until their reconnect delays have reached the maximum. */
+    private void failNode(IOException error) throws IOException {
+        network.failConnects(0, port, error);
+        network.failConnects(1, port, error);
+        network.breakConnections(false);
+        network.idle(Duration.ofSeconds(10));
+        assertThat(status().state()).isEqualTo(NodeState.DOWN);
+    }
+
+    private NodeStatus status() {
+        return router.fleet().statuses().get(0);
+    }
+}
