@@ -70,6 +70,7 @@ final class StatusEndpoint implements AdminEndpoint {
         json.text("id", row.node().id())
                 .text("address", RedactedAddress.of(row.node()))
                 .text("state", fleet.stateOf(row))
+                .bool("connectionRefused", fleet.isConnectionRefused(row))
                 .text("sync", replica == null ? null : replica.member().state().word())
                 .text("zone", row.node().zone())
                 .number("share", row.share())

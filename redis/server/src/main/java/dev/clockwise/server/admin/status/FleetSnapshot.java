@@ -2,6 +2,7 @@ package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.Health;
@@ -94,6 +95,10 @@ public record FleetSnapshot(
                     default -> row.isReturning() ? "returning" : "down";
                 })
                 .orElse(row.snapshot().stateName());
+    }
+
+    public boolean isConnectionRefused(NodeRow row) {
+        return cluster.fleet().controlLoop().failsToConnect(row.node(), DisconnectReason.Kind.NOT_LISTENING);
     }
 
     /** Returns the id of another node whose row has the key count and memory of this node's server, or null. */

@@ -97,9 +97,10 @@ public final class HealthHeadlines {
     private static Topic topicOf(Report report, List<RouterView> views) {
         HealthProblem problem = report.problem();
         // An isolated router's problems say nothing about the nodes, unless a node's machine has refused a connection.
-        HealthCause cause = report.view().has(HealthCause.ISOLATED) && !SuggestedCommands.isRefused(problem)
-                ? HealthCause.ISOLATED
-                : problem.cause();
+        HealthCause cause =
+                report.view().has(HealthCause.ISOLATED) && !report.view().isRefused(problem)
+                        ? HealthCause.ISOLATED
+                        : problem.cause();
         RouterView view = report.view();
         boolean isCutOff = switch (cause) {
             case NODE_DOWN -> isReachedOnlyByOthers(problem.node().id(), view, views);
@@ -271,7 +272,7 @@ public final class HealthHeadlines {
         String title = describeNodes("is down.", "are down.");
         String share =
                 Formatting.percent(affectedNodes().mapToDouble(NodeView::share).sum());
-        String remedy = reports.stream().map(Report::problem).allMatch(SuggestedCommands::isRefused)
+        String remedy = reports.stream().allMatch(report -> report.view().isRefused(report.problem()))
                 ? "Start the server if it has stopped, with its data files."
                 : "The server may be paused or unreachable and still have its data, so do not restart it. Check its"
                         + " machine and the network. Start the server if it has stopped, with its data files.";
@@ -293,7 +294,7 @@ public final class HealthHeadlines {
                                     : "")
                             + describeBlockage(),
                     replace);
-        } else if (affectedNodes().allMatch(node -> node.state().equals("returning"))) {
+        } else if (affectedNodes().allMatch(node -> node.state() == RouterView.State.RETURNING)) {
             return headline(
                     "returning",
                     describeNodes("is coming back.", "are coming back."),

@@ -2,10 +2,12 @@ package dev.clockwise.server.admin.status;
 
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.topology.json.RedactedAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,25 @@ public record RouterView(
         @Nullable String replicationProblem,
         CommandTarget target) {
 
-    private static final Set<String> REACHABLE_STATES = Set.of("up", "flushed", "refusing", "returning");
+    /** A node's state in {@code /status}, as far as advice depends on it. */
+    public enum State {
+        UP,
+        DOWN,
+        RETURNING,
+        DRAINED,
+        REFUSING,
+        FLUSHED,
+        OTHER;
+
+        static State parse(String label) {
+            return Stream.of(values())
+                    .filter(state -> state.name().equalsIgnoreCase(label))
+                    .findFirst()
+                    .orElse(OTHER);
+        }
+    }
+
+    private static final Set<State> REACHABLE_STATES = Set.of(State.UP, State.FLUSHED, State.REFUSING, State.RETURNING);
 
     /**
      * One node, as the router sees it.
@@ -41,12 +61,13 @@ public record RouterView(
     public record NodeView(
             String id,
             String address,
-            String state,
+            State state,
+            boolean connectionRefused,
             @Nullable String sync,
             double share) {
 
         boolean isUp() {
-            return state.equals("up") || state.equals("drained");
+            return state == State.UP || state == State.DRAINED;
         }
 
         boolean isInSync() {
@@ -58,7 +79,7 @@ public record RouterView(
         }
 
         boolean isFlushed() {
-            return state.equals("flushed");
+            return state == State.FLUSHED;
         }
     }
 
@@ -82,7 +103,8 @@ public record RouterView(
                 row.node().id(),
                 Objects.requireNonNullElse(
                         RedactedAddress.of(row.node()), row.node().id()),
-                fleet.stateOf(row),
+                State.parse(fleet.stateOf(row)),
+                fleet.isConnectionRefused(row),
                 replica == null ? null : replica.member().state().word(),
                 row.share());
     }
@@ -104,6 +126,14 @@ public record RouterView(
 
     boolean reaches(String nodeId) {
         return nodes.stream().anyMatch(node -> node.id.equals(nodeId) && REACHABLE_STATES.contains(node.state));
+    }
+
+    /** Returns whether a node is down because nothing listens at its address, as opposed to not responding. */
+    boolean isRefused(HealthProblem problem) {
+        return problem.cause() == HealthCause.NODE_DOWN
+                && nodes.stream()
+                        .anyMatch(node -> node.connectionRefused
+                                && node.id.equals(problem.node().id()));
     }
 
     boolean canUseStore() {

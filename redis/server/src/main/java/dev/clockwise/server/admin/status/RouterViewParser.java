@@ -39,7 +39,9 @@ public final class RouterViewParser {
                 text(fields, "backend"),
                 (long) number(fields, "version"),
                 new Health(text(health, "method"), problems),
-                items(fields, "nodes").stream().map(RouterViewParser::parseNode).toList(),
+                items(fields, "nodes").stream()
+                        .map(node -> parseNode(node, problems))
+                        .toList(),
                 items(fields, "routers").size(),
                 !isNull(fields, "move"),
                 storeAway,
@@ -59,10 +61,22 @@ public final class RouterViewParser {
                         number(problem, "unwritableShare")));
     }
 
-    private static NodeView parseNode(Mapping node) {
+    private static NodeView parseNode(Mapping node, List<HealthProblem> problems) {
         String id = text(node, "id");
+        // Routers of earlier releases report a refused connection only as text.
+        boolean refused = node.find("connectionRefused") != null
+                ? Boolean.parseBoolean(text(node, "connectionRefused"))
+                : problems.stream()
+                        .anyMatch(problem -> problem.cause() == HealthCause.NODE_DOWN
+                                && problem.node().id().equals(id)
+                                && problem.detail().contains("Connection refused"));
         return new NodeView(
-                id, textOr(node, "address", id), text(node, "state"), textOrNull(node, "sync"), number(node, "share"));
+                id,
+                textOr(node, "address", id),
+                RouterView.State.parse(text(node, "state")),
+                refused,
+                textOrNull(node, "sync"),
+                number(node, "share"));
     }
 
     private static @Nullable String textOrNull(Mapping fields, String name) {

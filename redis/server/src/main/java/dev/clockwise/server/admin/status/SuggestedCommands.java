@@ -1,7 +1,6 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.router.health.HealthCause;
-import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
@@ -18,11 +17,6 @@ import java.util.stream.Stream;
  */
 public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
 
-    /** Returns whether a node's machine has reported that no server is listening, as opposed to not responding. */
-    static boolean isRefused(HealthProblem problem) {
-        return problem.detail().contains("Connection refused");
-    }
-
     /** Returns the placeholder for a new server's address, with TLS if the given address has it. */
     static String addressLike(String address) {
         return address.regionMatches(true, 0, "rediss://", 0, 9) ? "rediss://HOST:PORT" : "redis://HOST:PORT";
@@ -34,7 +28,7 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
                 && !mayBeReachedByOtherRouters()
                 && views.stream().noneMatch(view -> view.moving() || view.has(HealthCause.NO_IN_SYNC_COPY))
                 && allNodes(node -> node.id().equals(down.id())
-                        ? node.isFailedOver() && node.state().equals("down")
+                        ? node.isFailedOver() && node.state() == RouterView.State.DOWN
                         : node.isUp() && node.isInSync());
         return commandIf(
                 safe,
@@ -48,8 +42,8 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
         long queried = views.stream().map(RouterView::router).distinct().count();
         return views.stream().anyMatch(view -> view.connectedRouters() > queried || view.connectedRouters() == 0)
                 && !views.stream()
-                        .flatMap(view -> view.health().problems(HealthCause.NODE_DOWN).stream())
-                        .allMatch(SuggestedCommands::isRefused);
+                        .allMatch(view -> view.health().problems(HealthCause.NODE_DOWN).stream()
+                                .allMatch(view::isRefused));
     }
 
     String recover() {
