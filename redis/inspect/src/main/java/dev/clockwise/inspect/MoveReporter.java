@@ -59,7 +59,11 @@ public final class MoveReporter implements AutoCloseable {
         for (Node node : nodes) {
             CompletableFuture<?> last = lastRequests.get(node);
             if (latest != null && (last == null || last.isDone())) {
-                lastRequests.put(node, probes.clientFor(node).execute("CLIENT", "SETNAME", latest.toClientName()));
+                lastRequests.put(
+                        node,
+                        probes.clientFor(node)
+                                .execute("CLIENT", "SETNAME", latest.toClientName())
+                                .thenCompose(named -> probes.closeIfReplica(node)));
             }
         }
     }

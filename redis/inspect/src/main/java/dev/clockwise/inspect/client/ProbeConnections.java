@@ -39,6 +39,19 @@ public final class ProbeConnections implements AutoCloseable {
                         existing == null || existing.isBroken() ? clientFactory.newClient(node) : existing);
     }
 
+    /** Closes the connection to a demoted primary, because the node's address may now lead to its successor. */
+    public CompletableFuture<Void> closeIfReplica(Node node) {
+        return clientFor(node)
+                .info("replication")
+                .thenAcceptAsync(
+                        info -> {
+                            if (info.text("role").equals("slave")) {
+                                connection(node).close();
+                            }
+                        },
+                        loop());
+    }
+
     /** Closes the connections to all nodes except the given ones. */
     public void keepOnly(Collection<Node> retained) {
         Set<Endpoint> endpoints = retained.stream().map(Endpoint::of).collect(Collectors.toSet());

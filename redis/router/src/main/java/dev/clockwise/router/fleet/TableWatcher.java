@@ -2,6 +2,7 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A listener for routing table changes in one event loop. It is notified before any command uses the new table.
@@ -26,4 +27,17 @@ public interface TableWatcher {
 
     /** Called when a shared connection of this loop connects or reconnects. Must not send on that connection. */
     default void onConnected(Node node) {}
+
+    /** Returns a watcher for {@link #onConnected} only. After each call, the node's address may lead to another server. */
+    static TableWatcher ofConnects(Consumer<Node> listener) {
+        return new TableWatcher() {
+            @Override
+            public void onTableChanged(RoutingTable table) {}
+
+            @Override
+            public void onConnected(Node node) {
+                listener.accept(node);
+            }
+        };
+    }
 }

@@ -8,6 +8,7 @@ import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.wire.reply.RespConversions;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -43,6 +45,9 @@ final class WriteProbe {
 
     WriteProbe(FleetLoop loop) {
         this.loop = loop;
+        // A probe connection does not identify its server, so it is replaced whenever the shared connection is.
+        loop.watch(TableWatcher.ofConnects(
+                node -> Optional.ofNullable(connections.get(Endpoint.of(node))).ifPresent(NodeConnection::close)));
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.clockwise.inspect.client.ProbeConnections;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
 import java.util.List;
@@ -50,6 +51,9 @@ public final class FleetProbe implements AutoCloseable {
     private final ServedCluster cluster;
     private final Map<String, NodeUsage> usageByNode = new ConcurrentHashMap<>();
     private final Set<String> pendingUsageNodes = ConcurrentHashMap.newKeySet();
+    /** The nodes to which the router has reconnected. Their probe connections may lead to a previous server. */
+    private final Set<String> reconnectedNodes = ConcurrentHashMap.newKeySet();
+
     private volatile Peers peers = Peers.NONE;
     private volatile List<HistoryEntry> history = List.of();
     private @Nullable ProbeConnections probeConnections;
@@ -64,6 +68,7 @@ public final class FleetProbe implements AutoCloseable {
 
     FleetProbe(ServedCluster cluster) {
         this.cluster = cluster;
+        cluster.fleet().controlLoop().watch(TableWatcher.ofConnects(node -> reconnectedNodes.add(node.id())));
     }
 
     /** Starts fetching any data that is out of date. */
@@ -87,9 +92,11 @@ public final class FleetProbe implements AutoCloseable {
                 .filter(NodeSnapshot::isUp)
                 .map(NodeSnapshot::node)
                 .toList();
+        connections.keepOnly(upNodes.stream()
+                .filter(node -> !reconnectedNodes.remove(node.id()))
+                .toList());
         if (isFirstRefresh || now - lastUsageNanos > USAGE_INTERVAL_NANOS) {
             lastUsageNanos = now;
-            connections.keepOnly(upNodes);
             List<Node> servers = table.sharedServers().representativesIn(upNodes);
             usageByNode.keySet().retainAll(servers.stream().map(Node::id).collect(Collectors.toSet()));
             usageRequests = CompletableFuture.allOf(servers.stream()
