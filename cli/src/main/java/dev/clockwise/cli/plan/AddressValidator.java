@@ -107,14 +107,12 @@ public final class AddressValidator {
         try {
             var unused = NodeAddress.of(node);
             return Optional.empty();
+        } catch (NodeAddress.EncodingException e) {
+            return Optional.of(NodeAddress.ENCODING_HINT);
         } catch (IllegalArgumentException e) {
-            boolean hasBadCredentials = String.valueOf(e.getMessage()).contains(NodeAddress.ENCODING_HINT);
             return isEmbedded(node)
                     ? Optional.empty()
-                    : Optional.of(
-                            hasBadCredentials
-                                    ? NodeAddress.ENCODING_HINT
-                                    : "use the format redis://HOST:PORT or rediss://HOST:PORT");
+                    : Optional.of("use the format redis://HOST:PORT or rediss://HOST:PORT");
         }
     }
 }

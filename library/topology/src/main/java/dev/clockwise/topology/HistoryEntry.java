@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param revision the complete document
  */
 public record HistoryEntry(Optional<Instant> when, String who, String command, Revision revision) {
+    /** The {@link #command} of a router that has aborted a move at its deadline. Part of the stored format. */
+    public static final String HOLD_EXPIRED_COMMAND = "router: the hold is past its deadline";
 
     /** Returns the version of the document. */
     public long version() {

@@ -145,7 +145,7 @@ final class MovePublisher {
                         && proposal.then(proposal.topology()).equals(current));
         return !endsOwnHold
                 || historyEntry(current.version())
-                        .filter(entry -> entry.command().equals("router: the hold is past its deadline"))
+                        .filter(entry -> entry.command().equals(HistoryEntry.HOLD_EXPIRED_COMMAND))
                         .isEmpty();
     }
 

@@ -2,6 +2,7 @@ package dev.clockwise.router.cluster;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
@@ -75,10 +76,10 @@ final class ClusterPoller {
         NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(cause);
         String error = failed.error();
         if (!failed.isErrorReply()) {
-            int reasonStart = error.indexOf('(');
-            return reasonStart < 0
-                    ? server + " does not answer"
-                    : server + " is down " + error.substring(reasonStart, error.lastIndexOf(')') + 1);
+            return failed.disconnectReason()
+                    .filter(reason -> reason.kind() != DisconnectReason.Kind.TIMEOUT)
+                    .map(reason -> server + " is down (" + reason.text() + ")")
+                    .orElse(server + " does not answer");
         }
         if (error.contains("cluster support disabled")) {
             return server + " is a standalone server: list it in a topology file or with --nodes";

@@ -336,8 +336,7 @@ final class CallQueue implements PendingCalls.Listener {
      * instead.
      */
     void retryOrFailCalls(boolean retry) {
-        Failure unanswered = errors.outcomeUnknown(
-                "was lost (" + cause.text() + ") before it replied", cause.kind() == DisconnectReason.Kind.TIMEOUT);
+        Failure unanswered = errors.outcomeUnknown("was lost (" + cause.text() + ") before it replied", cause);
         if (retry) {
             calls.requeueRetryable(call -> call.fail(unanswered));
         } else {
@@ -348,7 +347,9 @@ final class CallQueue implements PendingCalls.Listener {
     @Override
     public void onQueueTimeout(Call call) {
         call.fail(
-                call.isSent() ? errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), true) : errors.connectTimeout());
+                call.isSent()
+                        ? errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), DisconnectReason.TIMEOUT)
+                        : errors.connectTimeout());
         onExpiry.run();
     }
 
@@ -357,7 +358,7 @@ final class CallQueue implements PendingCalls.Listener {
         if (carriesWrites && !call.isRead()) {
             guard.markInDoubt();
         }
-        call.fail(errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), true));
+        call.fail(errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), DisconnectReason.TIMEOUT));
     }
 
     @Override

@@ -27,7 +27,15 @@ public final class ConnectionProbe {
     private final int delayMillis;
     private long dueNanos;
     private boolean running;
-    private volatile @Nullable String rejection;
+    private volatile @Nullable Rejection rejection;
+
+    /** Why a server rejects new connections: it is at {@code maxclients}, or else the credentials are wrong. */
+    public record Rejection(String text, boolean atClientLimit) {
+        private static Rejection of(String error) {
+            return new Rejection(
+                    "new connections fail: " + Failure.sanitize(error), error.startsWith("ERR max number of clients"));
+        }
+    }
 
     /** Creates a probe. {@code connector} opens an exclusive connection to the server. */
     public ConnectionProbe(String server, EventLoop loop, NodeOptions options, Supplier<NodeConnection> connector) {
@@ -41,7 +49,7 @@ public final class ConnectionProbe {
     }
 
     /** Returns why the server rejects new connections, or null. Thread-safe. */
-    public @Nullable String rejection() {
+    public @Nullable Rejection rejection() {
         return rejection;
     }
 
@@ -61,7 +69,7 @@ public final class ConnectionProbe {
                 .execute("CLIENT", "SETNAME", clientName)
                 .whenComplete((reply, failure) -> {
                     running = false;
-                    DisconnectReason reason = connection.lastDisconnect();
+                    DisconnectReason reason = connection.disconnectReason();
                     connection.close();
                     NodeClient.CommandFailure failed = failure == null ? null : NodeClient.CommandFailure.of(failure);
                     // A server that rejects a connection may reset it before its reason is read.
@@ -69,9 +77,9 @@ public final class ConnectionProbe {
                             || reason.equals(DisconnectReason.TLS_CLOSED);
                     if (failed != null
                             && REJECTION_REPLY.matcher(failed.error()).lookingAt()) {
-                        rejection = "new connections fail: " + Failure.sanitize(failed.error());
+                        rejection = Rejection.of(failed.error());
                     } else if (reason.kind() == DisconnectReason.Kind.REFUSED) {
-                        rejection = "new connections fail: " + Failure.sanitize(reason.text());
+                        rejection = Rejection.of(reason.text());
                     } else if (!inconclusive) {
                         rejection = null;
                     } else if (rejection == null) {

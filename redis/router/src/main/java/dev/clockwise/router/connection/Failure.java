@@ -1,15 +1,16 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.router.node.NodeMeter.Outcome;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reason that a call has no reply.
  *
  * @param kind what is known about the call's effect
  * @param text a human-readable line with the node, its address, the cause and the remedy
- * @param isTimeout whether the call was sent and then timed out
+ * @param cause why the connection failed; null if the call failed for another reason
  */
-public record Failure(Kind kind, String text, boolean isTimeout) {
+public record Failure(Kind kind, String text, @Nullable DisconnectReason cause) {
 
     public enum Kind {
         /** Not sent: the node is unreachable. */
@@ -46,7 +47,12 @@ public record Failure(Kind kind, String text, boolean isTimeout) {
     }
 
     public Failure(Kind kind, String text) {
-        this(kind, text, false);
+        this(kind, text, null);
+    }
+
+    /** Returns whether the call was sent and then timed out. */
+    public boolean isTimeout() {
+        return kind == Kind.UNKNOWN && cause != null && cause.kind() == DisconnectReason.Kind.TIMEOUT;
     }
 
     /** Returns the complete error for the client. */

@@ -10,10 +10,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The asynchronous Redis client for commands that Clockwise itself issues. A command is never sent twice. */
 // Error Prone does not know @hidden on types, and the reply types are as internal as this one.
@@ -26,7 +28,7 @@ public interface NodeClient {
 
     /** Returns a client over anything that sends calls, such as a handshake. */
     static NodeClient over(Consumer<Call> connection) {
-        return over(connection, failure -> new CommandFailure(failure.error(), false));
+        return over(connection, failure -> new CommandFailure(failure.error(), failure));
     }
 
     /** Returns a client that uses {@code exceptionFactory} to create the exception for a command without a reply. */
@@ -48,7 +50,7 @@ public interface NodeClient {
 
     /** Returns the exception for an error reply. */
     default RuntimeException toException(String command, String errorReply) {
-        return new CommandFailure(errorReply, true);
+        return new CommandFailure(errorReply, null);
     }
 
     /**
@@ -84,11 +86,11 @@ public interface NodeClient {
     final class CommandFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final boolean errorReply;
+        private final transient @Nullable Failure failure;
 
-        private CommandFailure(String error, boolean errorReply) {
+        private CommandFailure(String error, @Nullable Failure failure) {
             super(error, null, false, false);
-            this.errorReply = errorReply;
+            this.failure = failure;
         }
 
         /** Unwraps or converts the exception of a failed future. */
@@ -96,7 +98,7 @@ public interface NodeClient {
             Throwable cause = throwable instanceof CompletionException ? throwable.getCause() : throwable;
             return cause instanceof CommandFailure failed
                     ? failed
-                    : new CommandFailure("ERR " + Failure.sanitize(String.valueOf(cause)), true);
+                    : new CommandFailure("ERR " + Failure.sanitize(String.valueOf(cause)), null);
         }
 
         /** Returns the error, starting with its prefix. */
@@ -106,7 +108,11 @@ public interface NodeClient {
 
         /** Returns whether the error is a reply from the node, as opposed to a connection failure. */
         public boolean isErrorReply() {
-            return errorReply;
+            return failure == null;
+        }
+
+        public Optional<DisconnectReason> disconnectReason() {
+            return Optional.ofNullable(failure).map(Failure::cause);
         }
     }
 }

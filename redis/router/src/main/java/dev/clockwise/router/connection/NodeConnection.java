@@ -285,8 +285,4 @@ public final class NodeConnection {
     public String toString() {
         return connector.toString();
     }
-
-    DisconnectReason lastDisconnect() {
-        return connector.queue().cause();
-    }
 }

@@ -13,7 +13,7 @@ record NodeErrors(Node node, NodeAddress address) {
                         Failure.Kind.BUSY,
                         this
                                 + " is busy running a script: nothing was sent; wait, or send SCRIPT KILL or FUNCTION KILL")
-                : new Failure(Failure.Kind.DOWN, this + " is down (" + cause.text() + "): nothing was sent");
+                : new Failure(Failure.Kind.DOWN, this + " is down (" + cause.text() + "): nothing was sent", cause);
     }
 
     /** Returns the failure for a call that was routed with a topology version that the node no longer accepts. */
@@ -44,8 +44,8 @@ record NodeErrors(Node node, NodeAddress address) {
     }
 
     /** Returns the failure for a call that may have been sent before the given event. */
-    Failure outcomeUnknown(String event, boolean timedOut) {
-        return new Failure(Failure.Kind.UNKNOWN, this + " " + event + ": the command may have been executed", timedOut);
+    Failure outcomeUnknown(String event, DisconnectReason cause) {
+        return new Failure(Failure.Kind.UNKNOWN, this + " " + event + ": the command may have been executed", cause);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.router.node.Environment;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
@@ -97,7 +98,7 @@ final class HoldWatchdog implements TableWatcher {
         CompletionStage<?> unused = source.propose(
                         holdRevision.version(),
                         holdRevision.then(holdRevision.topology()),
-                        "router: the hold is past its deadline")
+                        HistoryEntry.HOLD_EXPIRED_COMMAND)
                 .whenComplete((published, error) -> {
                     if (error == null) {
                         LOG.warn(

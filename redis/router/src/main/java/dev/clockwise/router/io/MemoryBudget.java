@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * the total exceeds the limit, accounts above their fair share are evicted. Thread-safe.
  */
 public final class MemoryBudget {
+    public static final String REPLY_TOO_LARGE_PREFIX = "TOOLARGE the router";
+
     /**
      * The process-wide budget. The heap size is rounded up, because the serial collector reports -Xmx minus a survivor
      * space.
@@ -97,7 +99,7 @@ public final class MemoryBudget {
 
     /** Returns the error that replaces a dropped reply. */
     public String replyTooLargeError() {
-        return "TOOLARGE the router does not have enough memory for this reply (the limits are " + maxReplyBytes()
+        return REPLY_TOO_LARGE_PREFIX + " does not have enough memory for this reply (the limits are " + maxReplyBytes()
                 + " bytes per reply, " + (totalLimit - maxReplyBytes()) + " for a client's unread replies, and "
                 + totalLimit
                 + " in total): the command was executed; request less at a time (GETRANGE reads part of a string),"

@@ -3,6 +3,7 @@ package dev.clockwise.router.monitor;
 import dev.clockwise.Node;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.connection.ConnectionProbe;
+import dev.clockwise.router.connection.ConnectionProbe.Rejection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.Fleet;
@@ -89,15 +90,13 @@ final class CredentialMonitor {
 
     void addProblems(RoutingTable table, List<HealthProblem> problems) {
         for (Node node : servers(table)) {
-            Stream<String> own = Stream.ofNullable(probes.get(Endpoint.of(node)))
+            Stream<Rejection> own = Stream.ofNullable(probes.get(Endpoint.of(node)))
                     .flatMap(probe -> Stream.ofNullable(probe.rejection()));
             Stream.concat(own, loop.sentinelStatus(node).rejections().stream())
-                    .forEach(detail -> problems.add(new HealthProblem(
-                            detail.contains("max number of clients")
-                                    ? HealthCause.NODE_REFUSES
-                                    : HealthCause.CREDENTIALS,
+                    .forEach(rejection -> problems.add(new HealthProblem(
+                            rejection.atClientLimit() ? HealthCause.NODE_REFUSES : HealthCause.CREDENTIALS,
                             node,
-                            detail)));
+                            rejection.text())));
         }
         files().flatMap(Reloadable::problems)
                 .forEach(detail -> problems.add(new HealthProblem(HealthCause.CREDENTIALS, Node.NONE, detail)));

@@ -81,6 +81,19 @@ public record NodeAddress(
         return address;
     }
 
+    /**
+     * Thrown for an invalid address to which {@link #ENCODING_HINT} applies.
+     *
+     * @hidden internal
+     */
+    public static final class EncodingException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        EncodingException(String message) {
+            super(message);
+        }
+    }
+
     private static NodeAddress parse(Node node) {
         String text = node.address() == null ? node.id() : node.address();
         if (node.address() != null && text.startsWith("memcached://")) {
@@ -111,8 +124,8 @@ public record NodeAddress(
             throw new IllegalArgumentException(CREDENTIALS_IN_ID_ERROR);
         }
         if (rest.contains("@") || (login != null && UNENCODED.matcher(login).find())) {
-            throw new IllegalArgumentException(describeSubject(node) + " has an invalid user or password: "
-                    + ENCODING_HINT + "; nothing was changed");
+            throw new EncodingException(describeSubject(node) + " has an invalid user or password: " + ENCODING_HINT
+                    + "; nothing was changed");
         }
         String server = parts.group("server");
         URI uri;

@@ -38,8 +38,8 @@ public record SentinelAddress(List<NodeAddress> sentinels, String name) {
         }
         Matcher parts = PARTS.matcher(text.substring(scheme.end()));
         if (!parts.matches() || node.address() == null) {
-            throw invalidAddress(
-                    node, "use the form redis-sentinel://HOST:PORT,HOST:PORT/NAME; " + NodeAddress.ENCODING_HINT);
+            String remedy = "use the form redis-sentinel://HOST:PORT,HOST:PORT/NAME; " + NodeAddress.ENCODING_HINT;
+            throw new NodeAddress.EncodingException(describeInvalid(node, remedy));
         }
         String[] hosts = parts.group("hosts").split(",", -1);
         if (hosts.length > MAX_SENTINELS) {
@@ -83,9 +83,12 @@ public record SentinelAddress(List<NodeAddress> sentinels, String name) {
     }
 
     private static IllegalArgumentException invalidAddress(Node node, String remedy) {
+        return new IllegalArgumentException(describeInvalid(node, remedy));
+    }
+
+    private static String describeInvalid(Node node, String remedy) {
         String subject = node.address() == null ? "a node without an address" : "node " + node.quotedId();
-        return new IllegalArgumentException(
-                "invalid Sentinel address for " + subject + ": " + remedy + "; nothing was changed");
+        return "invalid Sentinel address for " + subject + ": " + remedy + "; nothing was changed";
     }
 
     /** Returns the Sentinels and the primary's name, without credentials. */

@@ -2,7 +2,9 @@ package dev.clockwise.router.sentinel;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.ConnectionProbe;
+import dev.clockwise.router.connection.ConnectionProbe.Rejection;
 import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
@@ -47,8 +49,9 @@ final class SentinelLink implements PushListener {
     }
 
     /** Returns why the Sentinel rejects new connections, if it does. Thread-safe. */
-    Stream<String> rejection() {
-        return Stream.ofNullable(probe.rejection()).map(reason -> "Sentinel " + address + ": " + reason);
+    Stream<Rejection> rejection() {
+        return Stream.ofNullable(probe.rejection())
+                .map(reason -> new Rejection("Sentinel " + address + ": " + reason.text(), reason.atClientLimit()));
     }
 
     /** Queries the Sentinel, or returns the query that is already in flight. */
@@ -142,7 +145,8 @@ final class SentinelLink implements PushListener {
 
     /** Describes a failed query, including the remedy. */
     String describeFailure(Throwable throwable) {
-        String error = NodeClient.CommandFailure.of(throwable).error();
+        NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
+        String error = failed.error();
         if (isAuthError(error)) {
             return "authentication with " + address
                     + " failed: add ?sentinel-password=PASSWORD to the address, or correct the password";
@@ -153,11 +157,8 @@ final class SentinelLink implements PushListener {
         if (error.startsWith("ERR unknown command")) {
             return address + " is not a Sentinel";
         }
-        int reasonStart = error.indexOf('(');
         return address + ": "
-                + (reasonStart < 0
-                        ? error
-                        : error.substring(reasonStart + 1, Math.max(reasonStart + 1, error.lastIndexOf(')'))));
+                + failed.disconnectReason().map(DisconnectReason::text).orElse(error);
     }
 
     @Override

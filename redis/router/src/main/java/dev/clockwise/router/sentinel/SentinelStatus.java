@@ -1,5 +1,6 @@
 package dev.clockwise.router.sentinel;
 
+import dev.clockwise.router.connection.ConnectionProbe.Rejection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unreachable a one-line error for each unreachable Sentinel
  * @param disagreement a line that lists the primary that each Sentinel reports; null if they agree
- * @param rejections a line for each Sentinel that rejects new connections
+ * @param rejections an entry for each Sentinel that rejects new connections
  */
 public record SentinelStatus(
-        List<String> unreachable, @Nullable String disagreement, List<String> rejections) {
+        List<String> unreachable, @Nullable String disagreement, List<Rejection> rejections) {
 
     static final SentinelStatus HEALTHY = new SentinelStatus(List.of(), null, List.of());
 }

@@ -12,6 +12,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.replication.ReplicationScript;
@@ -194,7 +195,7 @@ public final class ReplicatedScripts {
     ByteBuf unwrap(ClientContext client, ByteBuf reply, boolean mayWrite, List<byte[]> written) {
         if (!mayWrite
                 || !RedisProtocol.isError(reply)
-                || !reply.toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE the router")) {
+                || !reply.toString(StandardCharsets.UTF_8).startsWith("-" + MemoryBudget.REPLY_TOO_LARGE_PREFIX)) {
             return ScriptWrapper.unwrap(reply, written);
         }
         reply.release();
