@@ -90,8 +90,14 @@ class NodeSecretRotationTest {
     }
 
     private RunningRouter serve(String topology, String nodes) throws IOException {
-        RedisListener listener =
-                ServedRouter.start(fleet, topology, ", nodes: {" + nodes + "}").listener();
+        return monitor(start(topology, nodes).listener());
+    }
+
+    private ServedRouter start(String topology, String nodes) throws IOException {
+        return ServedRouter.start(fleet, topology, ", nodes: {" + nodes + "}");
+    }
+
+    private RunningRouter monitor(RedisListener listener) throws IOException {
         HealthMonitor monitor = HealthMonitor.startFor(listener.router(), listener.source());
         fleet.add(monitor::stop);
         RunningRouter router = new RunningRouter(
@@ -207,8 +213,9 @@ class NodeSecretRotationTest {
         copy("server.crt", "ca");
         copy("server.crt", "crt");
         copy("server.key", "key");
-        RunningRouter router =
-                serve(writeTopology("rediss://127.0.0.1:" + port), "tls: { ca: ca, certificate: crt, key: key }");
+        ServedRouter served =
+                start(writeTopology("rediss://127.0.0.1:" + port), "tls: { ca: ca, certificate: crt, key: key }");
+        RunningRouter router = monitor(served.listener());
 
         copy("other.crt", "crt");
         copy("other.key", "key");
@@ -224,6 +231,8 @@ class NodeSecretRotationTest {
         router.assertReconnects(admin);
         router.awaitHealthy();
 
+        // An event loop that is still reconnecting would fail, and make the node unreachable.
+        await().ignoreExceptions().untilAsserted(() -> served.awaitRepliesFrom("n0"));
         assertThat(admin.call("CONFIG SET" + certificateSettings("ed25519"))).isEqualTo(OK);
         router.awaitProblem("new connections fail: TLS");
     }
