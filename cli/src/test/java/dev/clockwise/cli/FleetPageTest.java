@@ -38,6 +38,7 @@ import tools.jackson.databind.JsonNode;
  * 1,440 and 390 pixels, light and dark.
  */
 @ExtendWith(StateFolder.class)
+@Tag("long")
 class FleetPageTest extends InBrowser {
 
     private static final String SCREENSHOTS = System.getProperty("clockwise.screenshots", "");

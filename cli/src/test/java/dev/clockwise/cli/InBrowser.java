@@ -12,7 +12,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
@@ -20,7 +19,6 @@ import tools.jackson.databind.JsonNode;
  * Base class for tests that open a page in Chromium. A test fails if the page logs a problem to the browser console or
  * requests a URL outside {@link #home}.
  */
-@Tag("long")
 abstract class InBrowser {
 
     /** Node IDs and keys that would break the page or inject code if they were not escaped. */

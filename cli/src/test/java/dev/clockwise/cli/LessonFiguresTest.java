@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Steps through the lesson by keyboard, and checks each scene's numbers against the commands that it displays. */
+@Tag("long")
 class LessonFiguresTest extends InBrowser {
 
     /** Animations can be sped up, because only the final state of each scene is checked. */

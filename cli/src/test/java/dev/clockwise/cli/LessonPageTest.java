@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the lesson page's accessibility, layout and controls. {@link LessonFiguresTest} checks its numbers. */
+@Tag("long")
 class LessonPageTest extends InBrowser {
 
     private static final List<String> SCENES =

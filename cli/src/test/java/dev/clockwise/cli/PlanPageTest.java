@@ -55,6 +55,7 @@ class PlanPageTest extends InBrowser {
     }
 
     @Test
+    @Tag("long")
     void everyFigureOfTheTextIsInATable() {
         String keys = ExampleFiles.keys(folder);
         for (String change : List.of(
@@ -115,6 +116,7 @@ class PlanPageTest extends InBrowser {
     }
 
     @Test
+    @Tag("long")
     void hostileIdsAndKeysAreEscapedInPageAndSavedImage() throws Exception {
         Path keys = Files.write(
                 folder.resolve("keys"),
@@ -143,6 +145,7 @@ class PlanPageTest extends InBrowser {
     }
 
     @Test
+    @Tag("long")
     void aNewNodeWithOnePointHasItsMark() {
         plan("--nodes", "A,B,C,D", "--placement", "lesson", "--points", "1", "--add", "E");
         assertThat(texts(".pin")).containsOnlyOnce("E");
@@ -150,6 +153,7 @@ class PlanPageTest extends InBrowser {
 
     /** Also proves that a policy violation appears in the console, which the other tests rely on. */
     @Test
+    @Tag("long")
     void contentSecurityPolicyBlocksInjectedScript() throws IOException {
         plan("--nodes", "a", "--add", "b");
         Files.writeString(file(), Files.readString(file()).replace("</body>", "<script>window.obeyed = 1</script>"));

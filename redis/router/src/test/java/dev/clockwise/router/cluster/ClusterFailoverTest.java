@@ -15,8 +15,6 @@ import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster replaces a primary. The key {@code b} and the tag <code>{b}</code> are in a slot of that primary. */
 @Tag("long")
@@ -109,7 +106,7 @@ class ClusterFailoverTest {
     }
 
     @Test
-    void commandsWaitOrFailWithTheNodeNameAfterACrash(@TempDir Path otherFolder) throws Exception {
+    void commandsWaitOrFailWithTheNodeNameAfterACrash() throws Exception {
         TestRouter failFastRouter = fleet.newClusterRouter(cluster.name()).start();
         TestRouter waitingRouter =
                 fleet.newClusterRouter(cluster.name() + "?wait=60s").start();
@@ -122,9 +119,7 @@ class ClusterFailoverTest {
         primary.close();
         until(() -> failFastClient.call("GET b").startsWith("-NODEDOWN"));
         // A write has an unknown outcome if its event loop has not yet seen the primary's connection close.
-        for (TestClient client : List.of(waitingClient, transaction, blockedClient)) {
-            assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
-        }
+        waitingRouter.awaitDisconnected(primary.port());
 
         waitingClient.send("GET b\r\n".getBytes(StandardCharsets.UTF_8));
         until(() -> waitingRouter.fleet().statuses().stream()

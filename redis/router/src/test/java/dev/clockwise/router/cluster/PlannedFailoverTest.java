@@ -101,6 +101,7 @@ class PlannedFailoverTest {
         "redis8, DEFAULT",
         "redis8, STRICT",
         "redis8, LENIENT",
+        "valkey, DEFAULT",
         "valkey, STRICT",
         "valkey, LENIENT"
     })

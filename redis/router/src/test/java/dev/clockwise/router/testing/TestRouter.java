@@ -110,13 +110,11 @@ public class TestRouter implements AutoCloseable {
                 .allMatch(connection -> connection.isReady() || connection.isDown()));
     }
 
-    /** Waits until the router reports a node's state. A node that is up must also be connected in every event loop. */
+    /** Waits until the router reports a node's state, and every event loop has adopted the resulting table.  */
     public void await(String id, NodeState state) {
         eventually(() -> assertThat(fleet().statuses())
                 .anyMatch(status -> status.node().id().equals(id) && status.state() == state));
-        Node node = topology().node(id).orElseThrow();
-        awaitEveryLoop(loop ->
-                state != NodeState.UP || loop.sharedConnections(node).stream().allMatch(NodeConnection::isReady));
+        awaitVersion(revision().version());
     }
 
     /** Waits until every event loop has seen its connections to a killed server close. */
