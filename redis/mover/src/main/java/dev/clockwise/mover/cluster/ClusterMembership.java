@@ -95,6 +95,7 @@ final class ClusterMembership {
      * for a minute after CLUSTER FORGET.
      */
     void leave(String server, ClusterSnapshot snapshot) {
+        snapshot.requireAgreementExcept(List.of(server));
         Set<String> ids = ids(server, snapshot);
         if (snapshot.primaries().stream().anyMatch(primary -> ids.contains(primary.id()) && primary.slotCount() > 0)) {
             throw new MoveException(server + " has received slots in the meantime, so it was not removed");

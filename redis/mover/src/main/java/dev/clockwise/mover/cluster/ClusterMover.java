@@ -6,7 +6,6 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.io.Backoff;
-import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
@@ -57,6 +56,9 @@ public final class ClusterMover {
      * migrated slot are inaccessible until the next round.
      */
     private static final Backoff ROUND_BACKOFF = Backoff.ofMillis(25, 400);
+
+    /** How often MIGRATE may fail for a source's last slot before that slot moves atomically. */
+    private static final int MAX_LAST_SLOT_FAILURES = 2;
 
     private final ClusterClient cluster;
     private final Listener listener;
@@ -219,11 +221,7 @@ public final class ClusterMover {
         List<String> joining = goal.joining(snapshot);
         List<SlotTransfer> transfers = goal.transfers(snapshot);
         List<String> leaving = goal.leaving(snapshot);
-        if (!snapshot.disagreeingServers().isEmpty()) {
-            // A node goes down if a server that it still lists as a slot's owner becomes a replica or is forgotten.
-            throw MoveException.retryable(
-                    "the new slot assignment has not reached " + Formatting.list(snapshot.disagreeingServers(), 3));
-        } else if (!joining.isEmpty()) {
+        if (!joining.isEmpty()) {
             noticeOnce(joining.get(0) + " joins the cluster");
             membership.join(joining.get(0), snapshot);
         } else if (!transfers.isEmpty()) {
@@ -232,6 +230,7 @@ public final class ClusterMover {
             noticeOnce(leaving.get(0) + " leaves the cluster");
             membership.leave(leaving.get(0), snapshot);
         } else {
+            snapshot.requireAgreementExcept(List.of());
             return Optional.of(Status.MOVED);
         }
         return Optional.empty();
@@ -250,23 +249,27 @@ public final class ClusterMover {
         boolean atomic = atomicMigration.isPossible(source, target);
         noticeOnce(atomic ? "moving slot ranges with atomic migration" : "moving slot by slot, with MIGRATE");
         // A source's last slot moves alone, and if possible with MIGRATE, so that the mover can announce its new owner.
-        List<Integer> slots = transfer.slots().stream()
-                .limit(Math.max(1, source.slotCount() - 1))
-                .toList();
-        if (!atomic || source.slotCount() == 1) {
-            try {
-                keyMigration.move(source, target, slots);
-                return;
-            } catch (MoveException e) {
-                if (!e.isRetryable()) {
-                    closeOpenSlots();
-                }
-                if (!atomic) {
-                    throw e;
-                }
-            }
+        boolean isLastSlot = source.slotCount() == 1;
+        if (isLastSlot) {
+            snapshot.requireAgreementExcept(List.of());
         }
-        atomicMigration.move(source, target, slots, this::noticeOnce);
+        List<Integer> slots = transfer.slots().stream()
+                .limit(isLastSlot ? 1 : source.slotCount() - 1)
+                .toList();
+        if (atomic && (!isLastSlot || keyMigration.failures(source, target) >= MAX_LAST_SLOT_FAILURES)) {
+            atomicMigration.move(source, target, slots, this::noticeOnce);
+            return;
+        }
+        try {
+            keyMigration.move(source, target, slots);
+        } catch (MoveException e) {
+            if (!e.isRetryable()) {
+                closeOpenSlots();
+            }
+            throw atomic && keyMigration.failures(source, target) > 0
+                    ? MoveException.retryable(String.valueOf(e.getMessage()))
+                    : e;
+        }
     }
 
     /** Tries to leave no slot open after a failure that ends the move. */

@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.placement.SlotTableRule;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -102,6 +104,20 @@ public final class ClusterSnapshot {
                 .filter(view -> !agreesWith(view))
                 .map(view -> view.self().server())
                 .toList();
+    }
+
+    /**
+     * Throws a retryable failure while the other nodes disagree about slot owners. A node goes down if a server that it
+     * still lists as an owner becomes a replica or is forgotten.
+     */
+    void requireAgreementExcept(List<String> ignoredServers) {
+        List<String> servers = disagreeingServers().stream()
+                .filter(server -> !ignoredServers.contains(server))
+                .toList();
+        if (!servers.isEmpty()) {
+            throw MoveException.retryable("the new slot assignment has not reached " + Formatting.list(servers, 3)
+                    + ": check the cluster bus");
+        }
     }
 
     private boolean agreesWith(ClusterView view) {

@@ -59,6 +59,11 @@ final class KeyMigration {
         }
     }
 
+    /** Returns the number of consecutive failed transfers. */
+    int failures(ClusterMember source, ClusterMember target) {
+        return retries.failures(source, target);
+    }
+
     /**
      * Checks that a slot's keys can be migrated before opening the slot. Migrated keys cannot be moved back, because a
      * migrating source accepts no new keys.

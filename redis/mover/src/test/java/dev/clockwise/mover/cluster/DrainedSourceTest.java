@@ -8,12 +8,14 @@ import static dev.clockwise.mover.cluster.SlotMoveFixture.SLOT;
 import static dev.clockwise.mover.cluster.SlotMoveFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.OtherServers;
@@ -29,9 +31,9 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,13 +46,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DrainedSourceTest {
     private static final int BUS_PORT_OFFSET = 10_000;
 
-    private final Map<LocalRedis, FaultProxy> busProxies = new LinkedHashMap<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
-    @AfterEach
-    void stopServers() {
-        busProxies.keySet().forEach(LocalRedis::close);
-        busProxies.values().forEach(FaultProxy::close);
-    }
+    private final Map<LocalRedis, FaultProxy> busProxies = new LinkedHashMap<>();
 
     @Test
     void observerKeepsServingWhenSourceIsRemoved() throws Exception {
@@ -115,6 +114,14 @@ class DrainedSourceTest {
         drain.move(List.of(), List.of(server(drain.source)));
     }
 
+    @Test
+    void disagreeingNodeDelaysOnlyTheLastSlot() throws Exception {
+        assumeFalse(RedisBinary.selected().isAtLeast(8, 4), "atomic migration also waits for its own progress");
+        Drain drain = new Drain(RedisBinary.selected(), 520); // more than one batch
+        drain.removeSource();
+        assertThat(drain.sourceSlotsAtWaits).containsExactly(1);
+    }
+
     private static RedisBinary binary(String version) throws Exception {
         return switch (version) {
             case "redis6" -> RedisBinary.bundled();
@@ -125,10 +132,10 @@ class DrainedSourceTest {
     }
 
     private LocalRedis startServer(RedisBinary binary) throws Exception {
-        FaultProxy proxy = FaultProxy.start(0);
+        FaultProxy proxy = fleet.add(FaultProxy.start(0));
         String options = "--cluster-enabled yes --cluster-node-timeout 60000 --repl-diskless-sync-delay 0"
                 + " --cluster-announce-bus-port " + proxy.port();
-        LocalRedis server = LocalRedis.start(binary, options.split(" ", -1));
+        LocalRedis server = fleet.add(LocalRedis.start(binary, options.split(" ", -1)));
         busProxies.put(server, proxy);
         proxy.setTarget(server.port() + BUS_PORT_OFFSET);
         run(server, "CLUSTER SET-CONFIG-EPOCH " + busProxies.size());
@@ -167,6 +174,7 @@ class DrainedSourceTest {
         final LocalRedis target;
         final LocalRedis observer;
         final SlotMoveFixture lastSlot;
+        final List<Integer> sourceSlotsAtWaits = new ArrayList<>();
         boolean sourceIsIsolated;
         private boolean stalled;
 
@@ -240,6 +248,7 @@ class DrainedSourceTest {
         @Override
         public void sleep(Duration duration) {
             if (stalled && !observerKnowsTargetSlots()) {
+                sourceSlotsAtWaits.add(view(source).self().slotCount());
                 assertObserverServes();
                 try {
                     for (FaultProxy proxy : busProxies.values()) {
