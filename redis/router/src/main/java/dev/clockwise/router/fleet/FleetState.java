@@ -71,6 +71,7 @@ final class FleetState {
                 options.replication().refusesStaleReads(),
                 options.replication().lostKeys() == ReplicationOptions.LostKeys.MISS);
         this.leaseCheckNanos = scheduler.nanoTime();
+        initial.topology().nodes().forEach(this::healthOf);
     }
 
     FleetOptions options() {
@@ -279,7 +280,10 @@ final class FleetState {
         if (loop.sharedConnections(node).stream().noneMatch(NodeConnection::isDown) && health.removeFailingLoop(loop)) {
             onReachabilityChanged();
         }
-        CompletableFuture<?> unused = health.retryFailingLoops();
+        // A failed retry of the control loop counts toward ejecting the node, so it keeps its delay until then.
+        if (isControlLoop || health.state() == NodeState.DOWN) {
+            CompletableFuture<?> unused = health.retryFailingLoops();
+        }
         if (isControlLoop || health.connectFailure() == null) {
             updateHealth(node, NodeHealth::onConnected);
         }

@@ -122,7 +122,7 @@ final class NodeHealth {
 
     /**
      * Before the node recovers, every failing loop retries, so that none fails commands because of an outdated result.
-     * A retry need not succeed: a server at {@code maxclients} could otherwise stay ejected forever.
+     * Without replication, a retry need not succeed: a server at {@code maxclients} could otherwise stay ejected.
      */
     private void onSuccess(int successes) {
         consecutiveFailures = 0;
