@@ -82,7 +82,7 @@
   <profiles>
     <!-- The fuzz tests run with the CPU-bound tests. -->
     <profile>
-      <id>serial</id>
+      <id>servers</id>
       <build>
         <plugins>
           <plugin>

@@ -38,7 +38,7 @@ class UserRotationTest {
                 folder.resolve("server.yaml"),
                 "clockwise: 1\nadmin: { address: '127.0.0.1:" + ports.get(0) + "', token: [" + tokens
                         + "] }\nclusters: [{ name: " + clusterName
-                        + ", topology: t.yaml, nodes: { passwordFile: password }, listen: '127.0.0.1:"
+                        + ", topology: t.yaml, nodes: { passwordFile: password }, limits: { handshake: 60s }, listen: '127.0.0.1:"
                         + ports.get(1) + "', users: [" + users + "] }]");
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 public final class BaselineRelease {
 
     private static final String RELEASE_1_0_COMMIT = "d7a391f3";
-private static final String RELEASE_1_1_COMMIT = "a845301c";
+    private static final String RELEASE_1_1_COMMIT = "a845301c";
 
     private BaselineRelease() {}
 
@@ -22,9 +22,11 @@ private static final String RELEASE_1_1_COMMIT = "a845301c";
     }
 
     /** Returns the command that runs release 1.1.0, whose known faults show that the chaos test can fail. */
-public static List<String> commandOfRelease11() throws IOException, InterruptedException { return build(RELEASE_1_1_COMMIT); }
+    public static List<String> commandOfRelease11() throws IOException, InterruptedException {
+        return build(RELEASE_1_1_COMMIT);
+    }
 
-/** Returns the command that runs release 1.0.0, which supports neither outage records nor moves into a cluster. */
+    /** Returns the command that runs release 1.0.0, which supports neither outage records nor moves into a cluster. */
     static List<String> commandOfFirstRelease() throws IOException, InterruptedException {
         return build(RELEASE_1_0_COMMIT);
     }

@@ -27,11 +27,13 @@ class UpgradeTrialTest {
     }
 
     @Test
-@Tag("exhaustive")
-void rollingUpgradeFromRelease11LosesNoAcknowledgedWrite() throws Exception { upgradeFrom(BaselineRelease.commandOfRelease11(), true); }
+    @Tag("exhaustive")
+    void rollingUpgradeFromRelease11LosesNoAcknowledgedWrite() throws Exception {
+        upgradeFrom(BaselineRelease.commandOfRelease11(), true);
+    }
 
-@Test
-@Tag("exhaustive")
+    @Test
+    @Tag("exhaustive")
     void rollingUpgradeFromTheFirstReleasePostponesFailoversThatItCannotFollow() throws Exception {
         upgradeFrom(BaselineRelease.commandOfFirstRelease(), false);
     }

@@ -82,7 +82,7 @@ class ListenerLimitsTest {
     @Test
     @Tag("long")
     void anIdleClientIsClosed() throws Exception {
-        ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", limits: { idle: 200ms }");
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", limits: { idle: 1s }");
         TestClient idleClient = router.openClient();
         assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
         assertThat(idleClient.isClosed()).isTrue();

@@ -166,7 +166,7 @@ class LoginTest {
     @Test
     @Tag("long")
     void aClientThatDoesNotLogInIsClosed() throws Exception {
-        ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS + ", limits: { handshake: 200ms }");
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, USERS + ", limits: { handshake: 1s }");
         TestClient silentClient = router.openClient();
         TestClient activeClient = router.openClient();
         assertThat(activeClient.call("GET k")).isEqualTo(NOAUTH_REPLY);

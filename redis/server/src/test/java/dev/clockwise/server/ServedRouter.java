@@ -85,11 +85,11 @@ public final class ServedRouter extends TestRouter {
         return startDocument(fleet, document);
     }
 
-    /** Starts a server document in the fleet's folder. Its timeouts are long unless it sets some. */
+    /** Starts a server document in the fleet's folder. Clusters in flow style get long timeouts by default. */
     public static ServedRouter startDocument(TestFleet fleet, String document) throws IOException {
-        String timeouts = document.contains("timeouts:")
-                ? ""
-                : "timeouts: { connect: %1$dms, reply: %1$dms }, ".formatted(Waits.TIMEOUT_MILLIS);
+        String timeouts = ((document.contains("timeouts:") ? "" : "timeouts: { connect: %1$dms, reply: %1$dms }, ")
+                        + (document.contains("limits:") ? "" : "limits: { handshake: %1$dms, frame: %1$dms }, "))
+                .formatted(Waits.TIMEOUT_MILLIS);
         RouterServer server = RouterServer.start(ServerDocument.parse(
                 document.replaceAll(TOPOLOGY_FIELD, timeouts + "$0"),
                 fleet.folder().resolve("server.yaml")));

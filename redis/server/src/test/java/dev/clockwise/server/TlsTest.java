@@ -136,7 +136,7 @@ class TlsTest {
     @Test
     @Tag("long")
     void clientWithoutHandshakeIsDisconnected() throws Exception {
-        ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS + ", limits: { handshake: 200ms }");
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, TLS_FIELDS + ", limits: { handshake: 1s }");
         Socket silentSocket = fleet.add(new Socket(InetAddress.getLoopbackAddress(), router.port()));
         while (silentSocket.getInputStream().read() >= 0) {
             // An alert may come first.

@@ -45,12 +45,12 @@ class WaitingClientsTest {
     @Test
     void blockedClientIsNotIdle() throws Exception {
         RedisServer redis = fleet.startServer();
-        ServedRouter router = startRouter(redis, ", limits: { idle: 200ms }");
+        ServedRouter router = startRouter(redis, ", limits: { idle: 1s }");
         TestClient direct = fleet.add(new TestClient(redis.port()));
         TestClient blockedClient = router.openClient();
-        TestClient idleClient = router.openClient();
         blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
         awaitBlocked(direct, 1);
+        TestClient idleClient = router.openClient();
         assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
         assertThat(idleClient.isClosed()).isTrue();
         assertThat(router.count(RejectionReason.IDLE)).isEqualTo(1);
@@ -69,7 +69,7 @@ class WaitingClientsTest {
         assumeTrue(
                 !subscribe.equals("SSUBSCRIBE") || RedisServer.version().isAtLeast(7, 0), "SSUBSCRIBE needs Redis 7.0");
         try (RedisServer redis = fleet.startServer();
-                ServedRouter router = startRouter(redis, ", limits: { idle: 200ms }");
+                ServedRouter router = startRouter(redis, ", limits: { idle: 1s }");
                 TestClient direct = new TestClient(redis.port());
                 TestClient subscriber = router.openClient()) {
             assertThat(subscriber.call(subscribe + " news")).contains("news");

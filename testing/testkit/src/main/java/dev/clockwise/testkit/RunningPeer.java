@@ -42,7 +42,6 @@ public final class RunningPeer implements AutoCloseable {
     /**
      * Prepares to run an executable. Skips or fails the calling test if it is not installed; see {@link Peer#require}.
      *
-     * @throws IOException if the temporary directory cannot be created
      */
     public RunningPeer(String executable) {
         this(Peer.named(executable).require());

@@ -29,7 +29,7 @@ class EvictingTargetTest {
         router.fill(KEYS, VALUE);
     }
 
-    private Node startSmallCache(ReplicatedRouter router) throws Exception {
+    private Node startSmallCache() throws Exception {
         return fleet.startNode("c", "--maxmemory", "5mb", "--maxmemory-policy", "allkeys-lfu");
     }
 
@@ -44,7 +44,7 @@ class EvictingTargetTest {
     void moveFailsIfTheNewServerEvictsKeysThatTheFleetKeeps(String fleetPolicy, int replicasAfter) throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 2, 2);
         fill(router, fleetPolicy);
-        Node cache = startSmallCache(router);
+        Node cache = startSmallCache();
 
         MoveOutcome outcome = tryMove(router, topology -> topology.plus(cache).withReplicas(replicasAfter));
 
@@ -57,7 +57,7 @@ class EvictingTargetTest {
     void evictionsInAFleetOfCachesAreOnlyReported() throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 2, 2);
         fill(router, "allkeys-lru");
-        Node cache = startSmallCache(router);
+        Node cache = startSmallCache();
 
         MoveOutcome outcome = tryMove(router, topology -> topology.plus(cache));
 

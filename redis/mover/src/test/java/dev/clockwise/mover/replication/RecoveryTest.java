@@ -76,7 +76,7 @@ class RecoveryTest {
         TestClient client = router.openClient();
         fillAndSnapshot(router, disks);
         router.killTogether("a", "b", "c");
-        restartWithOneEmptyNode(router, disks);
+        restartWithOneEmptyNode(disks);
         until(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*has restarted.*clockwise recover.*"));
 
         assertThat(recoverAllKeys(router, disks).outdated()).isZero();
@@ -91,7 +91,7 @@ class RecoveryTest {
         fleet.kill("a");
         router.awaitState("a", Member.State.OUT_OF_SYNC);
         router.killTogether("b", "c");
-        restartWithOneEmptyNode(router, disks);
+        restartWithOneEmptyNode(disks);
         until(() -> client.call("GET k0").matches("(?s)-NODEDOWN .*lost in a restart.*clockwise recover.*"));
 
         // The keys of a and b survive only on a, which was out of sync.
@@ -129,7 +129,7 @@ class RecoveryTest {
         }
     }
 
-    private void restartWithOneEmptyNode(ReplicatedRouter router, Path disks) throws Exception {
+    private void restartWithOneEmptyNode(Path disks) throws Exception {
         fleet.restart("a", "--dir", disks.resolve("a").toString());
         fleet.restart("b");
         fleet.restart("c", "--dir", disks.resolve("c").toString());
@@ -176,7 +176,7 @@ class RecoveryTest {
 
     @Test
     void lossIsAssessedAgainIfANodeIsFencedRightAfterTheTopologyWasRead() throws Exception {
-        ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
+        startAndReplicate(fleet, 3, 2);
         TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
         Revision outdatedRevision = source.current();
         Revision latestRevision =

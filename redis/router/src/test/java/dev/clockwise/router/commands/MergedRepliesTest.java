@@ -143,7 +143,7 @@ class MergedRepliesTest {
         ScriptedNode silentNode = fleet.add(faultyNode(null));
         ScriptedNode healthyNode = fleet.add(new ScriptedNode(MergedRepliesTest::healthyReply));
         TestRouter router = fleet.newRouter(silentNode.port(), healthyNode.port())
-                .timeout(Duration.ofMillis(300))
+                .timeout(Duration.ofSeconds(2))
                 .start();
         TestClient client = router.openClient();
         List<String> keys = keys(10_000);

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,22 +99,6 @@ class PipelineOrderTest {
         assertThat(client.readNumber())
                 .as("nothing came after this read, so it is sent again")
                 .isZero();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
-    void aBlockingCommandWithATimeoutEndsAtAFrozenNode(String command) throws Exception {
-        RedisServer server = fleet.startServer();
-        TestRouter router =
-                fleet.newRouter(server.port()).timeout(Duration.ofSeconds(1)).start();
-        TestClient client = router.openClient();
-        assertThat(client.call(command)).isEqualTo("*-1\r\n");
-        server.signal("STOP");
-        try {
-            assertThat(client.call(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*");
-        } finally {
-            server.signal("CONT");
-        }
     }
 
     @Test

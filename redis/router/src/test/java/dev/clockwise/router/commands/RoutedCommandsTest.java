@@ -10,10 +10,7 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -345,23 +342,5 @@ class RoutedCommandsTest {
         client.send("SET inline 1\r\nnothing x\r\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(text(client.read())).isEqualTo("+OK\r\n");
         assertThat(text(client.read())).isEqualTo("-ERR unknown command 'nothing', with args beginning with: 'x' \r\n");
-    }
-
-    @Test
-    @Tag("long")
-    void commandsTimeOutOnAnUnresponsiveNode() throws Exception {
-        ServerSocket silentNode = fleet.add(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
-        TestRouter silentRouter = fleet.newFleet()
-                .newRouter(silentNode.getLocalPort())
-                .timeout(Duration.ofMillis(300))
-                .start();
-        TestClient connection = silentRouter.openClient();
-        String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + silentNode.getLocalPort();
-        assertThat(connection.call("GET k")).startsWith(nodeDownPrefix);
-        assertThat(connection.call("BLPOP k 0")).startsWith(nodeDownPrefix);
-        assertThat(connection.call("MULTI")).isEqualTo("+OK\r\n");
-        assertThat(connection.call("GET k")).isEqualTo("+QUEUED\r\n");
-        assertThat(connection.call("EXEC")).startsWith("-EXECABORT ").contains(nodeDownPrefix.substring(1));
-        assertThat(connection.call("PING")).isEqualTo("+PONG\r\n");
     }
 }

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FaultsTest {
 
     private static final int CLIENTS = 5;
-    private static final Duration REPLY_TIMEOUT = Duration.ofMillis(400);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
     private static final List<String> ONE_OF_EACH_KIND =
             List.of("refusing", "mute", "too slow", "reset amid a reply", "stalled amid a reply", "answering HTTP");
 

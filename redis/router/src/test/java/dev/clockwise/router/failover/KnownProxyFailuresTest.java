@@ -49,8 +49,14 @@ class KnownProxyFailuresTest {
             nodes.add(fleet.startServer());
             ports.add(startProxy(i).port());
         }
-        router = fleet.newRouter(TestFleet.nodes(ports))
-                .timeout(Duration.ofMillis(300))
+        router = fleet.startRouter(TestFleet.nodes(ports));
+        client = router.openClient();
+    }
+
+    private void restartRouterWithShortTimeout() throws IOException {
+        router.close();
+        router = fleet.newRouter(router.topology())
+                .timeout(Duration.ofSeconds(1))
                 .start();
         client = router.openClient();
     }
@@ -87,6 +93,7 @@ class KnownProxyFailuresTest {
     /** Proxies that eject a failed server write its keys elsewhere, and serve those stale values in the next outage. */
     @Test
     void keysOfAnUnreachableOwnerAreNotRerouted() throws Exception {
+        restartRouterWithShortTimeout();
         String key = keyOf("a");
         String nodeDescription = "node \"a\" at 127.0.0.1:" + proxies.get(0).port();
         for (NetworkFault fault : OUTAGE_FAULTS) {
@@ -112,6 +119,7 @@ class KnownProxyFailuresTest {
     /** Guards against an MGET that gets no reply when one node is down, and against crashes on unbalanced hash tags. */
     @Test
     void mgetReturnsErrorsOnlyForKeysOfTheDeadNode() throws Exception {
+        restartRouterWithShortTimeout();
         String keyOnA = keyOf("a");
         String keyOnB = keyOf("b");
         String keyOnC = keyOf("c");
@@ -203,11 +211,7 @@ class KnownProxyFailuresTest {
     @ParameterizedTest
     @ValueSource(strings = {"APPEND %s 2", "MSET %s 2", "EVAL redis.call('append',KEYS[1],2) 1 %s"})
     void commandOnTheNewConnectionWaitsForThoseOnTheOldOne(String secondCommand) throws Exception {
-        client.close();
-        router.close();
-        router = fleet.startRouter(
-                TestFleet.nodes(proxies.stream().map(FaultProxy::port).toList()));
-        client = router.openClient();
+
         String key = keyOf("a");
         String markerKey = keyOf("b");
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");

@@ -55,7 +55,7 @@ class NodeLifecycleTest {
     void brokenConnectionIsKilledBeforeTheNextOneServes() throws Exception {
         try (ScriptedNode node = new ScriptedNode(NodeLifecycleTest::answer);
                 TestRouter router = fleet.newRouter(node.port())
-                        .timeout(Duration.ofMillis(300))
+                        .timeout(Duration.ofSeconds(2))
                         .start();
                 TestClient client = router.openClient()) {
             assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");

@@ -2,63 +2,52 @@ package dev.clockwise.router.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.NodeState;
-import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.router.testing.TestRouter;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.TestClient;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.GatedClient;
+import dev.clockwise.router.testing.GatedRouterTestBase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the reroute policy by suspending and resuming nodes, and checking both replies and stored keys. */
-@Tag("long")
+/** Tests the reroute policy by suspending and resuming nodes, and checking both replies and stored keys. The clock is virtual. */
 @Tag("every-redis")
-class RerouteTest {
+class RerouteTest extends GatedRouterTestBase {
 
     private static final String OK = "+OK\r\n";
     private static final String NULL = "$-1\r\n";
 
-    @RegisterExtension
-    private final TestFleet fleet = new TestFleet();
+    private GatedClient client;
 
-    private final List<RedisServer> servers = new ArrayList<>();
-
-    private TestRouter router;
-    private TestClient client;
+    @Override
+    protected int loopCount() {
+        return 2;
+    }
 
     @BeforeEach
     void start() throws Exception {
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            RedisServer server = fleet.startServer();
-            servers.add(server);
-            ports.add(server.port());
-        }
-        router = fleet.newRouter(TestFleet.nodes(ports))
-                .timeout(Duration.ofSeconds(1))
-                .options(options ->
-                        options.withPolicy(FailurePolicy.REROUTE).withChecks(new Checks(Duration.ofMillis(100), 2, 2)))
-                .start();
-        client = router.openClient();
+        startRouter(startServers(3), FleetOptions.of(NodeOptions.of("gated")).withPolicy(FailurePolicy.REROUTE), null);
+        client = newClient();
     }
 
-    private void stopOwner() throws Exception {
-        servers.get(0).signal("STOP");
-        router.await("a", NodeState.DOWN);
+    private void suspend(String id) throws IOException {
+        network.suspend(fleet.server(id).port());
+        awaitState(id, NodeState.DOWN);
     }
 
-    private void resumeOwner() throws Exception {
-        servers.get(0).signal("CONT");
-        router.await("a", NodeState.UP);
+    private void resume(String id) throws IOException {
+        network.resume(fleet.server(id).port());
+        awaitState(id, NodeState.UP);
+    }
+
+    private void awaitState(String id, NodeState state) throws IOException {
+        network.idleUntil(() -> router.fleet().statuses().stream()
+                .anyMatch(status -> status.node().id().equals(id) && status.state() == state));
     }
 
     private String keyOnNodeA() {
@@ -69,14 +58,10 @@ class RerouteTest {
         }
     }
 
-    private int countCopies(String key) throws IOException {
-        int copies = 0;
-        for (RedisServer server : servers) {
-            try (TestClient direct = new TestClient(server.port())) {
-                copies += direct.call("EXISTS " + key).equals(":1\r\n") ? 1 : 0;
-            }
-        }
-        return copies;
+    private long countCopies(String key) {
+        return fleet.runningNodes().stream()
+                .filter(id -> fleet.callNode(id, "EXISTS " + key).equals(":1\r\n"))
+                .count();
     }
 
     /** The owner fails, recovers and fails again. Neither it nor the fallback may serve an outdated value. */
@@ -84,17 +69,17 @@ class RerouteTest {
     void overwrittenValueIsNeverServed() throws Exception {
         String key = keyOnNodeA();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
-        stopOwner();
+        suspend("a");
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
         assertThat(client.call("GET " + key)).isEqualTo("$1\r\n2\r\n");
-        resumeOwner();
+        resume("a");
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(countCopies(key)).isZero();
         assertThat(client.call("SET " + key + " 3")).isEqualTo(OK);
-        stopOwner();
+        suspend("a");
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
-        resumeOwner();
+        resume("a");
         assertThat(client.call("GET " + key)).isEqualTo("$1\r\n3\r\n");
     }
 
@@ -102,32 +87,32 @@ class RerouteTest {
     void keyDeletedOnTheFallbackStaysDeletedAfterRecovery() throws Exception {
         String key = keyOnNodeA();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
-        stopOwner();
+        suspend("a");
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
-        resumeOwner();
+        resume("a");
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
     }
 
     @Test
+    @Tag("long")
     void nodeIsFlushedIfTooManyKeysWereRerouted() throws Exception {
         String key = keyOnNodeA();
         assertThat(client.call("MSET " + key + " 1 {" + key + "}untouched 1")).isEqualTo(OK);
-        stopOwner();
+        suspend("a");
         String longKeyPrefix = "{" + key + "}" + "k".repeat(1 << 20);
         // 65 key names of 1 MiB exceed the 64 MiB that the router tracks (ReroutedWrites.MAX_BYTES).
         for (int i = 0; i < 65; i++) {
-            client.send("DEL", longKeyPrefix + i);
-            assertThat(client.read()).asString(StandardCharsets.US_ASCII).isEqualTo(":0\r\n");
+            assertThat(client.call("DEL " + longKeyPrefix + i)).isEqualTo(":0\r\n");
         }
         assertThat(client.call("DEL " + key)).isEqualTo(":0\r\n");
-        resumeOwner();
+        resume("a");
         assertThat(client.call("EXISTS " + key + " {" + key + "}untouched")).isEqualTo(":0\r\n");
     }
 
     @Test
     void keysOnFallbackNodesExpire() throws Exception {
         String key = keyOnNodeA();
-        stopOwner();
+        suspend("a");
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         long ttlMillis = number(client.call("PTTL " + key));
         assertThat(ttlMillis).isBetween(0L, FailurePolicy.STAND_IN_LIFE.toMillis());
@@ -147,7 +132,7 @@ class RerouteTest {
     @Test
     void transactionsAndBlockingCommandsAreNotRerouted() throws Exception {
         String key = keyOnNodeA();
-        stopOwner();
+        suspend("a");
         assertThat(client.call("BLPOP " + key + " 1"))
                 .startsWith("-NODEDOWN node \"a\" is down, and a transaction or blocking command is not");
         assertThat(client.call("MULTI")).isEqualTo(OK);
@@ -158,50 +143,42 @@ class RerouteTest {
 
     /** A fallback that is down must not delay the owner's recovery. Its rerouted keys are deleted when it returns. */
     @Test
-    @Tag("exhaustive")
     void nodeRecoversWhileItsFallbackIsDown() throws Exception {
         String key = keyOnNodeA();
-        stopOwner();
+        suspend("a");
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         String fallbackId = fallbackOf(key);
-        RedisServer fallback = servers.get(fallbackId.charAt(0) - 'a');
-        fallback.signal("STOP");
-        router.await(fallbackId, NodeState.DOWN);
-        resumeOwner();
+        suspend(fallbackId);
+        resume("a");
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
-        fallback.signal("CONT");
-        router.await(fallbackId, NodeState.UP);
-        stopOwner();
+        resume(fallbackId);
+        suspend("a");
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
-        resumeOwner();
+        resume("a");
         assertThat(client.call("GET " + key)).isEqualTo("$1\r\n2\r\n");
     }
 
     /** Two fallbacks alternate while the owner is down, so each misses the writes sent to the other. */
     @Test
-    @Tag("exhaustive")
     void alternatingFallbacksDeleteStaleKeys() throws Exception {
         String key = keyOnNodeA();
-        stopOwner();
+        suspend("a");
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
         String fallbackId = fallbackOf(key);
-        RedisServer fallback = servers.get(fallbackId.charAt(0) - 'a');
         for (int turn = 0; turn < 2; turn++) {
-            fallback.signal("STOP");
-            router.await(fallbackId, NodeState.DOWN);
+            suspend(fallbackId);
             assertThat(client.call("GET " + key))
                     .as("another stands in, turn %s", turn)
                     .isEqualTo(NULL);
             assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
-            fallback.signal("CONT");
-            router.await(fallbackId, NodeState.UP);
+            resume(fallbackId);
             assertThat(client.call("GET " + key))
                     .as("the first stands in again, turn %s", turn)
                     .isEqualTo(NULL);
             assertThat(client.call("SET " + key + " 3")).isEqualTo(OK);
         }
-        resumeOwner();
+        resume("a");
         assertThat(client.call("GET " + key)).isEqualTo(NULL);
         assertThat(countCopies(key)).isZero();
     }
@@ -211,24 +188,21 @@ class RerouteTest {
     void ownerWithoutAFallbackServesNoStaleValue() throws Exception {
         String key = keyOnNodeA();
         assertThat(client.call("SET " + key + " 1")).isEqualTo(OK);
-        stopOwner();
+        suspend("a");
         assertThat(client.call("SET " + key + " 2")).isEqualTo(OK);
-        for (int i = 1; i < 3; i++) {
-            servers.get(i).signal("STOP");
-        }
-        router.await("b", NodeState.DOWN);
-        router.await("c", NodeState.DOWN);
-        servers.get(0).signal("CONT");
+        suspend("b");
+        suspend("c");
+        network.resume(fleet.server("a").port());
         String reply = client.call("GET " + key);
         while (reply.startsWith("-NODEDOWN")) {
+            network.idle(Duration.ofMillis(50));
             reply = client.call("GET " + key);
         }
         assertThat(reply).isEqualTo(NULL);
     }
 
     private String fallbackOf(String key) {
-        return router.redisRouter()
-                .selectReadNode(router.fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
+        return router.selectReadNode(router.fleet().table(), key.getBytes(StandardCharsets.US_ASCII))
                 .id();
     }
 
@@ -236,8 +210,8 @@ class RerouteTest {
     void keysNotWrittenDuringAnOutageSurviveRecovery() throws Exception {
         assertThat(client.call("MSET x 1 y 2 z 3 u 4 v 5")).isEqualTo(OK);
         String valuesBefore = client.call("MGET x y z u v");
-        stopOwner();
-        resumeOwner();
+        suspend("a");
+        resume("a");
         assertThat(client.call("MGET x y z u v")).isEqualTo(valuesBefore);
     }
 }

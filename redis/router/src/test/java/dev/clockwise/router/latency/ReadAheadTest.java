@@ -2,6 +2,8 @@ package dev.clockwise.router.latency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.testing.GatedClient;
+import dev.clockwise.router.testing.GatedRouterTestBase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.testing.GatedClient;
+import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
@@ -156,7 +158,7 @@ class RoundTripTest extends GatedRouterTestBase {
     @Test
     @Tag("long")
     void pipelinedTransactionsWaitForTheReplicationBacklog() throws Exception {
-        ReplicatedRouter router = fleet.startReplicated(2, 2);
+        fleet.startReplicated(2, 2);
         startRouter(TopologySource.open(fleet.topologyFile().toString()));
         GatedClient client = newClient();
         client.send(repeat(25, "MULTI;DEL" + repeat(4000, " {t}#") + ";EXEC;"));
@@ -166,7 +168,7 @@ class RoundTripTest extends GatedRouterTestBase {
     @Test
     @Tag("long")
     void onlyWritesWaitForReplicaReads() throws Exception {
-        ReplicatedRouter router = fleet.startReplicated(2, 2);
+        fleet.startReplicated(2, 2);
         startRouter(
                 TopologySource.open(fleet.topologyFile().toString()),
                 OPTIONS.withReadPolicy(ReadPolicy.of(ReadPolicy.From.ANY)),

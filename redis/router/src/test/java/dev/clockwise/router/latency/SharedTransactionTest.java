@@ -3,6 +3,8 @@ package dev.clockwise.router.latency;
 import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.testing.GatedClient;
+import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;

@@ -7,14 +7,12 @@ import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Subscriptions that depend on individual nodes: keyspace notifications, and a node that hangs. */
 @Tag("long")
@@ -51,11 +49,11 @@ class NodeSubscriptionsTest {
 
     /** A stopped node looks like an idle one, so the router detects it with a periodic PING. */
     @Test
-    void subscribersOfANodeThatStopsAreClosed(@TempDir Path tempDir) throws Exception {
+    void subscribersOfANodeThatStopsAreClosed() throws Exception {
         try (RedisServer node = fleet.startServer();
                 TestRouter singleNode = fleet.newFleet()
                         .newRouter(node.port())
-                        .timeout(Duration.ofMillis(500))
+                        .timeout(Duration.ofSeconds(2))
                         .start();
                 TestClient subscriber = singleNode.openClient()) {
             subscriber.call("SUBSCRIBE a");

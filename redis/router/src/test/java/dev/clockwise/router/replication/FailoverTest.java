@@ -36,7 +36,7 @@ class FailoverTest {
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
 
-    private List<String> history(ReplicatedRouter router) {
+    private List<String> history() {
         try (TopologySource source = TopologySource.open(fleet.topologyFile())) {
             return source.history().stream().map(HistoryEntry::command).toList();
         }
@@ -70,7 +70,7 @@ class FailoverTest {
                 .as("the node has the writes of its absence")
                 .isEqualTo(":1\r\n");
         router.assertPlaced(KEYS, "new");
-        assertThat(history(router)).anyMatch(line -> line.contains("by a full resync"));
+        assertThat(history()).anyMatch(line -> line.contains("by a full resync"));
     }
 
     @Test
@@ -103,7 +103,7 @@ class FailoverTest {
         router.awaitState("b", Member.State.IN_SYNC);
         assertThat(client.call("GET " + deletedKey)).isEqualTo("$-1\r\n");
         assertThat(fleet.callNode("b", "GET " + counterKey)).isEqualTo(bulk("1"));
-        assertThat(history(router)).anyMatch(line -> line.contains("got 2 keys by hinted handoff"));
+        assertThat(history()).anyMatch(line -> line.contains("got 2 keys by hinted handoff"));
     }
 
     @Test

@@ -33,7 +33,7 @@ class MemoryPressureTest {
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
 
-    private long info(ReplicatedRouter router, String id, String field) throws IOException {
+    private long info(String id, String field) throws IOException {
         return Long.parseLong(fleet.callNode(id, "INFO").replaceFirst("(?s).*\n" + field + ":(\\d+).*", "$1"));
     }
 
@@ -46,7 +46,7 @@ class MemoryPressureTest {
                 "CONFIG SET maxmemory 0")) {
             fleet.callNode(id, line);
         }
-        assertThat(info(router, id, "evicted_keys")).isPositive();
+        assertThat(info(id, "evicted_keys")).isPositive();
     }
 
     @Test
@@ -75,7 +75,7 @@ class MemoryPressureTest {
                 assertThat(new String(client.read(), ISO_8859_1)).isEqualTo(OK);
             }
         }
-        assertThat(info(router, "a", "evicted_keys")).isGreaterThan(10_000);
+        assertThat(info("a", "evicted_keys")).isGreaterThan(10_000);
         assertThat(router.revision().replication().orElseThrow().members()).isEqualTo(members);
 
         fleet.kill("a");
@@ -134,7 +134,7 @@ class MemoryPressureTest {
         }
 
         assertThat(reply).startsWith("-").contains("OOM command not allowed", "replica");
-        assertThat(info(router, "b", "used_memory")).isLessThan(3_500_000);
+        assertThat(info("b", "used_memory")).isLessThan(3_500_000);
         assertThat(fleet.callNode("a", "EXISTS " + prefix + (keys - 1))).isEqualTo(":0\r\n");
         for (int i = 0; i < keys - 1; i++) {
             assertThat(client.call("DEL " + prefix + i)).isEqualTo(":1\r\n");
@@ -152,7 +152,7 @@ class MemoryPressureTest {
         fleet.restart("b", "--maxmemory", "3mb");
 
         until(() -> source.history().stream().anyMatch(entry -> entry.command().contains("far above its maxmemory")));
-        assertThat(info(router, "b", "used_memory")).isLessThan(8_000_000);
+        assertThat(info("b", "used_memory")).isLessThan(8_000_000);
         fleet.callNode("b", "CONFIG SET maxmemory 0");
         router.awaitAllInSync();
         router.assertPlaced(1500, PADDING.repeat(10));

@@ -47,7 +47,7 @@ class ResyncSourceFlushTest {
         fleet.callNode("b", "SET " + key + " v");
         Resync resync = new Resync(
                 membership,
-                holder -> clientThatFlushesA(router, holder.node().id()),
+                holder -> clientThatFlushesA(holder.node().id()),
                 Resync.Pacer.UNTHROTTLED,
                 Resync.OnLoss.KEEP);
         EventLoop loop = fleet.add(EventLoops.start("test", 1)).loops().get(0);
@@ -62,7 +62,7 @@ class ResyncSourceFlushTest {
     }
 
     /** Returns a blocking client for a node. The client of node "a" flushes its server before each SCAN. */
-    private NodeClient clientThatFlushesA(ReplicatedRouter router, String nodeId) {
+    private NodeClient clientThatFlushesA(String nodeId) {
         return command -> {
             try (TestClient server = fleet.server(nodeId).connect()) {
                 if (nodeId.equals("a") && new String(command[0], UTF_8).equals("SCAN")) {

@@ -112,10 +112,10 @@ public final class TestFleet extends Resources {
     }
 
     /** Starts the servers of the nodes a, b, c and so on. */
-    public List<Node> startNodes(int count) throws IOException, InterruptedException {
+    public List<Node> startNodes(int count, String... options) throws IOException, InterruptedException {
         List<Node> nodes = new ArrayList<>();
         while (nodes.size() < count) {
-            nodes.add(startNode(idAt(nodes.size())));
+            nodes.add(startNode(idAt(nodes.size()), options));
         }
         return nodes;
     }

@@ -36,11 +36,16 @@ class AdminClustersTest {
             admin: { address: 127.0.0.1:0 }
             threads: 2
             clusters:
-              - { name: sessions, listen: 127.0.0.1:0, topology: sessions.yaml, allow: [127.0.0.1/32] }
+              - name: sessions
+                listen: 127.0.0.1:0
+                topology: sessions.yaml
+                allow: [127.0.0.1/32]
+                timeouts: { connect: 60s, reply: 60s }
               - name: cache
                 listen: 127.0.0.1:0
                 topology: cache.yaml
                 limits: { clients: 1, rate: 10 }
+                timeouts: { connect: 60s, reply: 60s }
             """;
 
     @RegisterExtension

@@ -8,6 +8,7 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.page.PageFiles;
+import dev.clockwise.testkit.Waits;
 import io.netty.channel.SingleThreadEventLoop;
 import java.io.IOException;
 import java.net.URI;
@@ -16,7 +17,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -59,7 +59,7 @@ class AdminPageTest {
 
     private CompletableFuture<Integer> status(AdminServer admin, String target) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(admin.url() + target))
-                .timeout(Duration.ofSeconds(30))
+                .timeout(Waits.TIMEOUT)
                 .build();
         return client.sendAsync(request, HttpResponse.BodyHandlers.discarding()).thenApply(HttpResponse::statusCode);
     }

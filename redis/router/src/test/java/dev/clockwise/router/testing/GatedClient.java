@@ -1,4 +1,4 @@
-package dev.clockwise.router.latency;
+package dev.clockwise.router.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A client of a router on a {@link GatedNetwork}. It can stop reading, as a client with a full socket does. */
-final class GatedClient implements ReplySink, AutoCloseable {
+public final class GatedClient implements ReplySink, AutoCloseable {
     private static final int MAX_ROUND_TRIPS = 500;
     private static final int HIGH_WATER_MARK_BYTES = 256 << 10;
     private static final int KEPT_REPLY_BYTES = 400;
@@ -34,7 +34,7 @@ final class GatedClient implements ReplySink, AutoCloseable {
     }
 
     /** Sends a pipeline of commands, each of which ends with a semicolon. */
-    void send(String pipeline) {
+    public void send(String pipeline) {
         replies.clear();
         expectedReplies = 0;
         ByteBuf bytes = Unpooled.buffer();
@@ -46,8 +46,15 @@ final class GatedClient implements ReplySink, AutoCloseable {
         network.runTasks();
     }
 
+    /** Sends a command, lets virtual time pass until it is answered, and returns the start of the raw reply. */
+    public String call(String line) throws IOException {
+        send(line + ";");
+        network.idleUntil(() -> !replies.isEmpty());
+        return replies.get(0);
+    }
+
     /** Runs a pipeline that must succeed, and returns its number of round trips. */
-    int roundTrips(String pipeline) throws IOException {
+    public int roundTrips(String pipeline) throws IOException {
         send(pipeline);
         int count = awaitReplies();
         assertThat(replies).noneMatch(reply -> reply.startsWith("-"));
@@ -55,9 +62,9 @@ final class GatedClient implements ReplySink, AutoCloseable {
     }
 
     /** Returns the replies to the last pipeline, truncated, and with spaces for line breaks. */
-    List<String> replies() throws IOException {
+    public List<String> replies() throws IOException {
         awaitReplies();
-        return List.copyOf(replies);
+        return replies.stream().map(reply -> reply.replace("\r\n", " ").strip()).toList();
     }
 
     private int awaitReplies() throws IOException {
@@ -69,11 +76,11 @@ final class GatedClient implements ReplySink, AutoCloseable {
         return count;
     }
 
-    void stopReading() {
+    public void stopReading() {
         reading = false;
     }
 
-    void resumeReading() {
+    public void resumeReading() {
         reading = true;
         unreadBytes = 0;
         session.resume();
@@ -84,7 +91,7 @@ final class GatedClient implements ReplySink, AutoCloseable {
         unreadBytes += reading ? 0 : reply.readableBytes();
         String text = reply.toString(
                 reply.readerIndex(), Math.min(KEPT_REPLY_BYTES, reply.readableBytes()), StandardCharsets.UTF_8);
-        replies.add(text.replace("\r\n", " ").strip());
+        replies.add(text);
         reply.release();
     }
 

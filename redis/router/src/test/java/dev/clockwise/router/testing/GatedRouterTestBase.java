@@ -1,8 +1,6 @@
-package dev.clockwise.router.latency;
+package dev.clockwise.router.testing;
 
-import dev.clockwise.Topology;
-import dev.clockwise.hash.HashTag;
-import dev.clockwise.placement.RingRule;
+import dev.clockwise.Node;
 import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.command.RedisCommands;
@@ -15,57 +13,52 @@ import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.MultiKeyRule;
-import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Base class for tests of a single-threaded router on a {@link GatedNetwork}. */
+/** Base class for tests of a router on a {@link GatedNetwork}. */
 @SuppressWarnings("NullAway.Init") // each test starts a router
-abstract class GatedRouterTestBase {
+public abstract class GatedRouterTestBase {
     /** A reply timeout that the virtual clock never reaches, and no health checks. */
-    static final FleetOptions OPTIONS = FleetOptions.of(NodeOptions.of("gated").withReplyTimeout(Duration.ofHours(1)))
+    protected static final FleetOptions OPTIONS = FleetOptions.of(
+                    NodeOptions.of("gated").withReplyTimeout(Duration.ofHours(1)))
             .withChecks(new Checks(null, 3, 3));
 
     @RegisterExtension
-    final TestFleet fleet = new TestFleet();
+    protected final TestFleet fleet = new TestFleet();
 
-    GatedNetwork network;
-    RedisRouter router;
+    protected GatedNetwork network;
+    protected RedisRouter router;
 
     /** A direct connection to the first server. */
-    TestClient direct;
+    protected TestClient direct;
 
     private RedisCommands commands;
 
-    int loopCount() {
+    protected int loopCount() {
         return 1;
     }
 
-    final TopologySource startServers(int count, String... options) throws Exception {
-        List<Integer> ports = new ArrayList<>();
-        while (ports.size() < count) {
-            ports.add(fleet.add(RedisServer.start(options)).port());
-        }
-        direct = fleet.add(new TestClient(ports.get(0)));
-        return new FixedTopologySource(Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), TestFleet.nodes(ports)));
+    protected final TopologySource startServers(int count, String... options) throws Exception {
+        List<Node> nodes = fleet.startNodes(count, options);
+        direct = fleet.add(fleet.server("a").connect());
+        return new FixedTopologySource(TestFleet.ring(nodes));
     }
 
-    final void startRouter(TopologySource source) throws IOException {
+    protected final void startRouter(TopologySource source) throws IOException {
         startRouter(source, OPTIONS, null);
     }
 
     /** Starts a router that splits transactions, and lets it connect. */
-    final void startRouter(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache)
+    protected final void startRouter(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache)
             throws IOException {
         fleet.add(source);
         network = fleet.add(new GatedNetwork(loopCount()));
@@ -77,12 +70,12 @@ abstract class GatedRouterTestBase {
         network.idle(Duration.ofSeconds(1));
     }
 
-    final GatedClient newClient() {
+    protected final GatedClient newClient() {
         return fleet.add(new GatedClient(network, commands));
     }
 
     /** Repeats commands, with the number of the repetition in place of {@code #}. */
-    static String repeat(int count, String commands) {
+    protected static String repeat(int count, String commands) {
         return IntStream.range(0, count)
                 .mapToObj(i -> commands.replace("#", Integer.toString(i)))
                 .collect(Collectors.joining());

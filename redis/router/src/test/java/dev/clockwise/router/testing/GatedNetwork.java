@@ -1,11 +1,13 @@
-package dev.clockwise.router.latency;
+package dev.clockwise.router.testing;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
@@ -32,25 +34,29 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * A router environment with a virtual clock, whose connections lead to real servers through a gate. Requests wait at
  * the gate until {@link #roundTrip}, so tests can count round trips exactly. Everything runs in the test's thread.
  */
-final class GatedNetwork implements Environment, AutoCloseable {
+public final class GatedNetwork implements Environment, AutoCloseable {
     private final AtomicLong nanos = new AtomicLong();
     private final List<ManualIoEventLoop> loops = new ArrayList<>();
     private final RandomGenerator random = new SplittableRandom(1);
     private final MemoryBudget memory = new MemoryBudget(256 << 20);
     private final List<Relay> relays = new ArrayList<>();
     private final Map<Link, IOException> connectErrors = new HashMap<>();
+    private final Set<Integer> suspendedPorts = new HashSet<>();
     private int failedConnects;
 
     private record Link(EventLoop loop, int port) {}
@@ -98,29 +104,38 @@ final class GatedNetwork implements Environment, AutoCloseable {
     }
 
     /** Makes an event loop's new connections to a server fail. */
-    void failConnects(int loop, int port, IOException error) {
+    public void failConnects(int loop, int port, IOException error) {
         connectErrors.put(new Link(loops.get(loop), port), error);
     }
 
-    void allowConnects(int loop, int port) {
+    public void allowConnects(int loop, int port) {
         connectErrors.remove(new Link(loops.get(loop), port));
     }
 
-    int failedConnects() {
+    /** Keeps all requests for a server at the gate, so that it seems to hang. */
+    public void suspend(int port) {
+        suspendedPorts.add(port);
+    }
+
+    public void resume(int port) {
+        suspendedPorts.remove(port);
+    }
+
+    public int failedConnects() {
         return failedConnects;
     }
 
     /** Returns the number of connections that the router has ever opened. */
-    int openedConnections() {
+    public int openedConnections() {
         return relays.size();
     }
 
-    long openConnections() {
+    public long openConnections() {
         return relays.stream().filter(relay -> relay.channel.isOpen()).count();
     }
 
     /** Returns the number of requests with this command name that are waiting at the gate. */
-    long waiting(String command) {
+    public long waiting(String command) {
         runTasks();
         return relays.stream()
                 .flatMap(relay -> relay.requests.stream())
@@ -128,14 +143,14 @@ final class GatedNetwork implements Environment, AutoCloseable {
                 .count();
     }
 
-    void runTasks() {
+    public void runTasks() {
         while (loops.stream().mapToInt(ManualIoEventLoop::runNow).sum() > 0) {
             // A task may schedule another one.
         }
     }
 
     /** Delivers the waiting requests and their replies. Requests that the replies cause wait for the next call. */
-    void roundTrip() throws IOException {
+    public void roundTrip() throws IOException {
         runTasks();
         List<Relay> current = List.copyOf(relays);
         List<Integer> counts = new ArrayList<>();
@@ -147,20 +162,29 @@ final class GatedNetwork implements Environment, AutoCloseable {
         }
     }
 
-    void advance(Duration duration) {
+    public void advance(Duration duration) {
         nanos.addAndGet(duration.toNanos());
     }
 
     /** Advances the clock in steps of 50 ms, with a round trip after each. */
-    void idle(Duration duration) throws IOException {
+    public void idle(Duration duration) throws IOException {
         for (int i = 0; i < duration.toMillis() / 50; i++) {
             advance(Duration.ofMillis(50));
             roundTrip();
         }
     }
 
+    /** Lets virtual time pass until the condition holds, for at most {@link Waits#TIMEOUT}. */
+    public void idleUntil(BooleanSupplier condition) throws IOException {
+        long deadlineNanos = nanos.get() + Waits.TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(nanos.get()).as("virtual time of the wait").isLessThan(deadlineNanos);
+            idle(Duration.ofMillis(50));
+        }
+    }
+
     /** Breaks all connections. If {@code delivered} is set, the servers first execute the waiting requests. */
-    void breakConnections(boolean delivered) throws IOException {
+    public void breakConnections(boolean delivered) throws IOException {
         runTasks();
         for (Relay relay : List.copyOf(relays)) {
             for (int i = delivered ? relay.forwardRequests() : 0; i > 0; i--) {
@@ -231,6 +255,9 @@ final class GatedNetwork implements Environment, AutoCloseable {
         }
 
         int forwardRequests() throws IOException {
+            if (suspendedPorts.contains(port)) {
+                return 0;
+            }
             int count = requests.size();
             for (Request request : requests) {
                 server.send(ByteBufUtil.getBytes(request.frame()));

@@ -1,4 +1,4 @@
-package dev.clockwise.router.latency;
+package dev.clockwise.router.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,7 @@ import dev.clockwise.router.fleet.FleetEvents;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.NodeStatus;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.topology.TopologySource;
 import io.netty.channel.ConnectTimeoutException;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class NodeRecoveryTest extends GatedRouterTestBase {
     private int port;
 
     @Override
-    int loopCount() {
+    protected int loopCount() {
         return 2;
     }
 
@@ -67,6 +68,19 @@ class NodeRecoveryTest extends GatedRouterTestBase {
                 .isLessThanOrEqualTo(20);
         assertThat(router.fleet().controlLoop().connectFailure(status().node())).isNotNull();
         assertThat(newClient().roundTrips("SET key value;")).isOne();
+    }
+
+    @Test
+    void connectionsOfOtherLoopsDoNotHastenAnEjection() throws Exception {
+        start(true);
+        connections.get(2).abort(); // leaves the control loop with one connection, which fails once
+        network.failConnects(0, port, new ConnectException(REFUSED_IN_GERMAN));
+        network.breakConnections(false);
+        for (int i = 0; i < 10; i++) {
+            network.roundTrip();
+        }
+        assertThat(connections.get(1).isReady()).isTrue();
+        assertThat(status().state()).isEqualTo(NodeState.SUSPECT);
     }
 
     @Test

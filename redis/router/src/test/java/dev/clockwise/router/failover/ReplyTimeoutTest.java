@@ -1,0 +1,73 @@
+package dev.clockwise.router.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.GatedClient;
+import dev.clockwise.router.testing.GatedRouterTestBase;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the default timeouts against a server that stops answering, on a virtual clock. */
+class ReplyTimeoutTest extends GatedRouterTestBase {
+    private static final NodeOptions DEFAULTS = NodeOptions.of("gated");
+
+    private int port;
+
+    private GatedClient start(NodeOptions options) throws Exception {
+        startRouter(startServers(1), FleetOptions.of(options), null);
+        port = fleet.server("a").port();
+        return newClient();
+    }
+
+    private void stallHandshakes() throws IOException {
+        network.suspend(port);
+        network.breakConnections(false);
+    }
+
+    @Test
+    void commandsTimeOutOnAnUnresponsiveNode() throws Exception {
+        GatedClient client = start(DEFAULTS);
+        stallHandshakes();
+        String nodeDownPrefix = "-NODEDOWN node \"a\" at 127.0.0.1:" + port;
+        assertThat(client.call("GET k")).startsWith(nodeDownPrefix);
+        assertThat(client.call("BLPOP k 0")).startsWith(nodeDownPrefix);
+        assertThat(client.call("MULTI")).isEqualTo("+OK\r\n");
+        assertThat(client.call("GET k")).isEqualTo("+QUEUED\r\n");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT ").contains(nodeDownPrefix.substring(1));
+        assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
+    }
+
+    @Test
+    void serviceResumesWithinFiveSecondsAfterALongOutage() throws Exception {
+        GatedClient client = start(DEFAULTS);
+        network.suspend(port);
+        assertThat(client.call("SET k 1")).startsWith("-OUTCOMEUNKNOWN");
+        network.idle(Duration.ofMinutes(2));
+        network.resume(port);
+        network.idle(Duration.ofSeconds(5));
+        assertThat(client.roundTrips("SET k 2;")).isOne();
+    }
+
+    @Test
+    void commandQueuedDuringAHandshakeFailsAtTheReplyTimeout() throws Exception {
+        GatedClient client = start(DEFAULTS.withConnectTimeout(Duration.ofHours(1)));
+        stallHandshakes();
+        // The second command cannot rely on a timer that was set before the handshake began.
+        assertThat(client.call("GET k")).startsWith("-NODEDOWN");
+        assertThat(client.call("GET k")).startsWith("-NODEDOWN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
+    void blockingCommandWithATimeoutEndsAtAnUnresponsiveNode(String command) throws Exception {
+        GatedClient client = start(DEFAULTS);
+        assertThat(client.call(command)).isEqualTo("*-1\r\n");
+        network.suspend(port);
+        assertThat(client.call(command)).matches("-(OUTCOMEUNKNOWN|NODEDOWN) .*\\s*");
+    }
+}
