@@ -97,6 +97,7 @@ class LookupAllocationTest {
     /** Covers rings and tables with no zones, more zones than copies, and fewer zones than copies. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 7, 100})
+    @Tag("long")
     void preferenceListLookupDoesNotAllocate(int zones) {
         List<Node> nodes = IntStream.range(0, 200)
                 .mapToObj(i -> zones == 0 ? Node.of("n" + i) : Node.of("n" + i).withZone("z" + i % zones))
@@ -156,6 +157,7 @@ class LookupAllocationTest {
 
     /** Allocation must depend on the length of the list, not on the number of nodes. */
     @Test
+    @Tag("long")
     void shortListsOverManyNodesStayWithinAllocationLimit() {
         List<Node> nodes =
                 IntStream.range(0, 200).mapToObj(i -> Node.of("n" + i)).toList();

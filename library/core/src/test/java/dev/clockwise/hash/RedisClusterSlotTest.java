@@ -11,9 +11,11 @@ import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares computed Redis Cluster slots with those of a real server. */
+@Tag("long")
 class RedisClusterSlotTest {
 
     private static final int KEYS = 100_000;

@@ -16,9 +16,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Concurrency tests for bounded load. The assertions hold for every interleaving and do not depend on timing. */
+@Tag("long")
 class LoadThreadsTest {
 
     private static final int THREADS = 8;

@@ -25,9 +25,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares optimized and cached preference lists with a reference that ranks all nodes and then spreads the zones. */
+@Tag("long")
 class PreferenceListReferenceTest {
 
     private static final int[] COPIES = {0, 1, 2, 3, 4, 5, 10, 20, 64, 65, 100};

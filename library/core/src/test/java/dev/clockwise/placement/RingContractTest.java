@@ -4,6 +4,7 @@ import dev.clockwise.PlacementContract;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topologies;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the contract tests for each kind of ring. */
 class RingContractTest {
@@ -34,6 +35,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class FirstFourBytesOfMd5 extends Contract {
         FirstFourBytesOfMd5() {
             super(SampleRing.MD5_32);
@@ -48,6 +50,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class StrictlyAfter extends Contract {
         StrictlyAfter() {
             super(SampleRing.STRICTLY_AFTER);
@@ -55,6 +58,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class HighestId extends Contract {
         HighestId() {
             super(SampleRing.HIGHEST_ID);
@@ -62,6 +66,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class OneHundredPositions extends Contract {
         OneHundredPositions() {
             super(SampleRing.SPACE_100);
@@ -69,6 +74,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class Crowded extends Contract {
         Crowded() {
             super(SampleRing.CROWDED);
@@ -76,6 +82,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class Space127 extends Contract {
         Space127() {
             super(SampleRing.SPACE_127);
@@ -83,6 +90,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class Space128 extends Contract {
         Space128() {
             super(SampleRing.SPACE_128);
@@ -90,6 +98,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class WideOddSpace extends Contract {
         WideOddSpace() {
             super(SampleRing.WIDE_ODD);
@@ -97,6 +106,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class GivenPoints extends Contract {
         GivenPoints() {
             super(SampleRing.GIVEN);
@@ -104,6 +114,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class HashNarrowerThanSpace extends Contract {
         HashNarrowerThanSpace() {
             super(SampleRing.NARROW_HASH);
@@ -111,6 +122,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class UnevenHash extends Contract {
         UnevenHash() {
             super(SampleRing.UNEVEN_HASH);
@@ -118,6 +130,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class Range extends Contract {
         Range() {
             super(SampleRing.RANGE);
@@ -125,6 +138,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class DownHighestId extends Contract {
         DownHighestId() {
             super(SampleRing.DOWN_12);
@@ -132,6 +146,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class DownGivenPoints extends Contract {
         DownGivenPoints() {
             super(SampleRing.DOWN_GIVEN);
@@ -139,6 +154,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class DownCrowded extends Contract {
         DownCrowded() {
             super(SampleRing.DOWN_CROWDED);
@@ -146,6 +162,7 @@ class RingContractTest {
     }
 
     @Nested
+    @Tag("long")
     class DownSpace128 extends Contract {
         DownSpace128() {
             super(SampleRing.DOWN_128);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SlotsRuleTest {
@@ -101,6 +102,7 @@ class SlotsRuleTest {
 
     /** Deferred acceptance is stable: no slot and node both prefer each other to their current assignment. */
     @Test
+    @Tag("long")
     void capacityAssignmentIsAStableMatching() {
         Property.check("no slot and node would rather have each other", 40, random -> {
             SlotsRule rule = SlotsRule.ofBits(7).withCapacity(BigDecimal.valueOf(100 + random.nextInt(30), 2));

@@ -52,6 +52,7 @@ class SavedFormsTest {
 
     @ParameterizedTest
     @MethodSource("all")
+    @Tag("long")
     void encodingsAndLineEndsChangeNothing(String name) {
         for (SavedForm form : SavedForm.values()) {
             assertThat(summarize(Samples.read(form.encode(Samples.text(name)))))
@@ -119,6 +120,7 @@ class SavedFormsTest {
 
     @ParameterizedTest
     @MethodSource("all")
+    @Tag("long")
     void promptsAndMessagesOfToolsAreSkipped(String name) {
         for (String leadingText : List.of(
                 "ana@bastion:~/conf$ cat it",
@@ -144,6 +146,7 @@ class SavedFormsTest {
 
     @ParameterizedTest
     @MethodSource("all")
+    @Tag("long")
     void aManifestIsUnwrapped(String name) {
         String text = Samples.text(name);
         String block = CONFIG_MAP + "  level: debug\n  main.conf: |\n" + text.indent(4);

@@ -19,12 +19,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * Architecture rules checked against each module's compiled main classes: its packages, their layering, and its
  * external dependencies. Each module's architecture test extends this class and may add rules.
  */
+@Tag("long")
 @Tag("cpu-bound")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ModuleArchitecture {
 
     private static final String VAGUE_NAME = ".*(Manager|Helper|Util|Utils|Impl|Service|Info|Data)";

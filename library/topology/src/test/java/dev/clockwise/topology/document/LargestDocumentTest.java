@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A topology of 1,000 nodes with 64 tokens each fits into a store that takes a megabyte. */
 @Tag("cpu-bound")
+@Tag("long")
 class LargestDocumentTest {
 
     /** Fits the default limits of ZooKeeper (1 MiB) and etcd (1.5 MiB), allowing for their overhead. */

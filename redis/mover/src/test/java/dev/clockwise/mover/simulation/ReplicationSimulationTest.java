@@ -26,8 +26,8 @@ class ReplicationSimulationTest {
 
     private static final int INITIAL_SEEDS = 1;
 
-    /** Two by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
-    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 2 : SEED_COUNT;
+    /** One per scenario by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
+    private static final long MAX_REPLICA_READ_SEEDS = Integer.getInteger("clockwise.cases") == null ? 1 : SEED_COUNT;
 
     private static LongStream seedsOf(ReplicationScenario scenario) {
         return LongStream.range(0, SEED_COUNT).filter(seed -> ReplicationScenario.forSeed(seed) == scenario);
@@ -47,8 +47,9 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("exhaustive")
     void furtherSeedsViolateNoInvariant(ReplicationScenario scenario) {
-        assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO).skip(INITIAL_SEEDS));
+        assertNoViolations(seedsOf(scenario).skip(INITIAL_SEEDS));
     }
 
     @ParameterizedTest
@@ -86,6 +87,6 @@ class ReplicationSimulationTest {
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     void replicaReadsSeeEveryAcknowledgedWrite(ReplicationScenario scenario) {
         // Negative seeds enable replica reads.
-        assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO / 2).map(seed -> seed - SEED_COUNT));
+        assertNoViolations(seedsOf(scenario).limit(MAX_REPLICA_READ_SEEDS).map(seed -> seed - SEED_COUNT));
     }
 }

@@ -28,9 +28,6 @@ class SimulationTest {
     private static final int SCENARIO_COUNT = ReshardingScenario.values().length;
     private static final long SEED_COUNT = 24L * SCENARIO_COUNT * Integer.getInteger("clockwise.cases", 1);
 
-    /** Two by default, to keep CI fast. Setting {@code clockwise.cases} removes the limit. */
-    private static final long MAX_SEEDS_PER_SCENARIO = Integer.getInteger("clockwise.cases") == null ? 2 : SEED_COUNT;
-
     private static LongStream seedsOf(ReshardingScenario scenario) {
         return LongStream.range(0, SEED_COUNT).filter(seed -> ReshardingScenario.forSeed(seed) == scenario);
     }
@@ -48,8 +45,9 @@ class SimulationTest {
     @ParameterizedTest
     @EnumSource
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("exhaustive")
     void noSeedViolatesAnInvariant(ReshardingScenario scenario) {
-        assertNoViolations(seedsOf(scenario).limit(MAX_SEEDS_PER_SCENARIO));
+        assertNoViolations(seedsOf(scenario));
     }
 
     @ParameterizedTest

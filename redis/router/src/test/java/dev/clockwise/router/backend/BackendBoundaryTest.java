@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Command code reaches nodes only through {@link Backend}, and cannot tell which implementation it has. */
 @Tag("cpu-bound")
+@Tag("long")
 class BackendBoundaryTest {
     private static final JavaClasses ROUTER = new ClassFileImporter()
             .importUrl(Router.class.getProtectionDomain().getCodeSource().getLocation());
