@@ -114,6 +114,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void plannedPlacementsArePlannedAsTheLibraryPlansThem() {
         Topology topology = TopologyDocument.read(Path.of(ExampleFiles.path("weighted.yaml")));
         JsonNode reportedFigures =
@@ -130,6 +131,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aSlotTableIsPlannedForItsClients() {
         JsonNode table = placement(compareAsJson("--nodes", "a,b,c=2", "--add", "d"), "slot-table 16,384");
         assertThat(table.get("planned").asBoolean()).isTrue();
@@ -141,6 +143,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void slotTableWithCustomSizeAndHashUsesMatchingPlanner() throws IOException {
         Path file = folder.resolve("table.yaml");
         String placement = "{ type: slot-table, slots: 1024, hash: xxh3_64 }";
@@ -165,6 +168,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void jumpIsNotRecommendedIfAddedNodeHasDifferentWeight() {
         JsonNode json =
                 compareAsJson("--nodes", "shard-0,shard-1,shard-2", "--within", "1.005", "--add", "shard-3=0.5");
@@ -172,6 +176,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void jumpAppendsTheAddedNode() {
         JsonNode join = placement(compareAsJson("--nodes", "b,c,d", "--add", "a"), "jump")
                 .get("join");
@@ -217,6 +222,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void jsonHasTheShapeThatScriptsRelyOn() {
         JsonNode json = compareAsJson("-t", ExampleFiles.path("three-zones.yaml"));
         assertThat(json.propertyNames())
@@ -258,6 +264,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void meanRemovalCoversEveryNode() {
         JsonNode leave = placement(compareAsJson("-t", ExampleFiles.path("weighted.yaml")), "ring of 160 points")
                 .get("leave");
@@ -317,6 +324,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void unsupportedPlacementsAreListedWithReason() throws IOException {
         Path heavyNodeFile = Files.writeString(
                 folder.resolve("heavy.yaml"),
@@ -331,6 +339,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void manualPointsCannotAddANode() {
         JsonNode currentPlacement = placement(compareAsJson("-t", ExampleFiles.path("clock-face.yaml")), "custom-ring");
         assertThat(currentPlacement.get("join").isNull()).isTrue();
@@ -343,6 +352,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void singleNodeTopologyOmitsRemoval() {
         JsonNode json = compareAsJson("--nodes", "a,b=0");
         assertThat(json.get("placements"))
@@ -414,6 +424,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aPlacementThatIsKeptIsNotComparedWithItself() {
         JsonNode advice = compareAsJson("--nodes", "shard-0,shard-1,shard-2", "--placement", "jump")
                 .get("advice");
@@ -422,6 +433,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("long")
     void terminalShowsProgressPerPlacement() {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         long[] now = {0};

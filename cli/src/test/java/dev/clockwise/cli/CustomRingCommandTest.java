@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and a key prefix.
  */
 @Tag("cpu-bound")
+@Tag("long")
 class CustomRingCommandTest {
 
     private static final String HEAD = "clockwise: 1\nepoch: 1\nplacement:\n";

@@ -339,6 +339,7 @@ class FleetPageTest extends InBrowser {
     }
 
     @Test
+    @Tag("exhaustive")
     void allColumnsOfAHundredNodesAreVisibleInDesktopWindows() throws Exception {
         ServedPage page = servePage();
         page.serve(IntStream.rangeClosed(1, 100).mapToObj(i -> "sessions-" + i).toList());

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Key lists and owners files give the same result however they were saved, or a warning says why they may not. */
 @Tag("cpu-bound")
+@Tag("long")
 class SavedKeysTest {
 
     private static final Placement RING = Placement.ring("x", "y", "z");

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * and the highest ratio of needless to ideal movement.
  */
 @Tag("cpu-bound")
+@Tag("long")
 class AdviceTest {
 
     private static Topology topologyOf(PlacementRule rule, int count) {
@@ -105,7 +106,6 @@ class AdviceTest {
     }
 
     @Test
-    @Tag("long")
     void recommendsCapacityBoundOnlyAsLastResort() {
         PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 60));
         ComparisonRow cappedRow = row(comparison, "slots 2^18 to 1.02");
@@ -158,7 +158,6 @@ class AdviceTest {
     }
 
     @Test
-    @Tag("long")
     void rendezvousIsNotForManyNodes() {
         Advice advice = advice(compare(topologyOf(RendezvousRule.NATIVE, 20)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
@@ -190,7 +189,6 @@ class AdviceTest {
     }
 
     @Test
-    @Tag("long")
     void recommendsJumpForEqualNumberedShards() {
         Advice advice = adviceForIds("shard-1", "shard-2", "shard-3");
         assertThat(advice.choice().type()).isEqualTo("jump");

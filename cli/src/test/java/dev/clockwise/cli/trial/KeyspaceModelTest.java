@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that {@link KeyspaceModel} agrees with a real Redis server, and that it detects each kind of corruption. */
+@Tag("long")
 class KeyspaceModelTest {
 
     private final KeyspaceModel model = new KeyspaceModel(200);

@@ -29,6 +29,7 @@ class JedisVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"2.9.3, before-2.10", "2.10.0, since-2.10", "3.0.0, since-2.10"})
+    @Tag("exhaustive")
     void ownersMatchWithTheNameLabelOfTheVersion(String version, String nameLabel) {
         Property.check("jedis " + version, 30, random -> {
             Draw draw = new Draw(random);

@@ -7,6 +7,7 @@ import dev.clockwise.testkit.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -15,6 +16,7 @@ import redis.clients.jedis.JedisShardInfo;
 import redis.clients.jedis.ShardedJedis;
 
 /** Tests the migration from ShardedJedis, using the topology in docs/guides/library.md and local servers. */
+@Tag("long")
 class LeavingShardedJedisTest {
 
     @Test

@@ -18,9 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares with Debian's Redis: the slot of each key, and the slots that redis-cli assigns in a new cluster. */
+@Tag("long")
 class RedisClusterTest {
 
     private static final int SERVERS = 12;

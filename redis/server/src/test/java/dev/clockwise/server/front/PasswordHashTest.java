@@ -29,6 +29,7 @@ class PasswordHashTest {
     }
 
     @Test
+    @Tag("long")
     void isCompatibleWithOtherPbkdf2Implementations() {
         assertThat(PasswordHash.parse(PYTHON_HASH).matches("right".toCharArray()))
                 .isTrue();
@@ -39,6 +40,7 @@ class PasswordHashTest {
     }
 
     @Test
+    @Tag("long")
     void usesANewSaltEachTime() {
         char[] password = "the same".toCharArray();
         assertThat(PasswordHash.of(password, 100_000).text())
