@@ -14,7 +14,6 @@ import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.hot.HotKeyOptions;
-import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -26,10 +25,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
@@ -52,7 +50,9 @@ class RebalanceCommandTest {
     private static final int KEYS = 4000;
     private static final int PIPELINE = 100;
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private Path file = Path.of("");
     private Placement initialPlacement = Placement.of(Topology.of(Node.of("none")));
     private String options = "";
@@ -60,31 +60,25 @@ class RebalanceCommandTest {
     private volatile boolean stopped;
     private CompletableFuture<?> traffic = CompletableFuture.completedFuture(null);
 
-    private <T extends AutoCloseable> T closeLater(T part) {
-        resources.push(part);
-        return part;
-    }
-
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (String id : List.of("a", "b", "c", "d")) {
             nodes.add(Node.of(id)
-                    .withAddress("redis://127.0.0.1:"
-                            + closeLater(RedisServer.start()).port()));
+                    .withAddress("redis://127.0.0.1:" + fleet.startServer().port()));
         }
         initialPlacement = Placement.of(Topology.of(SlotsRule.NATIVE, nodes));
         file = Files.writeString(
                 folder.resolve("t.yaml"), TopologyDocument.write(initialPlacement.topology(), DocumentFormat.YAML));
-        RedisListener listener = closeLater(RedisListener.start(
-                closeLater(TopologySource.open(file)),
+        RedisListener listener = fleet.add(RedisListener.start(
+                fleet.add(TopologySource.open(file)),
                 new RedisListenerOptions(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 1,
                                 TestFleet.routerOptions("test"))
                         .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown())));
         AdminServer admin =
-                closeLater(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "1"), false));
+                fleet.add(AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "1"), false));
         port = listener.address().getPort();
         options = " -t " + file + " --admin " + admin.url() + " --seconds 2";
     }
@@ -92,13 +86,7 @@ class RebalanceCommandTest {
     @AfterEach
     void stop() throws Exception {
         stopped = true;
-        try {
-            traffic.join();
-        } finally {
-            while (!resources.isEmpty()) {
-                resources.pop().close();
-            }
-        }
+        traffic.join();
     }
 
     /** Increments the keys of a list in random order, again and again. No command may fail. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -17,15 +18,13 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class UpLogTest {
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     @TempDir
     private Path folder = Path.of("");
@@ -44,13 +44,6 @@ class UpLogTest {
 
     private record Up(Process process, int port) {}
 
-    @AfterEach
-    void close() throws Exception {
-        for (AutoCloseable each : resources) {
-            each.close();
-        }
-    }
-
     @Test
     void clientsAreServedWhileThePipeOfTheLogIsFull() throws Exception {
         RedisServer firstServer = server("first");
@@ -58,7 +51,7 @@ class UpLogTest {
         assertThat(start(new ProcessBuilder("mkfifo", log().toString())).waitFor())
                 .isZero();
         InputStream pipe = new FileInputStream(
-                closeLater(new RandomAccessFile(log().toFile(), "rw")).getFD()); // "r" would wait for a writer
+                fleet.add(new RandomAccessFile(log().toFile(), "rw")).getFD()); // "r" would wait for a writer
         writeTopology(1, node("a", firstServer));
         Up up = up();
         awaitServedBy(up, "first");
@@ -110,7 +103,7 @@ class UpLogTest {
     @ValueSource(booleans = false)
     void adviceForMaximumEpochWorks(boolean inEtcd) throws Exception {
         if (inEtcd) {
-            store = closeLater(Stores.open(closeLater(EtcdEnsemble.start(1)).storeUri("/site")));
+            store = fleet.add(Stores.open(fleet.add(EtcdEnsemble.start(1)).storeUri("/site")));
         }
         RedisServer firstServer = server("first");
         RedisServer secondServer = server("second");
@@ -166,7 +159,7 @@ class UpLogTest {
 
     /** A server that answers {@code GET where} with its name. */
     private RedisServer server(String name) throws IOException, InterruptedException {
-        RedisServer server = closeLater(RedisServer.start());
+        RedisServer server = fleet.startServer();
         try (TestClient direct = server.connect()) {
             assertThat(direct.call("SET where " + name)).isEqualTo("+OK\r\n");
         }
@@ -212,13 +205,8 @@ class UpLogTest {
 
     private Process start(ProcessBuilder builder) throws IOException {
         Process process = builder.start();
-        resources.push(() -> process.destroyForcibly().waitFor());
+        fleet.add(() -> process.destroyForcibly().waitFor());
         return process;
-    }
-
-    private <T extends AutoCloseable> T closeLater(T each) {
-        resources.push(each);
-        return each;
     }
 
     private static String ask(Up up, String command) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.LocalRouter.Option;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import io.lettuce.core.RedisClient;
@@ -18,9 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
@@ -30,7 +31,9 @@ class LocalRouterTest {
     private static final String OK = "+OK\r\n";
     private static final String SLOTS_PLACEMENT = "type: slots, tag: '{}', tagPrefixes: ['bull:']";
 
-    private final List<AutoCloseable> resources = new ArrayList<>();
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
     private final List<RedisServer> servers = new ArrayList<>();
 
     @TempDir
@@ -38,20 +41,8 @@ class LocalRouterTest {
 
     @BeforeEach
     void startServers() throws Exception {
-        servers.add(closeAfterTest(RedisServer.start("--notify-keyspace-events", "Egx")));
-        servers.add(closeAfterTest(RedisServer.start("--notify-keyspace-events", "Egx")));
-    }
-
-    @AfterEach
-    void closeAll() throws Exception {
-        while (!resources.isEmpty()) {
-            resources.remove(resources.size() - 1).close();
-        }
-    }
-
-    private <T extends AutoCloseable> T closeAfterTest(T resource) {
-        resources.add(resource);
-        return resource;
+        servers.add(fleet.add(RedisServer.start("--notify-keyspace-events", "Egx")));
+        servers.add(fleet.add(RedisServer.start("--notify-keyspace-events", "Egx")));
     }
 
     private Path writeTopology(String placement, int nodes, int epoch) throws IOException {
@@ -65,12 +56,11 @@ class LocalRouterTest {
     }
 
     private LocalRouter start(String placement, int nodes, Option... options) throws IOException {
-        return closeAfterTest(
-                LocalRouter.start(writeTopology(placement, nodes, 1).toString(), options));
+        return fleet.add(LocalRouter.start(writeTopology(placement, nodes, 1).toString(), options));
     }
 
     private TestClient connect(LocalRouter router) throws IOException {
-        TestClient client = closeAfterTest(new TestClient(router.uri().getPort()));
+        TestClient client = fleet.add(new TestClient(router.uri().getPort()));
         assertThat(client.call("AUTH " + router.uri().getUserInfo().replace(':', ' ')))
                 .isEqualTo(OK);
         return client;
