@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -282,9 +281,9 @@ final class FleetState {
         }
         // A failed retry of the control loop counts toward ejecting the node, so it keeps its delay until then.
         if (isControlLoop || health.state() == NodeState.DOWN) {
-            CompletableFuture<?> unused = health.retryFailingLoops();
+            health.retryFailingLoops();
         }
-        if (isControlLoop || health.connectFailure() == null) {
+        if (health.connectFailure() == null) {
             updateHealth(node, NodeHealth::onConnected);
         }
     }
@@ -293,19 +292,14 @@ final class FleetState {
     synchronized void onConnectFailed(Node node, FleetLoop loop, boolean isControlLoop, DisconnectReason cause) {
         String reason = cause.text();
         DisconnectReason before = connectFailure(node);
-        boolean isFirstFailure = healthOf(node).addFailingLoop(loop, cause);
+        healthOf(node).addFailingLoop(loop, cause);
         if (before == null) {
             onReachabilityChanged();
         } else if (!before.equals(cause)) {
             publishReachability(); // updates client errors, but does not restart the failover wait
         }
-        // Only an unreplicated node can serve over some of its connections while others keep failing.
-        boolean replicated = table.membership() != null;
-        if (isControlLoop && (replicated || !loop.connectionTo(node).isReady())) {
-            updateHealth(node, health -> health.onFailure(reason));
-        } else if (replicated || isFirstFailure) {
-            updateHealth(node, health -> health.onConnectionLost(reason));
-        }
+        updateHealth(
+                node, isControlLoop ? health -> health.onFailure(reason) : health -> health.onConnectionLost(reason));
         boolean isJoining = table.joining().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
         if (isJoining && !reason.equals(reportedJoinFailures.put(node.id(), reason))) {
             options.events().forEach(events -> events.onUnreachableJoiner(node, reason));

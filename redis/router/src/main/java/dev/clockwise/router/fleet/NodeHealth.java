@@ -2,8 +2,6 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.io.BackgroundTasks;
-import dev.clockwise.router.io.Futures;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +19,7 @@ final class NodeHealth {
     private final Set<FleetLoop> failingLoops = new LinkedHashSet<>();
 
     private @Nullable DisconnectReason connectFailure;
-    private boolean recovering;
+
     private Node node;
     private NodeState state;
     private int consecutiveFailures;
@@ -50,10 +48,9 @@ final class NodeHealth {
         return failingLoops.isEmpty() ? null : connectFailure;
     }
 
-    /** Returns true if the loop was not failing before. */
-    boolean addFailingLoop(FleetLoop loop, DisconnectReason cause) {
+    void addFailingLoop(FleetLoop loop, DisconnectReason cause) {
         connectFailure = cause;
-        return failingLoops.add(loop);
+        failingLoops.add(loop);
     }
 
     /** Returns true if this was the last failing loop. */
@@ -61,9 +58,10 @@ final class NodeHealth {
         return failingLoops.remove(loop) && failingLoops.isEmpty();
     }
 
-    CompletableFuture<Void> retryFailingLoops() {
-        return Futures.allOf(
-                failingLoops.stream().map(loop -> loop.connectNow(node)).toList());
+    void retryFailingLoops() {
+        failingLoops.forEach(loop -> {
+            CompletableFuture<?> unused = loop.connectNow(node);
+        });
     }
 
     /** Applies a changed node definition. A weight of 0 drains the node. */
@@ -120,29 +118,16 @@ final class NodeHealth {
         onSuccess(1);
     }
 
-    /**
-     * Before the node recovers, every failing loop retries, so that none fails commands because of an outdated result.
-     * Without replication, a retry need not succeed: a server at {@code maxclients} could otherwise stay ejected.
-     */
+    /** The node recovers only once every event loop is connected, because the others would fail its commands. */
     private void onSuccess(int successes) {
         consecutiveFailures = 0;
-        consecutiveSuccesses += state == NodeState.DOWN ? successes : 0;
-        if (mayRecover() && !recovering) {
-            recovering = true;
-            CompletableFuture<?> unused = retryFailingLoops()
-                    .thenRun(() -> BackgroundTasks.runGuarded(() -> fleet.updateHealth(node, NodeHealth::recover)));
+        if (!failingLoops.isEmpty()) {
+            return;
         }
-    }
-
-    private boolean mayRecover() {
-        return state == NodeState.SUSPECT ? consecutiveFailures == 0 : consecutiveSuccesses >= checks.good();
-    }
-
-    private void recover() {
-        recovering = false;
-        if (mayRecover() && state == NodeState.SUSPECT) {
+        consecutiveSuccesses += state == NodeState.DOWN ? successes : 0;
+        if (state == NodeState.SUSPECT) {
             transitionTo(NodeState.UP, "the node is responding");
-        } else if (mayRecover()) {
+        } else if (consecutiveSuccesses >= checks.good()) {
             boolean needsReadmission = fleet.options().policy() == FailurePolicy.REROUTE;
             transitionTo(needsReadmission ? NodeState.RETURNING : NodeState.UP, "the node is responding again");
         }

@@ -53,7 +53,7 @@ class NodeRecoveryTest extends GatedRouterTestBase {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void loopThatCannotConnectKeepsItsBackoffAndDoesNotBlockReadmission(boolean healthChecks) throws Exception {
+    void nodeStaysEjectedWhileOneLoopCannotConnect(boolean healthChecks) throws Exception {
         start(healthChecks);
         failNode(new ConnectException(REFUSED_IN_GERMAN));
         network.allowConnects(0, port);
@@ -61,12 +61,16 @@ class NodeRecoveryTest extends GatedRouterTestBase {
         int attempts = network.failedConnects();
         network.idle(Duration.ofSeconds(10));
 
-        assertThat(status().state()).isEqualTo(NodeState.UP);
-        assertThat(failingWhenUp).containsExactly(2L);
+        assertThat(status().state()).isEqualTo(NodeState.DOWN);
+        assertThat(failingWhenUp).isEmpty();
         assertThat(network.failedConnects() - attempts)
                 .as("two connections, at most once a second")
                 .isLessThanOrEqualTo(20);
         assertThat(router.fleet().controlLoop().connectFailure(status().node())).isNotNull();
+
+        network.allowConnects(1, port);
+        network.idle(Duration.ofSeconds(4));
+        assertThat(failingWhenUp).containsExactly(0L);
         assertThat(newClient().roundTrips("SET key value;")).isOne();
     }
 
