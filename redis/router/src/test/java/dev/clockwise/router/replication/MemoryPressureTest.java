@@ -38,7 +38,7 @@ class MemoryPressureTest {
     }
 
     /** Makes a server evict one key, so that its counters show eviction. */
-    private void evictOnce(ReplicatedRouter router, String id) throws IOException {
+    private void evictOnce(String id) throws IOException {
         for (String line : List.of(
                 "SET victim v EX 100",
                 "CONFIG SET maxmemory-policy volatile-random",
@@ -89,7 +89,7 @@ class MemoryPressureTest {
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         Member originalMember = router.member("a");
         long version = router.revision().version();
-        evictOnce(router, "a");
+        evictOnce("a");
         // Simulate the eviction of each state key by deleting it.
         for (String suffix : List.of("", ":floors", ":guards", "")) {
             router.fill(20, "old");
