@@ -7,6 +7,7 @@ import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.io.Futures;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -243,16 +245,19 @@ public final class ScriptRegistry implements TableWatcher {
                         .thenCompose(done -> copyFunctions(groupByName(librariesByNode), target)));
     }
 
-    /** Returns a few connected nodes to copy functions from, or one disconnected node if none is connected. */
+    /**
+     * Returns a few connected nodes to copy functions from, or one disconnected node if none is connected. They are on
+     * distinct servers other than that of the target.
+     */
     private List<Node> sourceNodes(RoutingTable before, Node target) {
-        List<Node> others = before.active().stream()
-                .filter(node -> !Endpoint.of(node).equals(Endpoint.of(target)))
-                .toList();
-        List<Node> ready = others.stream()
+        List<Node> servers = before.sharedServers().representativesIn(before.active());
+        Predicate<Node> isOtherServer = node -> !MovingKeys.server(node).equals(MovingKeys.server(target));
+        List<Node> ready = servers.stream()
                 .filter(node -> loop.sharedConnections(node).stream().anyMatch(NodeConnection::isReady))
+                .filter(isOtherServer)
                 .limit(MAX_SOURCE_NODES)
                 .toList();
-        return ready.isEmpty() ? others.stream().limit(1).toList() : ready;
+        return ready.isEmpty() ? servers.stream().filter(isOtherServer).limit(1).toList() : ready;
     }
 
     /** Maps each library name to its distinct source texts, and each text to one node that has it. */
