@@ -266,6 +266,7 @@ public final class ClusterMover {
             if (!e.isRetryable()) {
                 closeOpenSlots();
             }
+            // Even a permanent MIGRATE failure is retried if a later round can fall back to atomic migration.
             throw atomic && keyMigration.failures(source, target) > 0
                     ? MoveException.retryable(String.valueOf(e.getMessage()))
                     : e;

@@ -279,7 +279,7 @@ final class FleetState {
         if (loop.sharedConnections(node).stream().noneMatch(NodeConnection::isDown) && health.removeFailingLoop(loop)) {
             onReachabilityChanged();
         }
-        // A failed retry of the control loop counts toward ejecting the node, so it keeps its delay until then.
+        // The control loop's failed retries count toward ejection, so other loops trigger them only for a down node.
         if (isControlLoop || health.state() == NodeState.DOWN) {
             health.retryFailingLoops();
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the total exceeds the limit, accounts above their fair share are evicted. Thread-safe.
  */
 public final class MemoryBudget {
+    /** The start of {@link #replyTooLargeError}, by which callers recognize a dropped reply. */
     public static final String REPLY_TOO_LARGE_PREFIX = "TOOLARGE the router";
 
     /**
