@@ -51,12 +51,13 @@ class ReplicatedMoveTest {
         private final AtomicBoolean stopped = new AtomicBoolean();
         private final CompletableFuture<Void> work;
 
-        CounterTraffic(ReplicatedRouter router) {
-            work = CompletableFuture.runAsync(() -> count(router), task -> new Thread(task, "counting").start());
+        /** Takes an open client, so that the fleet, which closes in reverse order, stops the traffic first. */
+        CounterTraffic(TestClient client) {
+            work = CompletableFuture.runAsync(() -> count(client), task -> new Thread(task, "counting").start());
         }
 
-        private void count(ReplicatedRouter router) {
-            try (TestClient client = router.openClient()) {
+        private void count(TestClient client) {
+            try {
                 for (int round = 1; !stopped.get(); round++) {
                     for (int i = 0; i < 20; i++) {
                         client.send("INCR", "counter" + i);
@@ -79,12 +80,11 @@ class ReplicatedMoveTest {
     }
 
     @Test
-    @SuppressWarnings("try") // the background traffic is never referenced in the body
     void replicationBeginsChangesAndEndsUnderTraffic() throws Exception {
         ReplicatedRouter router = fleet.startReplicated(3, 1);
         Node d = fleet.startNode("d");
         Node e = fleet.startNode("e");
-        fleet.add(new CounterTraffic(router));
+        fleet.add(new CounterTraffic(router.openClient()));
         router.fill(KEYS, "v");
         List<UnaryOperator<Topology>> changes = List.of(
                 topology -> topology.withReplicas(2),
