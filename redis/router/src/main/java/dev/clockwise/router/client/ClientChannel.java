@@ -27,9 +27,12 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientChannel.class);
 
+    private static final long DEFAULT_MAX_PENDING_BYTES = 64 << 20;
+
     private final Channel channel;
     private final OutputBuffer output;
     private final ClientSession session;
+    private long maxPendingBytes = DEFAULT_MAX_PENDING_BYTES;
     private boolean receivedData;
     private boolean lingering;
 
@@ -77,8 +80,6 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (isWritable()) {
             session.resume();
-        } else {
-            session.onUnwritable();
         }
     }
 
@@ -139,7 +140,26 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public long pendingBytes() {
-        return output.pendingBytes();
+        return outputClosed ? 0 : output.pendingBytes();
+    }
+
+    @Override
+    public int pendingReplies() {
+        return output.pendingFrames();
+    }
+
+    @Override
+    public long maxPendingBytes() {
+        return maxPendingBytes;
+    }
+
+    public void setMaxPendingBytes(long bytes) {
+        maxPendingBytes = bytes;
+    }
+
+    @Override
+    public long writtenBytes() {
+        return output.writtenBytes();
     }
 
     @Override

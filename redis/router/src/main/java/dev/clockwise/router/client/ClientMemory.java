@@ -2,13 +2,16 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.io.MemoryBudget;
-import dev.clockwise.wire.resp.ReadBuffers;
 import java.util.function.LongSupplier;
 
 /**
  * Tracks the memory that the router uses for one client, and enforces its limit. Confined to the client's event loop.
  */
 public final class ClientMemory {
+
+    /** The unread replies that a client may have however little memory is left. */
+    private static final int MIN_UNREAD_LIMIT_BYTES = 256 << 10;
+
     private final MemoryBudget budget;
     private final MemoryBudget.Account account;
     private final ReplySink sink;
@@ -56,27 +59,20 @@ public final class ClientMemory {
         return bytes < MemoryBudget.GRANULARITY_BYTES || (bytes <= budget.maxReplyBytes() && tryReserve(bytes));
     }
 
-    /**
-     * Like {@link #tryReserveReply}, but also requires enough free memory for one more reply. Without that headroom,
-     * the next reply could cause the client to be disconnected.
-     */
-    boolean tryReserveReplyWithHeadroom(int bytes) {
-        return bytes < MemoryBudget.GRANULARITY_BYTES
-                || (heldBytes() + bytes + ReadBuffers.MAX_READ_BYTES <= budget.totalLimit() - budget.maxReplyBytes()
-                        && tryReserveReply(bytes));
+    /** Returns the size of the replies that have arrived, and that the client's socket has not accepted yet. */
+    long unreadBytes() {
+        return bufferedReplyBytes + sink.pendingBytes();
     }
 
-    /** Returns whether another reply of this size would put the client's unread replies over the backlog limit. */
-    boolean exceedsBacklog(int bytes, boolean readAhead) {
-        return bytes >= MemoryBudget.GRANULARITY_BYTES
-                && bufferedReplyBytes + sink.pendingBytes() + bytes
-                        > (readAhead && !budget.hasSpareCapacity()
-                                ? InFlightWindow.BUDGET_BYTES
-                                : budget.backlogLimit());
+    /** Returns half of the router's spare memory, which leaves room for any number of clients. */
+    long unreadLimit() {
+        return Math.min(budget.spareBytes(), sink.maxPendingBytes()) / 2;
     }
 
-    long bufferedReplyBytes() {
-        return bufferedReplyBytes;
+    /** Returns whether this many more bytes would put the unread replies over their limit. */
+    boolean exceedsUnreadLimit(long moreBytes) {
+        long bytes = unreadBytes() + moreBytes;
+        return bytes > MIN_UNREAD_LIMIT_BYTES && bytes > unreadLimit();
     }
 
     void addBufferedReplyBytes(long delta) {

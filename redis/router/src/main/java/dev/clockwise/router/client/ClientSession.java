@@ -6,11 +6,13 @@ import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,11 +25,13 @@ import org.slf4j.LoggerFactory;
 public final class ClientSession {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
+    private static final long STALL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     /** Executes the requests of one session. */
     public interface Handler {
         /**
          * Executes a request and takes ownership of it. Returns false, without taking ownership, if the request must
-         * wait for all earlier replies, or if {@link ClientSession#tryAdmit} has rejected it.
+         * wait for all earlier replies.
          */
         boolean serve(Request request);
 
@@ -49,9 +53,6 @@ public final class ClientSession {
         /** Called when data arrives after all earlier data has been served. */
         void onBatchStart();
 
-        /** Called when the client is paused by its rate limit. */
-        void onThrottled();
-
         /** Called when the client half-closes the connection. */
         void onInputClosed();
 
@@ -65,8 +66,8 @@ public final class ClientSession {
     private final RequestBuffer requests;
     private final ClientMemory memory;
     private final ReplyQueue replies;
-    private final ReadAheadBudget readAhead;
-    private final AdmissionControl admission;
+    private final ClientMeter meter;
+    private final ReplyBackpressure backpressure = new ReplyBackpressure(this);
     private final FlowControl flow;
     private final Handler handler;
     private RedisProtocol protocol = RedisProtocol.RESP2;
@@ -74,6 +75,7 @@ public final class ClientSession {
     private @Nullable Request deferredRequest;
 
     private boolean serving;
+    private boolean stallPollScheduled;
     private boolean inputClosed;
     private boolean closingWithError;
     private boolean pipelined;
@@ -84,7 +86,7 @@ public final class ClientSession {
     /** Creates a session. A {@code maxRequestsPerSecond} of 0 means no rate limit. */
     public ClientSession(
             FleetLoop loop,
-            ReadAheadBudget readAhead,
+            ClientMeter meter,
             long id,
             ReplySink sink,
             Limits limits,
@@ -92,14 +94,14 @@ public final class ClientSession {
             int maxRequestsPerSecond,
             Function<ClientSession, Handler> handlerFactory) {
         this.loop = loop;
-        this.readAhead = readAhead;
+        this.meter = meter;
         this.id = id;
         this.sink = sink;
         this.requests = new RequestBuffer(loginRequired, limits, this::reserveOrEvict);
         this.memory = new ClientMemory(loop, sink, this::requestBytes, this::evict);
         this.replies = new ReplyQueue(sink, memory);
-        this.admission = new AdmissionControl(loop, readAhead, replies, memory);
-        this.flow = new FlowControl(loop, sink, replies, admission, maxRequestsPerSecond, this::serveRequests);
+
+        this.flow = new FlowControl(loop, sink, replies, memory, maxRequestsPerSecond, this::serveRequests);
         this.handler = handlerFactory.apply(this);
     }
 
@@ -112,6 +114,7 @@ public final class ClientSession {
         if (deferredRequest == null && requests.isEmpty()) {
             handler.onBatchStart();
         }
+        backpressure.onInput();
         requests.add(bytes);
         serveRequests();
     }
@@ -122,10 +125,14 @@ public final class ClientSession {
             return;
         }
         serving = true;
+        if (flow.isPaused()) {
+            memory.update(); // the client may have read some replies
+        }
+        flow.updateWindow();
         try {
             while (!isPaused() && serveNext()) {
                 if (flow.onRequestServed()) {
-                    handler.onThrottled();
+                    meter.throttles.increment();
                 }
             }
         } finally {
@@ -137,18 +144,34 @@ public final class ClientSession {
             return;
         }
         if (inputClosed && !isPaused()) {
-            pauseUntilReplied(); // an in-flight read may have to be executed again; see admitReply
+            pauseUntilReplied(); // an in-flight read may have to be executed again; see tryPostpone
             if (inFlight() == 0) {
                 closeGracefully();
             }
         }
-        // Keep reading from a blocked client to detect EOF. Otherwise the BLPOP of a disconnected client could still
-        // pop an element.
-        sink.setReading(!isPaused()
-                || (!closing
-                        && (flow.isStalled()
-                                || (isBlocked()
-                                        && requestBytes() < loop.memory().backlogLimit()))));
+        sink.setReading(!isPaused() || (!closing && mustReadWhilePaused()));
+        pollWhileWaitingForClient();
+    }
+
+    /**
+     * Returns whether to buffer the requests of a paused client. Some clients send a whole pipeline before they read. A
+     * blocked client is read to detect EOF, or its BLPOP could pop an element after it has disconnected.
+     */
+    private boolean mustReadWhilePaused() {
+        return (flow.isWaitingForClient() && backpressure.isStalled())
+                || (backpressure.isActive() && requestBytes() < loop.memory().maxValueBytes() / 2)
+                || (isBlocked() && requestBytes() < loop.memory().backlogLimit());
+    }
+
+    /** Polls a paused client, because no event reports that it has stalled or has read part of its replies. */
+    private void pollWhileWaitingForClient() {
+        if (!stallPollScheduled && flow.isWaitingForClient()) {
+            stallPollScheduled = true;
+            loop.schedule(STALL_POLL_NANOS, () -> {
+                stallPollScheduled = false;
+                serveRequests();
+            });
+        }
     }
 
     private boolean serveNext() {
@@ -164,16 +187,14 @@ public final class ClientSession {
             return false;
         }
         if (request.frame().readableBytes() > ReadBuffers.MAX_READ_BYTES) {
-            readAhead.onFrame(request.frame().readableBytes());
+
             memory.update(); // from now on, the request is charged to the node connection
         }
         if (handler.serve(request)) {
             return true;
         }
         deferredRequest = request;
-        if (!admission.isWaiting()) {
-            pauseUntilReplied();
-        }
+        pauseUntilReplied();
         return false;
     }
 
@@ -189,13 +210,13 @@ public final class ClientSession {
                         + (deferredRequest == null ? 0 : ReadBuffers.retainedBytes(deferredRequest.frame()));
     }
 
-    /** Reserves the next position in the reply queue, or returns null if the request must wait for earlier replies. */
-    public @Nullable PendingReply tryAdmit(RequestClass requestClass) {
-        PendingReply pending = new PendingReply(this);
-        return admission.tryAdmit(pending, requestClass) ? enqueue(pending) : null;
-    }
-
-    private PendingReply enqueue(PendingReply pending) {
+    /**
+     * Reserves the next position in the reply queue.
+     *
+     * @param withheldBytes the memory to allow for the reply while the client waits for replication
+     */
+    public PendingReply reserveReply(int withheldBytes) {
+        PendingReply pending = new PendingReply(this, withheldBytes);
         pipelined = pipelined || unanswered() > 0;
         replies.add(pending);
         return pending;
@@ -208,6 +229,7 @@ public final class ClientSession {
 
     /** Sends a call for this client, and pauses the client while the node connection is not writable. */
     public void send(NodeConnection connection, Call call) {
+        backpressure.onSent(call);
         connection.send(call);
         flow.onSent(connection);
     }
@@ -217,72 +239,97 @@ public final class ClientSession {
         flow.pauseUntilReplied();
     }
 
-    void onDropped(PendingReply pending) {
-        admission.release(pending);
+    void onGateAdded(PendingReply pending) {
+        replies.onGateAdded(pending);
     }
 
-    boolean isNext(PendingReply pending) {
-        return replies.isNext(pending);
+    /** Returns whether a reply can be written as soon as it arrives. */
+    boolean isDeliverable(PendingReply pending) {
+        return replies.isNext(pending) && sink.isWritable();
     }
 
-    /**
-     * Applies the memory limit to a reply.
-     *
-     * <p>A shared node connection cannot be paused for one slow client. If the client's backlog is too large, and this
-     * and all later requests are reads, their replies are dropped and the requests are postponed: they are executed
-     * again later.
-     *
-     * @return the reply, an error if the reply does not fit in memory, or null if it was dropped
-     */
+    /** Returns whether a node connection must pause before it reads {@code incomingBytes} more of the reply to a call. */
+    boolean mustDelayReply(PendingReply pending, Call call, long incomingBytes) {
+        return !pending.isDropped()
+                && memory.exceedsUnreadLimit(incomingBytes)
+                && !tryPostpone(pending, incomingBytes)
+                && backpressure.mustDelay(call, incomingBytes);
+    }
+
+    /** Returns a reply that has arrived, an error if it does not fit in memory, or null if it was dropped. */
     @Nullable
     ByteBuf admitReply(PendingReply pending, ByteBuf reply) {
         int bytes = reply.readableBytes();
-        if (pending.isDropped()) {
+        if (pending.isDropped() || (memory.exceedsUnreadLimit(bytes) && tryPostpone(pending, bytes))) {
             reply.release();
             return null;
         }
-        if (memory.exceedsBacklog(bytes, pending.readAheadBytes > 0)
-                && !(isNext(pending) && sink.isWritable())
-                && !closing
-                && pending.canPostponeFromHere()) {
-            postpone(pending, bytes);
-            reply.release();
-            return null;
-        }
-        if (memory.tryReserveReplyWithHeadroom(bytes)) {
+        if (memory.tryReserveReply(bytes)) {
             return reply;
         }
         reply.release();
         return encodeError(loop.memory().replyTooLargeError());
     }
 
-    private void postpone(PendingReply pending, int bytes) {
+    /** If a request and all later ones are reads, drops their replies and queues them for execution again. */
+    private boolean tryPostpone(PendingReply pending, long bytes) {
+        if (closing || isDeliverable(pending) || !pending.canPostponeFromHere()) {
+            return false;
+        }
         if (deferredRequest != null) {
             requests.putBack(deferredRequest.frame());
             deferredRequest = null;
         }
         requests.putBack(pending.copyRequestsFromHere());
-        admission.onReply(pending, bytes);
+        flow.onReplyDropped(bytes);
         replies.dropFrom(pending);
-        flow.onProgress();
         pauseUntilReplied();
-        handler.onRepliesCompleted();
-        memory.update();
+        onRepliesCompleted();
+        loop.eventLoop().execute(this::serveRequests);
+        return true;
     }
 
     /** Queues a completed reply. {@code bytes} is the size of the node's original reply. */
     void complete(PendingReply pending, ByteBuf reply, int bytes) {
         boolean wasPaused = isPaused();
-        admission.onReply(pending, bytes);
+        if (!serving) {
+            flow.onReply(bytes);
+        }
+        if (MemoryBudget.isReplyTooLargeError(reply)) {
+            recordLostReplies(1, "the router replied TOOLARGE; request less at a time, or raise -Xmx");
+        }
         replies.complete(pending, reply);
-        flow.onProgress();
-        handler.onRepliesCompleted();
+        onRepliesCompleted();
         if (closing && inFlight() == 0) {
             finish();
         } else if (wasPaused && !isPaused()) {
             loop.eventLoop().execute(this::serveRequests);
         }
+    }
+
+    private void onRepliesCompleted() {
         memory.update();
+        flow.onProgress();
+        backpressure.onRepliesCompleted();
+        handler.onRepliesCompleted();
+        pollWhileWaitingForClient();
+    }
+
+    /** Logs and counts the replies that the client loses if the caller now aborts its connection. */
+    public void recordUndeliveredReplies() {
+        recordLostReplies(inFlight() + sink.pendingReplies(), "it was disconnected");
+    }
+
+    private void recordLostReplies(int count, String cause) {
+        if (count > 0) {
+            meter.lostReplies.add(count);
+            LOG.warn(
+                    "client {} at {} lost the replies to {} of its commands: {}",
+                    id,
+                    sink.remoteAddress(),
+                    count,
+                    cause);
+        }
     }
 
     /** Reserves memory, or disconnects the client if there is not enough. Returns whether the session is still open. */
@@ -298,12 +345,22 @@ public final class ClientSession {
      * has not read.
      */
     public void evict() {
+        evict("is using " + (memory.heldBytes() + memory.sharedBytes()) + " bytes");
+    }
+
+    void evict(String cause) {
         long usedBytes = memory.heldBytes() + memory.sharedBytes();
-        String reason = "is using " + usedBytes + " bytes, and the router is out of buffer memory (the limits are "
+        String reason = cause + ", and the router is out of buffer memory (the limits are "
                 + loop.memory().accountLimit() + " per client and "
                 + loop.memory().totalLimit() + " in total)";
-        LOG.warn("disconnecting client {} at {}: it {}", id, sink.remoteAddress(), reason);
+        LOG.warn(
+                "disconnecting client {} at {}: it {}; use shorter pipelines, or raise -Xmx",
+                id,
+                sink.remoteAddress(),
+                reason);
         boolean sendError = !closed && sink.pendingBytes() <= usedBytes / 2;
+        meter.evictions.add(closed ? 0 : 1);
+        recordLostReplies(inFlight() + (sendError ? 0 : sink.pendingReplies()), "it was disconnected");
         Failure.Kind kind = inFlight() == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
         close();
         if (sendError) {
@@ -315,14 +372,9 @@ public final class ClientSession {
         }
     }
 
-    /** Called when the client's socket stops being writable. */
-    void onUnwritable() {
-        flow.onUnwritable(this::isClosed);
-    }
-
     /** Resumes serving after the client's socket has become writable again. */
     public void resume() {
-        flow.resume();
+        serveRequests();
     }
 
     /** Called on EOF. Complete requests are still executed before the session closes. */
@@ -354,7 +406,7 @@ public final class ClientSession {
     /** Sends an error after the pending replies, and then closes the session. */
     public void closeWithError(String error) {
         closingWithError = true;
-        enqueue(new PendingReply(this)).completeWithError("ERR " + error);
+        reserveReply(0).completeWithError("ERR " + error);
         closeGracefully();
     }
 
@@ -382,6 +434,7 @@ public final class ClientSession {
         }
         requests.close();
         replies.clear();
+        backpressure.onRepliesCompleted();
         memory.update();
     }
 

@@ -2,27 +2,36 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.FleetLoop;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backpressure for one client. Requests are paused while {@link AdmissionControl} rejects the next one, the client's
- * socket or a node connection is not writable, or the client exceeds its rate limit. Confined to the client's event loop.
+ * Decides when a client's next request may be executed. Requests wait while the client's window is full, a node
+ * connection is not writable, or the client exceeds its rate limit. Confined to the client's event loop.
+ *
+ * <p>The window is full at {@value #MAX_IN_FLIGHT} requests, or when the unread replies and those that are still due
+ * reach the {@linkplain ClientMemory#unreadLimit client's limit}. The replies that are due count at the average size
+ * of this client's recent replies. {@link ClientSession#mustDelayReply} handles replies that turn out to be larger.
  */
 final class FlowControl {
-    private static final long STALL_TIMEOUT_NANOS = 1_000_000_000;
+    private static final int MAX_IN_FLIGHT = 1024;
+
+    /** The limit for the replies that are due, at any heap size. The servers buffer them, and other clients wait for them. */
+    private static final long MAX_DUE_BYTES = 16 << 20;
+
+    /** The approximate number of replies in the moving average. */
+    private static final int AVERAGED_REPLIES = 32;
 
     private final FleetLoop loop;
     private final ReplySink sink;
     private final ReplyQueue replies;
     private final Runnable onResume;
-    private final AdmissionControl admission;
+    private final ClientMemory memory;
     private final @Nullable ClientRateLimiter rateLimiter;
-    /** When the client's socket last became writable. */
-    private long resumedAtNanos;
+    private long averageReplyBytes;
 
-    private boolean stallCheckScheduled;
-    private boolean stalled;
+    /** Cached, because the limit depends on other threads, and the session must see each change. */
+    private boolean windowFull;
+
     private boolean rateLimited;
     private boolean nodeUnwritable;
     /** Whether the next request must wait until all earlier ones have their replies. */
@@ -36,32 +45,50 @@ final class FlowControl {
             FleetLoop loop,
             ReplySink sink,
             ReplyQueue replies,
-            AdmissionControl admission,
+            ClientMemory memory,
             int maxRequestsPerSecond,
             Runnable onResume) {
         this.loop = loop;
         this.sink = sink;
         this.replies = replies;
-        this.admission = admission;
+        this.memory = memory;
         this.onResume = onResume;
         this.rateLimiter =
                 maxRequestsPerSecond == 0 ? null : new ClientRateLimiter(maxRequestsPerSecond, loop.nanoTime());
     }
 
     boolean isPaused() {
-        return rateLimited || awaitingReplies || nodeUnwritable || admission.isWaiting() || !sink.isWritable();
+        return rateLimited || awaitingReplies || nodeUnwritable || windowFull;
     }
 
-    /**
-     * Returns whether the client has not read any replies for a second. Some clients send a whole pipeline before
-     * reading, so the router must keep reading their requests to avoid a deadlock.
-     */
-    boolean isStalled() {
-        return stalled;
+    /** Returns whether no further request can be executed until the client reads. */
+    boolean isWaitingForClient() {
+        return windowFull && replies.size() == 0;
+    }
+
+    /** Recomputes whether the window is full. If it is, a reply or the client's socket will cause another update. */
+    void updateWindow() {
+        long dueBytes = (replies.unanswered() + 1) * averageReplyBytes;
+        windowFull = (replies.size() > 0 || !sink.isWritable())
+                && (replies.size() >= MAX_IN_FLIGHT
+                        || dueBytes >= MAX_DUE_BYTES
+                        || memory.exceedsUnreadLimit(dueBytes)
+                        || replies.withheldBytes() >= loop.memory().withheldLimit());
+    }
+
+    /** Records the size of a node's reply. */
+    void onReply(int bytes) {
+        averageReplyBytes += (bytes - averageReplyBytes) / AVERAGED_REPLIES;
+    }
+
+    /** Narrows the window at once, so that the repeated reads are not dropped again. */
+    void onReplyDropped(long bytes) {
+        averageReplyBytes = Math.max(averageReplyBytes, bytes);
     }
 
     /** Charges a request to the rate limit, and returns whether the client is now paused. */
     boolean onRequestServed() {
+        updateWindow();
         long pauseNanos = rateLimiter == null ? 0 : rateLimiter.acquire(loop.nanoTime());
         if (pauseNanos > 0) {
             rateLimited = true;
@@ -85,7 +112,7 @@ final class FlowControl {
 
     /** Called after replies have been completed or dropped. */
     void onProgress() {
-        admission.onProgress();
+        updateWindow();
         awaitingReplies &= replies.size() > 0;
     }
 
@@ -93,33 +120,10 @@ final class FlowControl {
         awaitingReplies = replies.size() > 0;
     }
 
-    /** Starts the stall timer when the client's socket stops being writable. */
-    void onUnwritable(BooleanSupplier isClosed) {
-        if (stalled || stallCheckScheduled) {
-            return;
-        }
-        stallCheckScheduled = true;
-        long before = resumedAtNanos;
-        loop.schedule(STALL_TIMEOUT_NANOS, () -> {
-            stallCheckScheduled = false;
-            if (!isClosed.getAsBoolean() && !sink.isWritable()) {
-                stalled = resumedAtNanos == before;
-                onUnwritable(isClosed);
-                onResume.run();
-            }
-        });
-    }
-
-    /** Called when the client's socket is writable again. */
-    void resume() {
-        stalled = false;
-        resumedAtNanos = loop.nanoTime();
-        onResume.run();
-    }
-
     @Override
     public String toString() {
-        return admission + ", awaitingReplies=" + awaitingReplies + ", nodeUnwritable=" + nodeUnwritable
-                + ", rateLimited=" + rateLimited + ", writable=" + sink.isWritable();
+        return "windowFull=" + windowFull + ", averageReplyBytes=" + averageReplyBytes + ", awaitingReplies="
+                + awaitingReplies + ", nodeUnwritable=" + nodeUnwritable + ", rateLimited=" + rateLimited
+                + ", writable=" + sink.isWritable();
     }
 }

@@ -24,6 +24,9 @@ public final class PendingReply {
      */
     private @Nullable ByteBuf request;
 
+    /** Whether the reply has ever had a gate. */
+    boolean gated;
+
     private @Nullable ReplyGate gate;
     private @Nullable Runnable beforeWrite;
     private boolean dropped;
@@ -33,14 +36,12 @@ public final class PendingReply {
     @Nullable
     PendingReply next;
 
-    /** Whether {@link AdmissionControl} counts this as an unanswered request for data. */
-    boolean awaitsData;
+    /** The size at which this reply counts toward {@link ReplyQueue#withheldBytes}. */
+    final int withheldBytes;
 
-    /** The request's reservation in the {@link ReadAheadBudget}. */
-    int readAheadBytes;
-
-    PendingReply(ClientSession session) {
+    PendingReply(ClientSession session, int withheldBytes) {
         this.session = session;
+        this.withheldBytes = withheldBytes;
     }
 
     /**
@@ -48,14 +49,9 @@ public final class PendingReply {
      * the caller keeps its reference.
      */
     public void allowPostponing(ByteBuf frame) {
-        if (!session.isNext(this)) {
+        if (!session.isDeliverable(this)) {
             request = frame.retain();
         }
-    }
-
-    /** Returns whether the request is a pipelined read that may be executed again. */
-    boolean mayBePostponed() {
-        return request != null;
     }
 
     /** Returns whether this request and all later ones may be postponed. */
@@ -93,6 +89,7 @@ public final class PendingReply {
     public ReplyGate addGate() {
         ReplyGate newGate = new ReplyGate(this);
         gate = newGate;
+        session.onGateAdded(this);
         return newGate;
     }
 
@@ -151,7 +148,7 @@ public final class PendingReply {
     /** Drops the reply because the client disconnected or the request was postponed. */
     void drop() {
         dropped = true;
-        session.onDropped(this);
+
         removeGate();
         releaseRequest();
         if (onDrop != null) {

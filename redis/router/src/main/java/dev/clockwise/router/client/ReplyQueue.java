@@ -15,6 +15,8 @@ final class ReplyQueue {
     private @Nullable PendingReply last;
     private int size;
     private int unanswered;
+    private int gatedCount;
+    private long withheldBytes;
 
     ReplyQueue(ReplySink sink, ClientMemory memory) {
         this.sink = sink;
@@ -35,8 +37,19 @@ final class ReplyQueue {
         return pending == first;
     }
 
-    boolean endsWithRead() {
-        return last != null && last.mayBePostponed();
+    /**
+     * Returns the size that the queued replies may reach before a {@link ReplyGate} opens. Replication uses the same node
+     * connections, so the router must buffer all of these replies before it can deliver the gated one.
+     */
+    long withheldBytes() {
+        return gatedCount > 0 ? withheldBytes : 0;
+    }
+
+    void onGateAdded(PendingReply pending) {
+        if (!pending.gated && !pending.isDropped()) {
+            pending.gated = true;
+            gatedCount++;
+        }
     }
 
     void add(PendingReply pending) {
@@ -47,6 +60,7 @@ final class ReplyQueue {
         }
         last = pending;
         size++;
+        withheldBytes += pending.withheldBytes;
         unanswered++;
     }
 
@@ -65,11 +79,17 @@ final class ReplyQueue {
         for (PendingReply head = pending; head != null && ready != null; head = first) {
             first = head.next;
             last = first == null ? null : last;
-            size--;
+            onRemoved(head);
             head.releaseRequest();
             sink.writeReply(ready);
             ready = first == null ? null : takeBuffered(first);
         }
+    }
+
+    private void onRemoved(PendingReply pending) {
+        size--;
+        withheldBytes -= pending.withheldBytes;
+        gatedCount -= pending.gated ? 1 : 0;
     }
 
     private @Nullable ByteBuf takeBuffered(PendingReply pending) {
@@ -99,7 +119,7 @@ final class ReplyQueue {
             } else {
                 reply.release();
             }
-            size--;
+            onRemoved(dropped);
             dropped.drop();
         }
     }

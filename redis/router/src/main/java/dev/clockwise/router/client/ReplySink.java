@@ -23,6 +23,21 @@ public interface ReplySink {
         return 0;
     }
 
+    /** Returns the number of replies and messages in the {@link #pendingBytes}. */
+    default int pendingReplies() {
+        return 0;
+    }
+
+    /** Returns the {@link #pendingBytes} that the client may leave unread indefinitely. */
+    default long maxPendingBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns a number that increases when pending bytes are written, and only then. */
+    default long writtenBytes() {
+        return 0;
+    }
+
     /** Runs a callback once the currently pending bytes are written or the client disconnects. */
     default void whenWritten(Runnable callback) {}
 

@@ -6,15 +6,14 @@ import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.client.ReadAheadBudget;
 import dev.clockwise.router.client.ReplySink;
-import dev.clockwise.router.client.RequestClass;
 import dev.clockwise.router.command.blocking.BlockingCommands;
 import dev.clockwise.router.command.session.AuthCommands;
 import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.command.session.LocalCommands;
 import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.Sampler;
 import dev.clockwise.router.io.MemoryBudget;
@@ -42,7 +41,7 @@ public final class RedisCommands {
     private final ClientPolicy clientPolicy;
     private final CommandDiscovery discovery;
     private final Sampler sampler;
-    private final ReadAheadBudget readAhead;
+
     private final Set<RedisClient> localClients = new LinkedHashSet<>();
 
     /**
@@ -60,7 +59,7 @@ public final class RedisCommands {
         this.clients = shared.clients();
         this.clientPolicy = clientPolicy;
         this.sampler = new Sampler(loop, shared.samples());
-        this.readAhead = new ReadAheadBudget(loop, shared.valueSize());
+
         this.blocking = new BlockingCommands(loop);
         LocalCommands local = new LocalCommands(clients, new AuthCommands(clientPolicy.users(), discovery::version));
         CommandDispatcher dispatcher = new CommandDispatcher(local, blocking, new SubscriptionHub(loop, backends));
@@ -80,7 +79,7 @@ public final class RedisCommands {
     public ClientSession open(Limits limits, ReplySink sink) {
         return new ClientSession(
                 loop,
-                readAhead,
+                clients.meter(),
                 clients.nextId(),
                 sink,
                 limits,
@@ -113,12 +112,9 @@ public final class RedisCommands {
                         || (spec != null && requiresEmptyPipeline(client, backend, spec, routingMode)))) {
             return false;
         }
-        RequestClass requestClass =
-                spec == null ? RequestClass.SMALL_REPLY : classify(client, spec, routingMode, request);
-        PendingReply pending = session.tryAdmit(requestClass);
-        if (pending == null) {
-            return false;
-        }
+        boolean mayBeWithheld =
+                table.membership() != null && spec != null && returnsData(client, spec, routingMode, request);
+        PendingReply pending = session.reserveReply(mayBeWithheld ? ReplicationOptions.DEFAULT.largestKey() : 0);
         client.lastGeneration = table.generation();
         String error = spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
         if (spec == null || !error.isEmpty()) {
@@ -127,7 +123,7 @@ public final class RedisCommands {
             pending.completeWithError(error);
             return true;
         }
-        if (requestClass == RequestClass.REPEATABLE_READ) {
+        if (isSmallRead(spec, routingMode, request)) {
             pending.allowPostponing(request.frame());
         }
         sampler.onCommand(backend.planner(), spec, request);
@@ -135,22 +131,11 @@ public final class RedisCommands {
         return true;
     }
 
-    private static RequestClass classify(
-            RedisClient client, CommandSpec spec, RoutingMode routingMode, Request request) {
-        if (routingMode == RoutingMode.TRANSACTION) {
-            return switch (spec.name()) {
-                case "multi" -> RequestClass.TRANSACTION_START;
-                case "exec" ->
-                    client.transaction().returnsData() ? RequestClass.DATA_TRANSACTION : RequestClass.SMALL_REPLY;
-                default -> RequestClass.SMALL_REPLY;
-            };
-        }
-        if (isSmallRead(spec, routingMode, request)) {
-            return RequestClass.REPEATABLE_READ;
-        }
-        return routingMode == RoutingMode.LOCAL || spec.hasSmallReply(request)
-                ? RequestClass.SMALL_REPLY
-                : RequestClass.DATA_COMMAND;
+    /** Returns whether the size of a reply depends on stored data. */
+    private static boolean returnsData(RedisClient client, CommandSpec spec, RoutingMode routingMode, Request request) {
+        return routingMode == RoutingMode.TRANSACTION
+                ? spec.name().equals("exec") && client.transaction().returnsData()
+                : routingMode != RoutingMode.LOCAL && !spec.hasSmallReply(request);
     }
 
     private static boolean isSmallRead(CommandSpec spec, RoutingMode routingMode, Request request) {
@@ -256,11 +241,6 @@ public final class RedisCommands {
         public void onRepliesCompleted() {
             onProgress();
             executor.resumeSoon(this);
-        }
-
-        @Override
-        public void onThrottled() {
-            clients.recordThrottle();
         }
 
         @Override

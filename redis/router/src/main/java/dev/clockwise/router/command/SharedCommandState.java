@@ -1,20 +1,10 @@
 package dev.clockwise.router.command;
 
 import dev.clockwise.router.catalog.CommandDiscovery;
-import dev.clockwise.router.client.ValueSizeEstimate;
 import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.hot.KeySampleSink;
 
 /** The state that the command handlers of all event loops share. */
 public record SharedCommandState(
-        CommandDiscovery discovery,
-        ClientRegistry clients,
-        MoveWaits waits,
-        KeySampleSink samples,
-        ValueSizeEstimate valueSize) {
-    public SharedCommandState(
-            CommandDiscovery discovery, ClientRegistry clients, MoveWaits waits, KeySampleSink samples) {
-        this(discovery, clients, waits, samples, new ValueSizeEstimate());
-    }
-}
+        CommandDiscovery discovery, ClientRegistry clients, MoveWaits waits, KeySampleSink samples) {}

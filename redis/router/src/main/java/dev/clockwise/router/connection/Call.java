@@ -24,6 +24,7 @@ public abstract class Call {
     private int sendCount;
 
     private boolean done;
+    /** Applies while the call is unsent, is blocking, or is part of a handshake. */
     long deadlineNanos;
     /** The newest topology version known to route this call to its node. */
     long routingVersion;
@@ -126,6 +127,16 @@ public abstract class Call {
         return false;
     }
 
+    /**
+     * Returns whether the connection must pause before it reads more of this call's reply.
+     *
+     * @param sent this call, or the attempt that was sent for it
+     * @param incomingBytes the further memory that the reply is known to need
+     */
+    protected boolean mustDelayReply(Call sent, long incomingBytes) {
+        return false;
+    }
+
     /** Returns the identity of the client, or null for an internal call. */
     protected @Nullable Object sender() {
         return null;
@@ -159,7 +170,8 @@ public abstract class Call {
         onDone = callback;
     }
 
-    final boolean isDone() {
+    /** Returns whether the call has a reply or has failed. */
+    public final boolean isDone() {
         return done;
     }
 

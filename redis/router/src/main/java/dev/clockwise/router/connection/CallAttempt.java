@@ -53,6 +53,11 @@ public abstract class CallAttempt extends Call {
     }
 
     @Override
+    protected final boolean mustDelayReply(Call sent, long incomingBytes) {
+        return call.mustDelayReply(sent, incomingBytes);
+    }
+
+    @Override
     protected final @Nullable Object sender() {
         return call.sender();
     }

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * states whether it may have been executed. The queue survives reconnects. Confined to one event loop.
  */
 final class CallQueue implements PendingCalls.Listener {
-    /**
-     * Number of reply timeouts by which a reply may be overdue before the node is disconnected, even if it is still
-     * sending data.
-     */
-    private static final int STUCK_TIMEOUT_MULTIPLIER = 3;
+    /** The number of reply timeouts that one reply may take, even if the node is still sending data. */
+    private static final int STUCK_TIMEOUT_MULTIPLIER = 4;
 
     /** Queued bytes above which callers apply backpressure. */
     private static final long HIGH_WATER_MARK_BYTES = 1 << 20;
 
     /** Queued calls above which callers apply backpressure: half of the default limit. */
     private static final int HIGH_WATER_MARK_CALLS = 8192;
+
+    /** The approximate memory of a call, excluding its frame. */
+    private static final long CALL_OVERHEAD_BYTES = 256;
 
     private final PendingCalls calls;
     private final List<Runnable> onWritable = new ArrayList<>();
@@ -53,6 +53,10 @@ final class CallQueue implements PendingCalls.Listener {
 
     private final Runnable onExpiry;
     private long reservedBytes;
+
+    /** When the oldest sent call became the oldest, or when reading was last paused for it. */
+    private long replyDueSinceNanos;
+
     private @Nullable NodeLink link;
 
     /** The guard of the latest channel. */
@@ -143,15 +147,28 @@ final class CallQueue implements PendingCalls.Listener {
         stateful = false;
     }
 
+    boolean hasProgressedSince(long nanos) {
+        return link != null && (link.isPaused() || link.lastReadNanos() - nanos > 0);
+    }
+
     boolean isWritable() {
         if (!serving || isPaused() || guard.isWaiting() || transactions().isProbing()) {
             return calls.waitingBytes() < HIGH_WATER_MARK_BYTES && calls.waitingCount() < HIGH_WATER_MARK_CALLS;
         }
-        return link == null || link.isWritable();
+        // A server keeps accepting requests while the router is not reading its replies.
+        long unansweredBytes = calls.sentBytes() + calls.unansweredCount() * CALL_OVERHEAD_BYTES;
+        return link == null
+                || (link.isWritable() && unansweredBytes < dialer.memory().backlogLimit());
     }
 
     void whenWritable(Runnable resume) {
         onWritable.add(resume);
+    }
+
+    void resumeSendersIfWritable() {
+        if (!onWritable.isEmpty() && isWritable()) {
+            resumeSenders();
+        }
     }
 
     void resumeSenders() {
@@ -211,6 +228,9 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     private void send(NodeLink channel, Call call) {
+        if (calls.unansweredCount() == 0) {
+            replyDueSinceNanos = LoopClock.nanoTime(dialer.loop());
+        }
         calls.addSent(call);
         channel.send(call);
     }
@@ -242,6 +262,7 @@ final class CallQueue implements PendingCalls.Listener {
     void startServing(boolean mayWrite) {
         serving = true;
         carriesWrites = mayWrite;
+        calls.rescheduleTimer();
         cause = cause.kind() == DisconnectReason.Kind.BUSY ? DisconnectReason.of("the server was busy") : cause;
     }
 
@@ -306,17 +327,30 @@ final class CallQueue implements PendingCalls.Listener {
             return;
         }
         calls.removeSent();
-        if (call.isDone()) {
-            reply.release();
-            if (!calls.hasTimedOutCalls()) {
-                guard.clearInDoubt();
-            }
-        } else {
-            if (call.maxBlockNanos() > 0) {
-                calls.rescheduleTimer(); // the blocking call's timer would fire too late for the next call
-            }
-            call.complete(reply, from.lastReadNanos());
+        replyDueSinceNanos = from.lastReadNanos();
+        if (call.maxBlockNanos() > 0) {
+            calls.rescheduleTimer(); // the blocking call's timer would fire too late for the next call
         }
+        call.complete(reply, from.lastReadNanos());
+        resumeSendersIfWritable();
+    }
+
+    /** See {@link NodeLink.Listener#mustPauseReading}. A pause does not count toward the reply timeout. */
+    boolean mustPauseReading(NodeLink from, long incomingBytes) {
+        Call oldest = calls.peekSent();
+        if (oldest == null || oldest.maxBlockNanos() > 0) {
+            return false;
+        }
+        if (oldest.mustDelayReply(oldest, incomingBytes)) {
+            replyDueSinceNanos = LoopClock.nanoTime(dialer.loop());
+            return true;
+        }
+        if (oldest.isAbandoned()
+                && oldest.isRead()
+                && incomingBytes > dialer.memory().backlogLimit()) {
+            from.dropReply();
+        }
+        return false;
     }
 
     /** Detaches a closed channel. The caller must then call {@link #retryOrFailCalls}. */
@@ -336,9 +370,12 @@ final class CallQueue implements PendingCalls.Listener {
      * instead.
      */
     void retryOrFailCalls(boolean retry) {
-        Failure unanswered = errors.outcomeUnknown("was lost (" + cause.text() + ") before it replied", cause);
+        boolean timeout = cause.equals(DisconnectReason.TIMEOUT);
+        Failure unanswered = errors.outcomeUnknown(
+                timeout ? cause.text() : "was lost (" + cause.text() + ") before it replied", cause);
         if (retry) {
-            calls.requeueRetryable(call -> call.fail(unanswered));
+            long nowNanos = LoopClock.nanoTime(dialer.loop());
+            calls.requeueRetryable(call -> nowNanos - call.deadlineNanos >= 0, call -> call.fail(unanswered));
         } else {
             calls.failAll(call -> call.fail(unanswered), call -> call.fail(notSent()));
         }
@@ -354,25 +391,23 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     @Override
-    public void onReplyTimeout(Call call) {
-        if (carriesWrites && !call.isRead()) {
-            guard.markInDoubt();
+    public boolean isAwaitingProbe() {
+        return link != null && transactions().isProbing();
+    }
+
+    /** Measures how long the node has been silent, so that the time behind other calls does not count. */
+    @Override
+    public long replyDeadlineNanos(Call oldest) {
+        if (!serving || link == null || oldest.maxBlockNanos() > 0) {
+            return oldest.deadlineNanos;
         }
-        call.fail(errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), DisconnectReason.TIMEOUT));
+        long receivingNanos = Math.max(0, link.lastReadNanos() - replyDueSinceNanos);
+        return replyDueSinceNanos
+                + Math.min(receivingNanos + replyTimeoutNanos, STUCK_TIMEOUT_MULTIPLIER * replyTimeoutNanos);
     }
 
     @Override
-    public long onRepliesOverdue(long nowNanos, long oldestDeadlineNanos, int count) {
-        NodeLink current = link;
-        if (current == null) {
-            return nowNanos + replyTimeoutNanos;
-        }
-        boolean unresponsive = nowNanos - current.lastReadNanos() >= replyTimeoutNanos;
-        boolean stuck = nowNanos - oldestDeadlineNanos >= STUCK_TIMEOUT_MULTIPLIER * replyTimeoutNanos
-                || count > dialer.options().waiting();
-        if (unresponsive || stuck || !serving) {
-            current.fail(DisconnectReason.TIMEOUT);
-        }
-        return Math.max(current.lastReadNanos() + replyTimeoutNanos, nowNanos + 1);
+    public void onReplyTimeout() {
+        Objects.requireNonNull(link).fail(DisconnectReason.TIMEOUT);
     }
 }

@@ -277,8 +277,13 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     @Override
+    public boolean mustPauseReading(NodeLink from, long incomingBytes) {
+        return queue.mustPauseReading(from, incomingBytes);
+    }
+
+    @Override
     public void onWritable() {
-        queue.resumeSenders();
+        queue.resumeSendersIfWritable();
     }
 
     private void afterHandshake(NodeLink opened, Handshake completed, Handshake.Result result) {
@@ -370,9 +375,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
         queue.sendWaiting(opened, this::sendWaiting);
         queue.renameIfDue();
-        if (queue.isWritable()) {
-            queue.resumeSenders();
-        }
+        queue.resumeSendersIfWritable();
         CallQueue.runAll(onSettled);
         closeIfDrained();
     }

@@ -41,7 +41,7 @@ public final class InDoubtConnections {
         }
     }
 
-    /** Removes a connection that the server has closed, or whose late replies have arrived. */
+    /** Removes a connection that the server has closed. */
     synchronized void remove(ConnectionId id) {
         ids.remove(id);
         nonEmpty = !ids.isEmpty();

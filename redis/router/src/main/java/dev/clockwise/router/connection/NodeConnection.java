@@ -168,6 +168,11 @@ public final class NodeConnection {
         return calls.hasBlockingCall();
     }
 
+    /** Returns whether the node has sent data since the given time, or the router has paused reading from it. */
+    public boolean hasProgressedSince(long nanos) {
+        return queue.hasProgressedSince(nanos);
+    }
+
     /** Returns the number of queued and in-flight calls. */
     public int pendingCount() {
         return calls.size();
@@ -253,7 +258,7 @@ public final class NodeConnection {
      */
     public void kill(ConnectionId id) {
         send(ConnectionKiller.killCall(id, dead -> {
-            if (!dead && (!isReady() || calls.hasTimedOutCalls())) {
+            if (!dead && !isReady()) {
                 dialer.inDoubtConnections(NodeAddress.of(node), id.runId()).add(id);
             }
         }));

@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,15 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         /** Called for each push message. The listener takes ownership of the buffer. */
         void onPush(NodeLink link, ByteBuf message);
 
+        /**
+         * Returns whether to leave further input in the socket. Called after each read, and polled during a pause.
+         *
+         * @param incomingBytes the further memory that the next reply is known to need
+         */
+        default boolean mustPauseReading(NodeLink link, long incomingBytes) {
+            return false;
+        }
+
         void onWritable();
 
         /** Called at most once, when the channel breaks or cannot be opened. Not called after {@link #close}. */
@@ -59,6 +69,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** The number of leading bytes that are kept when a message is dropped, to identify its Pub/Sub channel. */
     private static final int DROPPED_PREFIX_BYTES = 1 << 10;
+
+    private static final long PAUSE_POLL_MILLIS = 1;
 
     private final Listener listener;
     private final WriteBatcher writeBatcher;
@@ -77,6 +89,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private byte @Nullable [] droppedPrefix;
 
     private boolean closed;
+    private boolean paused;
 
     private long lastReadNanos;
     private long callCount;
@@ -120,6 +133,10 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     boolean isWritable() {
         return outgoing == null || outgoing.isWritable();
+    }
+
+    boolean isPaused() {
+        return paused;
     }
 
     boolean isClosed() {
@@ -197,6 +214,23 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             dropReply();
         }
         account.setUsage(unread.capacity());
+        if (!paused) {
+            updatePause(context);
+        }
+    }
+
+    private void updatePause(ChannelHandlerContext context) {
+        boolean wasPaused = paused;
+        paused = !closed
+                && droppedPrefix == null
+                && listener.mustPauseReading(this, Math.max(0, reader.minFrameBytes() - unread.capacity()));
+        if (paused) {
+            Future<?> unused =
+                    context.executor().schedule(() -> updatePause(context), PAUSE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        if (paused != wasPaused) {
+            context.channel().config().setAutoRead(!paused);
+        }
     }
 
     private int targetCapacity() {
@@ -206,7 +240,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     }
 
     /** Discards the partial reply, and the rest of it as it arrives. */
-    private void dropReply() {
+    void dropReply() {
         if (!closed && unread.readableBytes() >= (droppedPrefix == null ? DROPPED_PREFIX_BYTES : 1)) {
             if (droppedPrefix == null) {
                 droppedPrefix = ByteBufUtil.getBytes(unread, unread.readerIndex(), DROPPED_PREFIX_BYTES);

@@ -15,28 +15,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the queued and in-flight calls of a connection, in order, and enforces their deadlines. A sent call that times
- * out keeps its position, because its late reply would otherwise be attributed to the next call. Confined to one event
+ * Tracks the queued and in-flight calls of a connection, in order, and enforces their deadlines. Confined to one event
  * loop.
  */
 final class PendingCalls {
 
-    /** Receives timeouts. */
+    /** Determines and handles timeouts. */
     interface Listener {
 
         /** Called when a call times out before being sent on the current channel. Must fail the call. */
         void onQueueTimeout(Call call);
 
-        /** Called when a sent call times out. Must fail the call. */
-        void onReplyTimeout(Call call);
+        /** Returns whether the unsent calls are only waiting for a reply, whose timeout then replaces theirs. */
+        boolean isAwaitingProbe();
 
-        /**
-         * Called while replies are overdue. Should close the channel if the node is unresponsive or is making no
-         * progress.
-         *
-         * @return the time of the next check, in nanoseconds
-         */
-        long onRepliesOverdue(long nowNanos, long oldestDeadlineNanos, int count);
+        /** Returns when the oldest sent call times out. The result must not decrease unless the timer is rescheduled. */
+        long replyDeadlineNanos(Call oldest);
+
+        /** Called when the oldest sent call times out. Must close the channel. */
+        void onReplyTimeout();
     }
 
     /** One hundred years. */
@@ -50,19 +47,16 @@ final class PendingCalls {
     private final ArrayDeque<Call> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private final ArrayDeque<Call> sent = new ArrayDeque<>();
-    /** Calls that have timed out but whose replies may still arrive. They precede all calls in {@code sent}. */
-    private final ArrayDeque<Call> timedOut = new ArrayDeque<>();
+    private long sentBytes;
 
     private @Nullable Future<?> timer;
-    /** When to check the node again while replies are overdue. */
-    private long nextCheckNanos;
 
     PendingCalls(EventLoop loop, Listener listener) {
         this.loop = loop;
         this.listener = listener;
     }
 
-    /** Returns the number of calls that have not timed out. */
+    /** Returns the number of sent and unsent calls. */
     int size() {
         return waiting.size() + sent.size();
     }
@@ -76,17 +70,17 @@ final class PendingCalls {
         return waitingBytes;
     }
 
-    /** Returns the number of sent calls without a reply, including those that timed out. */
+    /** Returns the number of sent calls without a reply. */
     int unansweredCount() {
-        return timedOut.size() + sent.size();
+        return sent.size();
     }
 
-    boolean hasTimedOutCalls() {
-        return !timedOut.isEmpty();
+    long sentBytes() {
+        return sentBytes;
     }
 
     /**
-     * Returns whether a write is in flight and has not timed out. A blocking command of a disconnected client does not
+     * Returns whether a write is in flight. A blocking command of a disconnected client does not
      * count.
      */
     boolean hasWriteInFlight() {
@@ -112,6 +106,7 @@ final class PendingCalls {
     void addSent(Call call) {
         call.deadlineNanos += Math.min(call.maxBlockNanos(), FOREVER_NANOS);
         sent.add(call);
+        sentBytes += call.size();
         scheduleTimer();
     }
 
@@ -140,33 +135,33 @@ final class PendingCalls {
         return taken;
     }
 
-    /** Returns the call that the next reply belongs to, which may have timed out; null if there is none. */
+    /** Returns the call that the next reply belongs to; null if there is none. */
     @Nullable
     Call peekSent() {
-        return (timedOut.isEmpty() ? sent : timedOut).peek();
+        return sent.peek();
     }
 
     /** Removes the call that {@link #peekSent} returns. */
     void removeSent() {
-        (timedOut.isEmpty() ? sent : timedOut).remove();
+        sentBytes -= sent.remove().size();
     }
 
     /**
      * After a disconnect, queues the retryable and unsent calls for the next channel, and passes the others to the
      * callback.
      */
-    void requeueRetryable(Consumer<Call> onNotRetryable) {
+    void requeueRetryable(Predicate<Call> isTimedOut, Consumer<Call> onNotRetryable) {
         List<Call> unsent = new ArrayList<>(waiting);
         List<Call> unanswered = new ArrayList<>(sent);
         waiting.clear();
         sent.clear();
-        timedOut.clear();
+        sentBytes = 0;
         // A read must not see a write that its client sent after it.
         IdentityHashMap<@Nullable Object, Call> lastWrite = new IdentityHashMap<>();
         unanswered.stream().filter(call -> !call.isRead()).forEach(call -> lastWrite.put(call.sender(), call));
         for (Call call : unanswered) {
             lastWrite.remove(call.sender(), call);
-            if (call.mayRepeat() && !lastWrite.containsKey(call.sender())) {
+            if (call.mayRepeat() && !isTimedOut.test(call) && !lastWrite.containsKey(call.sender())) {
                 waiting.add(call);
                 waitingBytes += call.size();
             } else {
@@ -183,21 +178,18 @@ final class PendingCalls {
         waiting.clear();
         waitingBytes = 0;
         sent.clear();
-        timedOut.clear();
+        sentBytes = 0;
         unanswered.forEach(onSent);
         unsent.forEach(onUnsent);
     }
 
     /** Schedules the timer for the earliest deadline, unless it is already scheduled. */
     void scheduleTimer() {
-        if (timer != null || (size() == 0 && timedOut.isEmpty())) {
+        if (timer != null || size() == 0) {
             return;
         }
         long nowNanos = LoopClock.nanoTime(loop);
-        long delayNanos = Math.min(remainingNanos(sent, nowNanos), remainingNanos(waiting, nowNanos));
-        if (!timedOut.isEmpty()) {
-            delayNanos = Math.min(delayNanos, nextCheckNanos - nowNanos);
-        }
+        long delayNanos = Math.min(nanosUntilReplyTimeout(nowNanos), nanosUntilQueueTimeout(nowNanos));
         if (delayNanos < FOREVER_NANOS / 2) {
             timer = loop.schedule(this::onTimer, Math.max(0, delayNanos) + TIMER_SLACK_NANOS, TimeUnit.NANOSECONDS);
         }
@@ -212,10 +204,14 @@ final class PendingCalls {
         scheduleTimer();
     }
 
-    /** Returns the time until the first call's deadline. */
-    private static long remainingNanos(ArrayDeque<Call> calls, long nowNanos) {
-        Call first = calls.peek();
-        return first == null ? FOREVER_NANOS : first.deadlineNanos - nowNanos;
+    private long nanosUntilReplyTimeout(long nowNanos) {
+        return sent.isEmpty() ? FOREVER_NANOS : listener.replyDeadlineNanos(sent.getFirst()) - nowNanos;
+    }
+
+    private long nanosUntilQueueTimeout(long nowNanos) {
+        return waiting.isEmpty() || listener.isAwaitingProbe()
+                ? FOREVER_NANOS
+                : waiting.getFirst().deadlineNanos - nowNanos;
     }
 
     private void onTimer() {
@@ -226,17 +222,11 @@ final class PendingCalls {
 
     private void expireCalls() {
         long nowNanos = LoopClock.nanoTime(loop);
-        while (remainingNanos(waiting, nowNanos) <= 0) {
+        while (nanosUntilQueueTimeout(nowNanos) <= 0) {
             listener.onQueueTimeout(Objects.requireNonNull(pollWaiting()));
         }
-        while (remainingNanos(sent, nowNanos) <= 0) {
-            Call call = sent.remove();
-            timedOut.add(call);
-            listener.onReplyTimeout(call);
-        }
-        Call first = timedOut.peek();
-        if (first != null) {
-            nextCheckNanos = listener.onRepliesOverdue(nowNanos, first.deadlineNanos, timedOut.size());
+        if (nanosUntilReplyTimeout(nowNanos) <= 0) {
+            listener.onReplyTimeout();
         }
     }
 }

@@ -45,13 +45,6 @@ final class StaleWriteGuard {
         inDoubt.add(id);
     }
 
-    /** Records that all late replies on the current channel have arrived. */
-    void clearInDoubt() {
-        if (id != null) {
-            inDoubt.remove(id);
-        }
-    }
-
     boolean isWaiting() {
         return waitingLink != null && !waitingLink.isClosed();
     }

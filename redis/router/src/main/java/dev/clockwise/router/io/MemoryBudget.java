@@ -1,6 +1,8 @@
 package dev.clockwise.router.io;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,12 +80,17 @@ public final class MemoryBudget {
                 / Math.max(1, evictableAccounts.size());
     }
 
-    /** Returns whether so little memory is in use that clients may read ahead. */
-    public boolean hasSpareCapacity() {
-        return total.get() < totalLimit / 8;
+    /** Returns the free memory, minus a reserve for the largest reply. The result may be negative. */
+    public long spareBytes() {
+        return totalLimit - maxReplyBytes() - total.get();
     }
 
-    /** Returns the usage at which a client's reads are postponed. */
+    /** Returns the limit for the replies of one client that may have to wait for replication. */
+    public long withheldLimit() {
+        return accountLimit / 4 * 3;
+    }
+
+    /** Returns the size above which a queue of requests counts as large. */
     public long backlogLimit() {
         return totalLimit / 16;
     }
@@ -101,10 +108,16 @@ public final class MemoryBudget {
     /** Returns the error that replaces a dropped reply. */
     public String replyTooLargeError() {
         return REPLY_TOO_LARGE_PREFIX + " does not have enough memory for this reply (the limits are " + maxReplyBytes()
-                + " bytes per reply, " + (totalLimit - maxReplyBytes()) + " for a client's unread replies, and "
+                + " bytes per reply, " + accountLimit + " per client, and "
                 + totalLimit
                 + " in total): the command was executed; request less at a time (GETRANGE reads part of a string),"
                 + " or raise -Xmx";
+    }
+
+    /** Returns whether a reply is the {@link #replyTooLargeError}. */
+    public static boolean isReplyTooLargeError(ByteBuf reply) {
+        return reply.getByte(reply.readerIndex()) == '-'
+                && reply.toString(StandardCharsets.UTF_8).startsWith(REPLY_TOO_LARGE_PREFIX, 1);
     }
 
     /** Opens an account. {@code evict} frees the account's memory, and is null for an unevictable account. */

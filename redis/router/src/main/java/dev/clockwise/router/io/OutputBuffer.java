@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +41,8 @@ public final class OutputBuffer {
     private final WriteBatcher batcher;
     private List<byte[]> chunks = new ArrayList<>();
     private int batchedBytes;
+    private long enqueuedBytes;
+    private int queuedFrames;
     private boolean dirty;
     /** Whether Netty's queue may be non-empty. Checking the queue itself costs more than a small write. */
     private boolean queued;
@@ -74,7 +75,7 @@ public final class OutputBuffer {
         int length = bytes.readableBytes();
         if (length > MAX_COPY_BYTES) {
             writeBatch(false);
-            enqueue(ReadBuffers.compact(bytes.retainedDuplicate()));
+            enqueue(ReadBuffers.compact(bytes.retainedDuplicate()), 1);
         } else {
             if (batchedBytes + length > BATCH_BYTES) {
                 writeBatch(true);
@@ -89,6 +90,17 @@ public final class OutputBuffer {
     public long pendingBytes() {
         ChannelOutboundBuffer buffer = queued ? channel.unsafe().outboundBuffer() : null;
         return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    }
+
+    /** Returns the number of unwritten frames. A batch counts in full until all of it is written. */
+    public int pendingFrames() {
+        return queuedFrames + chunks.size();
+    }
+
+    /** Returns the approximate number of bytes that have left Netty's queue, including parts of large frames. */
+    public long writtenBytes() {
+        ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+        return enqueuedBytes - pendingBytes() + (buffer == null ? 0 : buffer.currentProgress());
     }
 
     public boolean isWritable() {
@@ -110,9 +122,12 @@ public final class OutputBuffer {
         }
     }
 
-    private void enqueue(ByteBuf bytes) {
+    private void enqueue(ByteBuf bytes, int frames) {
         queued = true;
-        Future<?> unused = channel.write(bytes, channel.voidPromise());
+        enqueuedBytes += bytes.readableBytes();
+        queuedFrames += frames;
+        // Like the void promise itself, this one reports a failed write to the pipeline.
+        channel.write(bytes, channel.voidPromise().unvoid()).addListener(done -> queuedFrames -= frames);
     }
 
     private void writeBatch(boolean direct) {
@@ -124,6 +139,7 @@ public final class OutputBuffer {
             batch.put(chunks.get(i));
         }
         batch.flip();
+        int frames = chunks.size();
         clear();
         if (direct && socket != null && socket.isOpen() && pendingBytes() == 0) {
             try {
@@ -133,7 +149,7 @@ public final class OutputBuffer {
             }
         }
         if (batch.hasRemaining()) {
-            enqueue(channel.alloc().ioBuffer(batch.remaining()).writeBytes(batch));
+            enqueue(channel.alloc().ioBuffer(batch.remaining()).writeBytes(batch), frames);
         }
     }
 

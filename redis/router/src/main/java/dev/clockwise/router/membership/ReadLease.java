@@ -30,7 +30,7 @@ public final class ReadLease {
     }
 
     public void confirmByServer(String server, long requestedAtNanos) {
-        confirmedByServerNanos.put(server, requestedAtNanos);
+        confirmedByServerNanos.merge(server, requestedAtNanos, (known, added) -> added - known > 0 ? added : known);
     }
 
     public void confirmByStore(long requestedAtNanos) {

@@ -24,7 +24,7 @@ final class PendingCopy {
     final CompletableFuture<?> versionRecorded;
 
     /** The deadline after which the callback receives a timeout error. */
-    final long deadlineNanos;
+    long deadlineNanos;
 
     /** The membership under which the key is copied. The key's primary has not changed since the command ran. */
     Membership membership;

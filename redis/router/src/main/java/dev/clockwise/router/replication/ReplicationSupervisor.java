@@ -3,6 +3,7 @@ package dev.clockwise.router.replication;
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
@@ -12,10 +13,8 @@ import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.topology.TopologySource;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +30,7 @@ public final class ReplicationSupervisor implements TableWatcher {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TICKS_PER_POLL = 10;
+    private static final long POLL_OVERDUE_NANOS = TICKS_PER_POLL * TICK_NANOS / 2;
 
     private final Fleet fleet;
     private final FleetLoop loop;
@@ -42,7 +42,8 @@ public final class ReplicationSupervisor implements TableWatcher {
     private final Promotion promotion;
     private final EvictionRepair evictionRepair;
 
-    private final Set<String> pollsInFlight = new HashSet<>();
+    /** When each server's unanswered poll on the shared connection was sent. */
+    private final Map<String, Long> pollsInFlight = new HashMap<>();
 
     /**
      * The topology versions that servers have reported but this router has not yet read from the topology store, by
@@ -157,9 +158,21 @@ public final class ReplicationSupervisor implements TableWatcher {
      */
     private void poll(Membership membership, Holder holder) {
         NodeConnection connection = loop.connectionTo(holder.node());
-        if (!connection.isReady() || !pollsInFlight.add(holder.server())) {
+        if (!connection.isReady()) {
             return;
         }
+        Long sentAtNanos = pollsInFlight.putIfAbsent(holder.server(), loop.nanoTime());
+        if (sentAtNanos == null) {
+            poll(membership, holder, connection, () -> pollsInFlight.remove(holder.server()));
+        } else if (loop.nanoTime() - sentAtNanos > POLL_OVERDUE_NANOS && connection.hasProgressedSince(sentAtNanos)) {
+            // The poll is queued behind the replies to clients, which must not cost the router its read lease.
+            NodeConnection bypass =
+                    loop.openExclusive(holder.node(), RedisProtocol.RESP2).asObserver();
+            poll(membership, holder, bypass, bypass::close);
+        }
+    }
+
+    private void poll(Membership membership, Holder holder, NodeConnection connection, Runnable onDone) {
         long requestedAtNanos = loop.nanoTime();
         CompletableFuture<?> unused = ReplicationScript.poll(
                         NodeClient.over(connection),
@@ -167,7 +180,7 @@ public final class ReplicationSupervisor implements TableWatcher {
                         holder,
                         loop.options().nodes().name())
                 .whenComplete((report, error) -> {
-                    pollsInFlight.remove(holder.server());
+                    onDone.run();
                     if (error == null
                             || ReplicationException.of(error).kind() != ReplicationException.Kind.UNANSWERED) {
                         failover.onPollAnswered(holder);

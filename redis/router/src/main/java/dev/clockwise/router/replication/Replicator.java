@@ -293,7 +293,12 @@ public final class Replicator implements TableWatcher {
         @Override
         void onFailed(Throwable cause) {
             ReplicationException error = ReplicationException.of(cause);
+            boolean immediately = error.kind() == ReplicationException.Kind.RETRY
+                    || error.kind() == ReplicationException.Kind.NEWER_VERSION;
             for (PendingCopy copy = first; copy != null; copy = copy.next) {
+                if (immediately) { // no server has failed, and the time behind other calls does not count
+                    copy.deadlineNanos = loop.nanoTime() + timeoutNanos;
+                }
                 copy.lastError = error.text();
                 copy.requiredVersion = Math.max(copy.requiredVersion, error.version());
                 if (error.kind() == ReplicationException.Kind.REFUSED) {
@@ -302,8 +307,7 @@ public final class Replicator implements TableWatcher {
                     awaitingRetry.add(copy);
                 }
             }
-            boolean immediately = error.kind() == ReplicationException.Kind.RETRY
-                    || error.kind() == ReplicationException.Kind.NEWER_VERSION;
+
             scheduleRetry(immediately ? 0 : RETRY_NANOS);
         }
     }

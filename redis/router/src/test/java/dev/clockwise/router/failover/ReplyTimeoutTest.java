@@ -63,6 +63,34 @@ class ReplyTimeoutTest extends GatedRouterTestBase {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"INCR n;", "MULTI;INCR n;EXEC;"})
+    void timeBehindOtherCommandsDoesNotCount(String commands) throws Exception {
+        GatedClient client = start(DEFAULTS);
+        network.limitChunksPerRoundTrip(1);
+        client.send(repeat(300, commands));
+        assertThat(newClient().call("GET n")).isEqualTo("$3\r\n300\r\n");
+        assertThat(client.replies()).noneMatch(reply -> reply.startsWith("-"));
+    }
+
+    @Test
+    void silenceIsDetectedAtTheReplyTimeout() throws Exception {
+        GatedClient client = start(DEFAULTS);
+        network.suspend(port);
+        client.send("INCR n;");
+        network.idle(DEFAULTS.replyTimeout().plusMillis(50));
+        assertThat(client.replies().get(0)).startsWith("-OUTCOMEUNKNOWN");
+    }
+
+    @Test
+    void replyThatKeepsArrivingTimesOutAtTheStuckLimit() throws Exception {
+        GatedClient client = start(DEFAULTS);
+        direct.call("SETRANGE large 29999999 x");
+        network.limitChunksPerRoundTrip(1); // 1.3 MB/s
+        assertThat(client.call("GETRANGE large 0 19999999")).startsWith("$20000000");
+        assertThat(client.call("GET large")).startsWith("-OUTCOMEUNKNOWN");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
     void blockingCommandWithATimeoutEndsAtAnUnresponsiveNode(String command) throws Exception {
         GatedClient client = start(DEFAULTS);

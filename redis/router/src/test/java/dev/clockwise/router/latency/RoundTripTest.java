@@ -72,7 +72,7 @@ class RoundTripTest extends GatedRouterTestBase {
         assertThat(newClient().roundTrips(repeat(100, "SET k# v;"))).isEqualTo(tripsPerWrite);
         client = newClient();
         assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
-                .isEqualTo(tripsPerWrite + 2);
+                .isEqualTo(tripsPerWrite);
         assertThat(client.roundTrips(repeat(50, "GET small#;EXPIRE small# 100;")))
                 .isEqualTo(tripsPerWrite);
         assertThat(client.roundTrips(repeat(20, "MGET a# b# c#;MSET x# 1 y# 2;")))
@@ -81,19 +81,18 @@ class RoundTripTest extends GatedRouterTestBase {
                 .isEqualTo(tripsPerWrite);
 
         String readingTransactions = repeat(20, "MULTI;GET n#;INCR n#;EXEC;");
-        assertThat(client.roundTrips(readingTransactions))
-                .as("the first one runs alone")
-                .isEqualTo(2 * tripsPerWrite);
         assertThat(client.roundTrips(readingTransactions)).isEqualTo(tripsPerWrite);
 
-        assertThat(newClient().roundTrips(readingTransactions)).isEqualTo(2 * tripsPerWrite);
+        assertThat(client.roundTrips(readingTransactions)).isEqualTo(tripsPerWrite);
+
+        assertThat(newClient().roundTrips(readingTransactions)).isEqualTo(tripsPerWrite);
 
         GatedClient writer = newClient();
         writer.roundTrips(repeat(200, "SET k# v;"));
-        assertThat(writer.roundTrips(repeat(100, "LPOP empty#;"))).isEqualTo(tripsPerWrite);
+        assertThat(writer.roundTrips(repeat(50, "LPOP empty#;"))).isEqualTo(tripsPerWrite);
 
         GatedClient reader = newClient();
-        assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isEqualTo(2);
+        assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isOne();
         assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isOne();
         assertThat(network.openedConnections()).isEqualTo(connections);
     }
@@ -120,14 +119,13 @@ class RoundTripTest extends GatedRouterTestBase {
 
     @Test
     @Tag("long")
-    void windowGrowsForLongPipelinesOfFastCommands() throws Exception {
+    void windowOfANewClientIsFullyOpen() throws Exception {
         startRouter(startServers(1));
         GatedClient client = newClient();
-        assertThat(client.roundTrips(repeat(5000, "INCR n;"))).isEqualTo(2);
-        network.idle(Duration.ofSeconds(1));
+
         client.send(repeat(5000, "INCR n;"));
-        // 1,024 is InFlightWindow.MAX_SIZE.
-        assertThat(network.waiting("incr")).as("after a pause").isEqualTo(1024);
+
+        assertThat(network.waiting("incr")).isEqualTo(1024);
     }
 
     @Test

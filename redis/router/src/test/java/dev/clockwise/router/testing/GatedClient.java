@@ -27,6 +27,7 @@ public final class GatedClient implements ReplySink, AutoCloseable {
     private int expectedReplies;
     private boolean reading = true;
     private long unreadBytes;
+    private long readBytes;
 
     GatedClient(GatedNetwork network, RedisCommands commands) {
         this.network = network;
@@ -80,9 +81,21 @@ public final class GatedClient implements ReplySink, AutoCloseable {
         reading = false;
     }
 
+    /** Reads part of the unread replies. */
+    public void read(int bytes) {
+        readBytes += bytes;
+        unreadBytes = Math.max(0, unreadBytes - bytes);
+    }
+
+    @Override
+    public long writtenBytes() {
+        return readBytes;
+    }
+
     public void resumeReading() {
         reading = true;
         unreadBytes = 0;
+        session.memory().update();
         session.resume();
     }
 
@@ -112,6 +125,7 @@ public final class GatedClient implements ReplySink, AutoCloseable {
     public void close() {
         unreadBytes = 0;
         session.close();
+        session.memory().update();
     }
 
     @Override

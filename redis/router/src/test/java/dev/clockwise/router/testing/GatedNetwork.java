@@ -58,6 +58,7 @@ public final class GatedNetwork implements Environment, AutoCloseable {
     private final Map<Link, IOException> connectErrors = new HashMap<>();
     private final Set<Integer> suspendedPorts = new HashSet<>();
     private int failedConnects;
+    private int maxChunksPerRoundTrip = Integer.MAX_VALUE;
 
     private record Link(EventLoop loop, int port) {}
 
@@ -91,16 +92,19 @@ public final class GatedNetwork implements Environment, AutoCloseable {
             return new DefaultChannelPromise(new LocalChannel(), loop).setFailure(error);
         }
         LocalAddress gate = new LocalAddress(UUID.randomUUID().toString());
+        Relay relay = new Relay(address.port());
         ChannelFuture unusedListener = new ServerBootstrap()
                 .group(loop)
                 .channel(LocalServerChannel.class)
-                .childHandler(new Relay(address.port()))
+                .childHandler(relay)
                 .bind(gate);
-        return new Bootstrap()
+        ChannelFuture connected = new Bootstrap()
                 .group(loop)
                 .channel(LocalChannel.class)
                 .handler(handler)
                 .connect(gate);
+        relay.routerSide = connected.channel();
+        return connected;
     }
 
     /** Makes an event loop's new connections to a server fail. */
@@ -119,6 +123,16 @@ public final class GatedNetwork implements Environment, AutoCloseable {
 
     public void resume(int port) {
         suspendedPorts.remove(port);
+    }
+
+    /** Slows the servers down. A chunk is one reply, or 64 KiB of a larger one. */
+    public void limitChunksPerRoundTrip(int chunks) {
+        maxChunksPerRoundTrip = chunks;
+    }
+
+    /** Returns whether the router has stopped reading from a server. */
+    public boolean hasPausedConnection() {
+        return relays.stream().anyMatch(Relay::isPaused);
     }
 
     public int failedConnects() {
@@ -151,6 +165,9 @@ public final class GatedNetwork implements Environment, AutoCloseable {
 
     /** Delivers the waiting requests and their replies. Requests that the replies cause wait for the next call. */
     public void roundTrip() throws IOException {
+        if (hasPausedConnection()) {
+            advance(Duration.ofMillis(1)); // a pause ends on a timer
+        }
         runTasks();
         List<Relay> current = List.copyOf(relays);
         List<Integer> counts = new ArrayList<>();
@@ -223,6 +240,9 @@ public final class GatedNetwork implements Environment, AutoCloseable {
         private final int port;
         private final List<Request> requests = new ArrayList<>();
         private Channel channel;
+        private Channel routerSide;
+        private int dueReplies;
+        private ByteBuf unsent = Unpooled.EMPTY_BUFFER;
         private TestClient server;
 
         Relay(int port) {
@@ -267,15 +287,23 @@ public final class GatedNetwork implements Environment, AutoCloseable {
             return count;
         }
 
+        boolean isPaused() {
+            return channel.isOpen() && !routerSide.config().isAutoRead();
+        }
+
         void forwardReplies(int count) throws IOException {
-            for (int remaining = count; remaining > 0 && channel.isOpen(); ) {
-                byte[] frame = server.read();
-                remaining -= frame[0] == '>' ? 0 : 1;
-                for (int start = 0; start < frame.length; start += ReadBuffers.MAX_READ_BYTES) {
-                    int length = Math.min(ReadBuffers.MAX_READ_BYTES, frame.length - start);
-                    ChannelFuture unused = channel.writeAndFlush(Unpooled.copiedBuffer(frame, start, length));
-                    runTasks();
+            dueReplies += count;
+            for (int i = 0; i < maxChunksPerRoundTrip && channel.isOpen() && !isPaused(); i++) {
+                if (!unsent.isReadable()) {
+                    if (dueReplies == 0) {
+                        return;
+                    }
+                    unsent = Unpooled.wrappedBuffer(server.read());
+                    dueReplies -= unsent.getByte(0) == '>' ? 0 : 1;
                 }
+                int length = Math.min(ReadBuffers.MAX_READ_BYTES, unsent.readableBytes());
+                ChannelFuture unused = channel.writeAndFlush(Unpooled.copiedBuffer(unsent.readSlice(length)));
+                runTasks();
             }
         }
     }

@@ -86,6 +86,7 @@ public final class ClientAcceptor extends ChannelInitializer<Channel> {
         LoopServices services = Objects.requireNonNull(servicesByLoop.get(client.eventLoop()));
         ClientChannel channel =
                 new ClientChannel(client, services.fleetLoop, sink -> services.commands.open(limits, sink));
+        channel.setMaxPendingBytes(options.limits().outputBytes());
         client.pipeline()
                 .addLast(
                         new ClientTimeoutHandler(

@@ -43,7 +43,7 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
     /** When the unread output was last within its limit. */
     private long outputWithinLimitNanos;
 
-    /** When the client last sent data or was waiting for a reply. */
+    /** When the client last sent or read data, or was waiting for a reply. */
     private long lastActiveNanos;
 
     private long bytesAtLastCheck;
@@ -140,11 +140,12 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
      * its last replies is not idle.
      */
     private boolean isIdle(long nowNanos) {
-        if (bytesReceived != bytesAtLastCheck
+        long transferredBytes = bytesReceived + session.sink().writtenBytes();
+        if (transferredBytes != bytesAtLastCheck
                 || session.inFlight() > 0
                 || session.isSubscribed()
                 || session.isClosed()) {
-            bytesAtLastCheck = bytesReceived;
+            bytesAtLastCheck = transferredBytes;
             lastActiveNanos = nowNanos;
         }
         Duration idle = limits.idleTimeout();
@@ -172,6 +173,7 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
     private void disconnect(RejectionReason reason) {
         sweep.remove(this);
         rejections.add(reason, channel.remoteAddress());
+        session.recordUndeliveredReplies();
         Future<?> unused = channel.close();
     }
 }

@@ -14,6 +14,7 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -178,7 +179,11 @@ class SmallMemoryTest {
         topology = Topology.of(topology.rule(), TestFleet.nodes(ports));
         router.close();
         router = new SmallRouter(
-                Files.createDirectory(fleet.folder().resolve("reroute")), topology, 2, FailurePolicy.REROUTE);
+                Files.createDirectory(fleet.folder().resolve("reroute")),
+                topology,
+                2,
+                FailurePolicy.REROUTE,
+                Waits.TIMEOUT);
         TestClient client = client();
         List<String> keys = Stream.of("b", "c", "d", "e", "f").map(this::keyOf).toList();
         for (String key : keys) {
@@ -254,21 +259,17 @@ class SmallMemoryTest {
     void aPipelineOfLargeRepliesKeepsItsConnection() throws IOException {
         writeAndRead(client(), "k", 30 * MIB);
         TestClient client = client();
-        // After a pipeline of small replies the router expects no large ones. So the write does not wait.
-        client.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
-        assertThat(readReplyPrefix(client) + readReplyPrefix(client)).isEqualTo("$-1\r\n$-1\r\n");
+
         client.send(("GET k\r\n".repeat(6) + "RPUSH done{k} 1\r\n").getBytes(ISO_8859_1));
-        assertThat(client().call("BLPOP done{k} 0")).startsWith("*2");
-        assertThat(readReplyPrefix(client)).startsWith("$");
-        for (int i = 1; i < 6; i++) {
-            assertThat(readReplyPrefix(client)).containsAnyOf("$" + 30 * MIB, "-TOOLARGE ");
+        for (int i = 0; i < 6; i++) {
+            assertThat(readReplyPrefix(client)).startsWith("$" + 30 * MIB);
         }
         assertThat(client.readNumber()).isOne();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aWriteWaitsBehindLargeReads(boolean newClient) throws IOException {
+    void largeReadsBeforeAWriteAreDelivered(boolean newClient) throws IOException {
         String key = keyOf("a");
         TestClient writer = client();
         writer.send("GET none\r\nGET none\r\n".getBytes(ISO_8859_1));
@@ -278,13 +279,7 @@ class SmallMemoryTest {
         for (int i = 0; i < 200; i++) {
             client.call("PING");
         }
-        try (TestClient direct = serverA.connect()) {
-            direct.call("CONFIG RESETSTAT");
-            client.send((("GET " + key + "\r\n").repeat(6) + "DEL " + key + "\r\n").getBytes(ISO_8859_1));
-            // Wait until the node has run a GET and emptied its output buffers (omem).
-            await().until(() -> direct.call("INFO commandstats").contains("cmdstat_get:")
-                    && !direct.call("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
-        }
+        client.send((("GET " + key + "\r\n").repeat(6) + "DEL " + key + "\r\n").getBytes(ISO_8859_1));
         for (int i = 0; i < 6; i++) {
             assertThat(readReplyPrefix(client)).startsWith("$" + 20 * MIB);
         }

@@ -2,11 +2,14 @@ package dev.clockwise.server.memory;
 
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.testkit.ProcessMemory;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -20,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Objects;
 
 /** A router in a process of its own, with {@code -Xmx256m}. */
@@ -29,10 +33,11 @@ final class SmallRouter implements AutoCloseable {
     private final int port;
 
     SmallRouter(Path folder, Topology topology, int threads) throws IOException {
-        this(folder, topology, threads, FailurePolicy.FAIL_FAST);
+        this(folder, topology, threads, FailurePolicy.FAIL_FAST, Waits.TIMEOUT);
     }
 
-    SmallRouter(Path folder, Topology topology, int threads, FailurePolicy policy) throws IOException {
+    SmallRouter(Path folder, Topology topology, int threads, FailurePolicy policy, Duration replyTimeout)
+            throws IOException {
         file = folder.resolve("topology.yaml");
         change(topology);
         process = new ProcessBuilder(
@@ -48,7 +53,8 @@ final class SmallRouter implements AutoCloseable {
                         SmallRouter.class.getName(),
                         file.toString(),
                         "" + threads,
-                        policy.name())
+                        policy.name(),
+                        replyTimeout.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         port = number();
@@ -59,7 +65,9 @@ final class SmallRouter implements AutoCloseable {
         RedisListenerOptions options = new RedisListenerOptions(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Integer.parseInt(arguments[1]),
-                TestFleet.routerOptions("small").withPolicy(FailurePolicy.valueOf(arguments[2])));
+                FleetOptions.of(TestFleet.withLongTimeouts(NodeOptions.of("small"))
+                                .withReplyTimeout(Duration.parse(arguments[3])))
+                        .withPolicy(FailurePolicy.valueOf(arguments[2])));
         try (TopologySource source = TopologySource.open(Path.of(arguments[0]));
                 RedisListener listener = RedisListener.start(source, options)) {
             System.out.println(listener.address().getPort());

@@ -1,17 +1,17 @@
 package dev.clockwise.router.command.session;
 
+import dev.clockwise.router.client.ClientMeter;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 
 /** The connected clients of a router, in connection order. Thread-safe. */
 public final class ClientRegistry {
 
     private final AtomicLong ids = new AtomicLong();
-    private final LongAdder throttleCount = new LongAdder();
+    private final ClientMeter meter = new ClientMeter();
     private final SortedMap<Long, RedisClient> sessions = new ConcurrentSkipListMap<>();
 
     /** Allocates a unique client id. */
@@ -32,14 +32,8 @@ public final class ClientRegistry {
         return ids.get();
     }
 
-    /** Records that a client was paused by its rate limit. */
-    public void recordThrottle() {
-        throttleCount.increment();
-    }
-
-    /** Returns how often clients were paused by their rate limit. */
-    public long throttleCount() {
-        return throttleCount.sum();
+    public ClientMeter meter() {
+        return meter;
     }
 
     /** Returns the currently connected clients. */

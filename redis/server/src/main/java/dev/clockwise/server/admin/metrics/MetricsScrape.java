@@ -134,7 +134,18 @@ final class MetricsScrape {
         counter(
                 "clockwise_client_pauses",
                 "Number of times a client was throttled for exceeding its command rate limit.",
-                (scrape, out) -> out.put(scrape.cluster().listener().clients().throttleCount()));
+                (scrape, out) ->
+                        out.put(scrape.cluster().listener().clients().meter().throttleCount()));
+        counter(
+                "clockwise_clients_evicted",
+                "Clients disconnected because the router was out of buffer memory.",
+                (scrape, out) ->
+                        out.put(scrape.cluster().listener().clients().meter().evictionCount()));
+        counter(
+                "clockwise_replies_lost",
+                "Replies replaced with TOOLARGE, or discarded when the router disconnected their client.",
+                (scrape, out) ->
+                        out.put(scrape.cluster().listener().clients().meter().lostReplyCount()));
         gauge(
                 "clockwise_draining",
                 "1 if the router is shutting down and accepts no new clients, otherwise 0.",
