@@ -13,6 +13,7 @@ import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.ReplyAggregation;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,11 @@ final class SplitTransaction {
     SplitTransaction(ClientContext client, RoutePlanner planner, List<QueuedCommand> commands, Node defaultNode) {
         this.client = client;
         for (QueuedCommand command : commands) {
+            if (command.keys().size() == 1 && command.spec().routingMode() != RoutingMode.CHANNEL) {
+                Node node = Objects.requireNonNull(planner.transactionNode(command.keys()));
+                steps.add(new Step(command.spec(), null, List.of(add(node, command))));
+                continue;
+            }
             Request request = command.parseRequest();
             try {
                 RoutePlan plan = planner.transactionPlan(command.spec(), request);
@@ -114,11 +121,13 @@ final class SplitTransaction {
         List<ByteBuf> joined = new ArrayList<>();
         try {
             for (Step step : steps) {
-                ByteBuf[] stepReplies = step.positions().stream()
-                        .map(position -> RedisProtocol.isError(replies[position.part()])
-                                ? replies[position.part()]
-                                : values.get(position.part()).get(position.index()))
-                        .toArray(ByteBuf[]::new);
+                ByteBuf[] stepReplies = new ByteBuf[step.positions().size()];
+                for (int i = 0; i < stepReplies.length; i++) {
+                    ReplyPosition position = step.positions().get(i);
+                    stepReplies[i] = RedisProtocol.isError(replies[position.part()])
+                            ? replies[position.part()]
+                            : values.get(position.part()).get(position.index());
+                }
                 RoutePlan plan = step.plan();
                 joined.add(
                         plan == null
