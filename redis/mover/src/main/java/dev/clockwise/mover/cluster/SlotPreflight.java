@@ -4,8 +4,8 @@ import dev.clockwise.mover.cluster.Database.SizedKey;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.preflight.AofReplayCheck;
 import dev.clockwise.mover.preflight.ClientSettings;
+import dev.clockwise.mover.preflight.ModuleChecks;
 import dev.clockwise.mover.preflight.PreflightFinding;
-import dev.clockwise.mover.preflight.TimeSeriesCheck;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;
@@ -108,8 +108,8 @@ public record SlotPreflight(
                 .map(SlotTransfer::target)
                 .distinct()
                 .forEach(target -> findings.addAll(settings.apply(target).compareWith(sources)));
-        sources.forEach(source -> TimeSeriesCheck.check(source, commands -> cluster.sendAll(source.node(), commands))
-                .ifPresent(findings::add));
+        sources.forEach(source -> ModuleChecks.check(source, commands -> cluster.sendAll(source.node(), commands))
+                .forEach(findings::add));
         big.sort(Comparator.comparingLong(BigKey::bytes).reversed());
         return new SlotPreflight(
                 keys,

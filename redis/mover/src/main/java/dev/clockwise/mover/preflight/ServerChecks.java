@@ -62,7 +62,7 @@ final class ServerChecks {
             checkRouters(
                     all.stream().filter(server -> !server.inTargetCluster()).toList());
             all.forEach(this::checkDirectClients);
-            sources.forEach(source -> source.timeSeries().ifPresent(findings::add));
+            sources.forEach(source -> findings.addAll(source.moduleFindings()));
             findings.addAll(Safeguards.check(sources, targets, moving.copiesAfter() > 1));
             findings.addAll(checkWholeKeys(sources.stream()
                     .flatMap(source -> source.keys().bigKeysToCopy().stream())

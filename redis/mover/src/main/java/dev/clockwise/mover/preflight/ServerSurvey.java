@@ -41,7 +41,7 @@ record ServerSurvey(
         List<ClusterReadiness> readiness,
         List<String> directClients,
         KeySample keys,
-        Optional<PreflightFinding> timeSeries,
+        List<PreflightFinding> moduleFindings,
         Optional<PreflightFinding> aofReplay) {
 
     private static final Pattern CLOCKWISE_CLIENT_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
@@ -89,7 +89,7 @@ record ServerSurvey(
                 ClusterReadiness.parseAll(clients),
                 directClients(clients),
                 keys,
-                TimeSeriesCheck.check(
+                ModuleChecks.check(
                         settings,
                         commands -> connection.await("SCAN", connection.async().pipeline(commands))),
                 isTarget

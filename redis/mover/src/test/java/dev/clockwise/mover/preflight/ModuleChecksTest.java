@@ -35,12 +35,27 @@ class ModuleChecksTest {
     void compactionRuleOnALaterPageIsARisk(String info, boolean risky) {
         // The scan returns an empty page for cursor 0, and the key "series" for cursor 7.
         Map<String, String> repliesByArgument = Map.of("0", "*2 +7 *0", "7", "*2 +0 *1 +series", "series", info);
-        Optional<PreflightFinding> finding = TimeSeriesCheck.check(
+        Optional<PreflightFinding> finding = ModuleChecks.checkTimeSeries(
                 server("timeseries"),
                 commands -> commands.stream()
                         .map(command -> reply(repliesByArgument.getOrDefault(new String(command[1], UTF_8), "-ERR")))
                         .toList());
         assertThat(finding.map(PreflightFinding::level).orElse(null))
                 .isEqualTo(risky ? PreflightFinding.Level.RISK : null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "search, *1 +books, [RISK]",
+        "search, *0, []",
+        "search, -NOPERM, [WARNING]",
+        "ft, -ERR, [RISK]",
+        "bf, -ERR, []"
+    })
+    void searchIndexesAreReported(String module, String list, String levels) {
+        assertThat(ModuleChecks.check(server(module), commands -> List.of(reply(list))).stream()
+                        .map(PreflightFinding::level)
+                        .toList())
+                .hasToString(levels);
     }
 }

@@ -448,7 +448,7 @@ class PreflightTest {
                 List.of(),
                 List.of(),
                 keys,
-                Optional.empty(),
+                List.of(),
                 Optional.empty());
     }
 }
