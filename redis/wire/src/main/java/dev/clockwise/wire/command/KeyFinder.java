@@ -126,6 +126,21 @@ enum KeyFinder {
             positions.add(1);
             positions.add(2);
         }
+    },
+
+    /** {@code TS.READ key timestamp [BLOCK milliseconds min_count] [MAX_COUNT count]}, which lacks the blocking flag. */
+    TS_READ {
+        @Override
+        void find(CommandSpec command, Request request, KeyPositions positions) {
+            for (int i = 3; i < request.argumentCount(); i++) {
+                if (request.argumentEquals(i, "block")) {
+                    positions.reject(
+                            "ERR ts.read with BLOCK is refused: it would block a shared connection; poll without BLOCK");
+                    return;
+                }
+            }
+            SPECS.find(command, request, positions);
+        }
     };
 
     static KeyFinder of(String command) {
@@ -134,6 +149,7 @@ enum KeyFinder {
             case "georadius", "georadiusbymember" -> GEORADIUS;
             case "xread", "xreadgroup" -> XREAD;
             case "copy" -> COPY;
+            case "ts.read" -> TS_READ;
             default -> SPECS;
         };
     }
