@@ -23,10 +23,12 @@ import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Base class for backends. Sends each command to the nodes that the planner selects, and relays their replies as they
@@ -34,6 +36,7 @@ import java.util.function.Function;
  */
 public abstract class AbstractBackend implements Backend {
     private static final int SCAN_PAGE_SIZE = 1000;
+    private static final Pattern UNREACHABLE_ERROR = Pattern.compile("-(NODEDOWN|OUTCOMEUNKNOWN|LOADING|BUSY) ");
     private static final byte[] MULTI = RespConversions.toArgument("*1\r\n$5\r\nMULTI\r\n");
     private static final byte[] EXEC = RespConversions.toArgument("*1\r\n$4\r\nEXEC\r\n");
 
@@ -107,13 +110,35 @@ public abstract class AbstractBackend implements Backend {
             case KEYED, SPLIT -> sendKeyed(command, joiner);
             case EVERY -> {
                 scripts.record(command.spec(), command.request());
-                broadcast(command, joiner);
+                broadcast(command, needsOnlyReachableNodes(command.spec()) ? skippingUnreachable(joiner) : joiner);
             }
             case ANY, CHANNEL -> sendPlan(command, plan(command), joiner);
             default ->
                 throw new IllegalArgumentException(
                         command.spec().name() + " has a routing mode that send() does not support");
         }
+    }
+
+    /** Returns true for the broadcasts that client libraries send before a script, whatever its keys are. */
+    protected static boolean needsOnlyReachableNodes(CommandSpec spec) {
+        return spec.name().equals("script|load") || spec.name().equals("script|exists");
+    }
+
+    /** Returns a joiner that ignores unreachable nodes, unless all are. They receive a missed script later. */
+    private ReplyJoiner skippingUnreachable(ReplyJoiner joiner) {
+        return (spec, plan, replies, client) -> {
+            List<ByteBuf> answered = new ArrayList<>();
+            for (int i = 0; i < replies.length; i++) {
+                if (!UNREACHABLE_ERROR
+                        .matcher(replies[i].toString(StandardCharsets.UTF_8))
+                        .lookingAt()) {
+                    answered.add(replies[i]);
+                } else if (!isRead(spec)) {
+                    scripts.reloadLater(table, plan.parts().get(i).node());
+                }
+            }
+            return joiner.join(spec, plan, answered.isEmpty() ? replies : answered.toArray(ByteBuf[]::new), client);
+        };
     }
 
     /** Sends a command with any number of keys. */

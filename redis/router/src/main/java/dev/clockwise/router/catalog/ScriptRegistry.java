@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * Loads scripts and function libraries into nodes that join or restart. Redis cannot list its scripts, so the router
  * caches the ones that clients send with SCRIPT LOAD. Function libraries are copied from other nodes.
  *
- * <p>Scripts may be recorded from any thread; everything else runs in one event loop.
+ * <p>Scripts may be recorded and reloads scheduled from any thread; everything else runs in one event loop.
  */
 public final class ScriptRegistry implements TableWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ScriptRegistry.class);
@@ -63,6 +63,9 @@ public final class ScriptRegistry implements TableWatcher {
     /** The last seen {@code run_id} of each server. */
     private final Map<Endpoint, String> runIds = new HashMap<>();
 
+    /** The scheduled reloads, at most one per node, however many changes it has missed. */
+    private final Map<Endpoint, Runnable> reloads = new ConcurrentHashMap<>();
+
     private long cachedBytes;
     private RoutingTable currentTable;
 
@@ -79,9 +82,12 @@ public final class ScriptRegistry implements TableWatcher {
         currentTable.activeOrJoining().forEach(this::onConnected);
     }
 
-    /** Reloads the scripts if a changed {@code run_id} shows that the server has restarted. */
+    /** Reloads the scripts if the node has missed some, or if a changed {@code run_id} shows that the server has restarted. */
     @Override
     public void onConnected(Node node) {
+        if (reloads.containsKey(Endpoint.of(node))) {
+            loop.eventLoop().execute(() -> runScheduledReload(node));
+        }
         for (NodeConnection connection : loop.sharedConnections(node)) {
             String runId = connection.runId();
             if (connection.isReady() && !runId.equals(Handshake.UNKNOWN_RUN_ID)) {
@@ -104,7 +110,17 @@ public final class ScriptRegistry implements TableWatcher {
 
     /** Schedules a reload of all scripts and functions on a node that has missed a change. */
     public void reloadLater(RoutingTable table, Node node) {
-        loop.schedule(RETRY_DELAY_NANOS, () -> copyWithRetries(table, node));
+        upToDateNodeIds.remove(node.id());
+        if (reloads.put(Endpoint.of(node), () -> copyWithRetries(table, node)) == null) {
+            loop.schedule(RETRY_DELAY_NANOS, () -> runScheduledReload(node));
+        }
+    }
+
+    private void runScheduledReload(Node node) {
+        Runnable reload = reloads.remove(Endpoint.of(node));
+        if (reload != null) {
+            reload.run();
+        }
     }
 
     private synchronized void add(ByteBuf body) {
@@ -211,7 +227,7 @@ public final class ScriptRegistry implements TableWatcher {
             CompletableFuture<?> unused = copyScripts(before, node, policies.apply(currentTable), fetched)
                     .whenComplete((done, error) -> {
                         if (error != null) {
-                            loop.schedule(RETRY_DELAY_NANOS, () -> copyWithRetries(before, node));
+                            reloadLater(before, node);
                         } else if (isInUse(node)) {
                             upToDateNodeIds.add(node.id());
                         }

@@ -63,9 +63,8 @@ public final class ClusterBackend extends AbstractBackend {
 
     @Override
     protected void writeToNode(Command command, Node node, Call call) {
-        if (command.spec().aggregation() == ReplyAggregation.INFO) {
-            super.writeToNode(
-                    command, node, call); // INFO reports the nodes that answer, so it never waits for a failover
+        if (command.spec().aggregation() == ReplyAggregation.INFO || needsOnlyReachableNodes(command.spec())) {
+            super.writeToNode(command, node, call); // does not wait for a failover
         } else {
             command.client()
                     .attachment(ClusterCallTracker.class, newCallTracker)
