@@ -54,6 +54,8 @@ class ImportCommandTest {
                 .containsExactly(
                         EXAMPLE + ":7: warning: \"auto_eject_hosts: true\" was ignored: while a server is ejected,"
                                 + " twemproxy redistributes its keys to the others; for a cache, see docs/reference/configuration.md#reroute",
+                        EXAMPLE + ":11: note: twemproxy refuses FLUSHALL, FLUSHDB and KEYS, but clockwise up"
+                                + " runs them: set \"deny: [FLUSHALL, FLUSHDB, KEYS]\" in a server document",
                         EXAMPLE + ":2: note: ignored settings with no known effect on key placement: listen (line"
                                 + " 3), redis (line 11), server_failure_limit (line 9), server_retry_timeout (line"
                                 + " 8), timeout (line 10)");

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
@@ -16,10 +18,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** {@code clockwise status}, and how verbs find a local {@code up}, against real processes. */
@@ -160,5 +165,26 @@ class StatusCommandTest {
                 + node.call("CLUSTER KEYSLOT k").substring(1).strip());
         assertThat(CommandRun.of("owner", "k").text()).contains("unassigned");
         assertThat(CommandRun.expecting(1, "check").text()).contains("uncovered-slots");
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "split | type: slots | true",
+                "split | type: slots, tag: '{}' | false",
+                "one-node | type: slots | false"
+            })
+    void statusAndCheckWarnOfSplitTransactionsWithoutAHashTag(String mode, String placement, boolean warns)
+            throws Exception {
+        Path file = writeTopology(fleet.startServer(), fleet.startServer());
+        Files.writeString(file, Files.readString(file) + "placement: { " + placement + " }\n");
+        ServedRouter router = ServedRouter.start(fleet, file, ", transactions: " + mode);
+        fleet.add(Objects.requireNonNull(RouterRegistration.register(router.admin(), List.of(file.toString()))));
+        assertThat(CommandRun.expecting(0, "status").text().contains("half applied"))
+                .isEqualTo(warns);
+        assertThat(CommandRun.expecting(1, "check -t " + file).text().contains("split-without-tag"))
+                .isEqualTo(warns);
     }
 }

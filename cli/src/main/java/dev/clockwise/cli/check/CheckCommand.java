@@ -126,12 +126,14 @@ public final class CheckCommand extends ReportCommand {
         CheckInput input = new CheckInput(
                 topology.toArguments(), placement, shares, maxBalance, utilizationPercent, sizeById, accesses, null);
         TopologyLocation location = topology.location();
+        List<CheckFinding> routerFindings =
+                RouterSettingsCheck.findings(placement, location, loadOptions.admin(), terminal);
         CheckReport report = BusyIndicator.run(
                 terminal,
                 "checking",
                 () -> location != null && location.isCluster()
                         ? CheckReport.ofCluster(location, credentials, input.withLoad(loadById), acceptedFindings)
-                        : CheckReport.of(named, input.withLoad(loadById), acceptedFindings));
+                        : CheckReport.of(named, input.withLoad(loadById), routerFindings, acceptedFindings));
         print(new CheckText(report, terminal)::print, out -> new CheckJson(report, out).write());
         return report.unacceptedCount() == 0 ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }

@@ -27,10 +27,12 @@ record CheckReport(
         Set<FindingName> accepted) {
 
     /** Runs all checks. */
-    static CheckReport of(NamedTopology named, CheckInput input, Set<FindingName> accepted) {
+    static CheckReport of(
+            NamedTopology named, CheckInput input, List<CheckFinding> routerFindings, Set<FindingName> accepted) {
         List<CheckFinding> findings =
                 new ArrayList<>(ReplicationCheck.findings(named.revision(), input.topologyArguments()));
         Check.all().forEach(check -> findings.addAll(check.findings(input)));
+        findings.addAll(routerFindings);
         return new CheckReport(
                 named.name(),
                 false,

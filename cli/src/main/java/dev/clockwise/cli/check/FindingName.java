@@ -40,6 +40,7 @@ public enum FindingName {
     SKEWED_KEYS("keys are distributed evenly, but accesses are not (--keys)"),
     NO_LOAD_CHECK("node load was not measured (--load)"),
     UNEVEN_LOAD("the measured load is more uneven than --balance allows (--load)"),
+    SPLIT_WITHOUT_TAG("a running router splits transactions, but the placement has no hash tag"),
     OPEN_SLOTS("Redis Cluster slots are in the migrating or importing state"),
     NODES_DISAGREE("Redis Cluster nodes disagree on the owner of a slot"),
     UNCOVERED_SLOTS("Redis Cluster slots have no reachable owner"),

@@ -31,6 +31,10 @@ public final class LoadOptions {
             description = "Duration of the load measurement, in seconds (default 10).")
     private String seconds = "10";
 
+    public AdminOption admin() {
+        return adminOption;
+    }
+
     /** Returns whether {@code --admin} was specified. */
     public boolean isGiven() {
         return adminOption.isGiven();

@@ -129,4 +129,14 @@ public record RouterRegistration(String adminUrl, String topology) {
                 .distinct()
                 .toList();
     }
+
+    /** Returns the admin URLs of the local routers that serve a topology. */
+    public static List<String> findAdminUrls(TopologyLocation location) {
+        return findAll().stream()
+                .filter(router -> !router.adminUrl.isEmpty()
+                        && TopologyLocation.withoutSecrets(router.topology)
+                                .equals(withAbsolutePaths(location.toString())))
+                .map(RouterRegistration::adminUrl)
+                .toList();
+    }
 }

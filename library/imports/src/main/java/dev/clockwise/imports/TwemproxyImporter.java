@@ -122,6 +122,11 @@ final class TwemproxyImporter {
         ConfigToken redis = ConfigFields.scalar(settings, "redis");
         if (redis == null || redis.oneOf("redis", List.of("true", "false")).equals("false")) {
             pool.markAsMemcached();
+        } else {
+            pool.note(
+                    redis.location(),
+                    "twemproxy refuses FLUSHALL, FLUSHDB and KEYS, but clockwise up runs them: set"
+                            + " \"deny: [FLUSHALL, FLUSHDB, KEYS]\" in a server document");
         }
     }
 

@@ -27,7 +27,7 @@ class ConfigurationTest {
         Topology expected = TopologyDocument.read(Path.of("../../examples/sessions.yaml"));
         assertThat(pool.topology()).isEqualTo(expected);
         assertThat(owner).isEqualTo(Placement.of(expected).owner("user:42"));
-        assertThat(remarks).extracting(Remark::isWarning).containsExactly(true, false);
+        assertThat(remarks).extracting(Remark::isWarning).containsExactly(true, false, false);
         String documentedCode = Files.readString(Path.of("../../docs/reference/import.md"))
                 .split("```java", -1)[1]
                 .split("```", -1)[0]

@@ -38,6 +38,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,10 @@ public final class LocalRouter implements AutoCloseable {
          * {@code subscribers: exact}: gives each subscriber its own node connections, so that subscriber counts are
          * exact.
          */
-        EXACT_SUBSCRIBERS
+        EXACT_SUBSCRIBERS,
+
+        /** {@code mget: partial}: MGET returns an error in place of each value of a failed node, instead of one error. */
+        PARTIAL_MGET
     }
 
     private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
@@ -101,7 +105,9 @@ public final class LocalRouter implements AutoCloseable {
                 new Compatibility(
                         options.contains(Option.SAME_NODE) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG,
                         options.contains(Option.SPLIT_TRANSACTIONS),
-                        options.contains(Option.EXACT_SUBSCRIBERS)),
+                        options.contains(Option.EXACT_SUBSCRIBERS),
+                        options.contains(Option.PARTIAL_MGET),
+                        Set.of()),
                 List.of());
         ownedSource = ownsSource ? source : null;
         loops = EventLoops.start("clockwise-local", 1, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);

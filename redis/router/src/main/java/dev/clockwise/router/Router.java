@@ -70,7 +70,7 @@ public final class Router implements AutoCloseable {
             router = new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE);
             loop = router.fleet().controlLoop();
 
-            commands = router.newCommandHandler(loop, ClientPolicy.OPEN);
+            commands = router.newCommandHandler(loop, ClientPolicy.JAVA_API);
             sharedClient = new InProcessClient(loop, commands, Limits.DEFAULT);
             monitor = HealthMonitor.startFor(router, source);
         } catch (RuntimeException e) {

@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.LocalRouter.Option;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.wire.resp.Value;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.io.IOException;
@@ -242,5 +245,31 @@ class LocalRouterTest {
                 .contains("redis_version:" + version + "\r\n", "role:master", "loading:0")
                 .doesNotContain("tcp_port");
         await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("\r\n" + version + "\r\n"));
+    }
+
+    @Test
+    void failedMgetIsOneErrorExceptInTheJavaApi() throws Exception {
+        LocalRouter router = start(SLOTS_PLACEMENT, 2, Option.SPLIT_TRANSACTIONS);
+        String mget = "MGET " + keyOf(router, 0) + " " + keyOf(router, 1);
+        TestClient client = connect(router);
+        callServer(1, "ACL SETUSER default -mget");
+        assertThat(client.call(mget)).startsWith("-NOPERM");
+        assertThat(exec(client, mget)).startsWith("*1\r\n-ERR");
+        assertThat(connect(start(SLOTS_PLACEMENT, 2, Option.PARTIAL_MGET)).call(mget))
+                .startsWith("*2\r\n$-1\r\n-NOPERM");
+        TopologySource source =
+                fleet.add(TopologySource.open(folder.resolve("t.yaml").toString()));
+        Value reply = fleet.add(Router.connect(source))
+                .send(TestClient.splitArguments(mget))
+                .join();
+        assertThat(((Value.Values) reply).values()).hasExactlyElementsOfTypes(Value.Nothing.class, Value.Error.class);
+    }
+
+    @Test
+    void splittingWithoutAHashTagIsLoggedWhenASecondNodeJoins() throws Exception {
+        start("type: slots", 1, Option.SPLIT_TRANSACTIONS);
+        assertThat(Warnings.take()).noneMatch(line -> line.contains("no hash tag"));
+        writeTopology("type: slots", 2, 2);
+        Warnings.await("no hash tag");
     }
 }

@@ -4,6 +4,7 @@ import dev.clockwise.inspect.PresenceAnnouncer;
 import dev.clockwise.inspect.StaleValueMonitor;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.router.cluster.ClusterSource;
+import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
@@ -53,6 +54,7 @@ public final class RedisListener implements AutoCloseable {
     private final HotKeyOptions hotKeyOptions;
     private final String clusterName;
     private final int maxClients;
+    private final Compatibility compatibility;
     private final ClientAcceptor acceptor;
     private final ClientFilter filter;
     private final Channel channel;
@@ -77,6 +79,7 @@ public final class RedisListener implements AutoCloseable {
         this.hotKeys = hotKeys;
         hotKeyOptions = options.hotKeys();
         clusterName = options.clusterName();
+        compatibility = options.clients().compatibility();
         maxClients = options.clients().limits().maxClients();
         acceptor = new ClientAcceptor(router, options.clients(), threads.passwordExecutor());
         DescriptorBudget descriptors = threads.loops().descriptors();
@@ -171,6 +174,10 @@ public final class RedisListener implements AutoCloseable {
     /** Returns the maximum number of concurrent clients. */
     public int maxClients() {
         return maxClients;
+    }
+
+    public Compatibility compatibility() {
+        return compatibility;
     }
 
     public TopologySource source() {

@@ -99,7 +99,12 @@ public final class RouterServer implements AutoCloseable {
                 settings.users(),
                 settings.allowedNetworks(),
                 tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()),
-                new Compatibility(settings.multiKeyRule(), settings.splitTransactions(), settings.exactSubscribers()),
+                new Compatibility(
+                        settings.multiKeyRule(),
+                        settings.splitTransactions(),
+                        settings.exactSubscribers(),
+                        settings.partialMget(),
+                        settings.deniedCommands()),
                 settings.slowlogUsers());
         return new RedisListenerOptions(
                 settings.name(),

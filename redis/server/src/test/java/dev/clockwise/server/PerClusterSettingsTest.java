@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the per-cluster settings in the server document take effect. */
 class PerClusterSettingsTest {
@@ -242,5 +244,46 @@ class PerClusterSettingsTest {
     private void writeTopology(String file, String address) throws IOException {
         Files.writeString(
                 fleet.folder().resolve(file), "clockwise: 1\nnodes:\n  - { id: a, address: \"" + address + "\" }\n");
+    }
+
+    @Test
+    void partialMgetReturnsAnErrorInPlaceOfEachFailedValue() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", mget: partial");
+        fleet.kill("a");
+        assertThat(router.openClient().call("MGET " + keyOf(router, "b") + " " + keyOf(router, "a")))
+                .startsWith("*2\r\n$-1\r\n-");
+    }
+
+    @Test
+    void deniedCommandsAreRefusedAlsoInTransactions() throws Exception {
+        TestClient client = ServedRouter.startOnNewNodes(
+                        fleet, ", deny: [FLUSHALL, keys, Del, SCRIPT FLUSH, client|list, CONFIG]")
+                .openClient();
+        client.call("SET k v");
+        for (String command :
+                List.of("flushall async", "KEYS *", "DEL k", "script Flush", "CLIENT LIST", "CONFIG GET save")) {
+            assertThat(client.call(command)).startsWith("-NOPERM").contains("deny");
+            client.call("MULTI");
+            client.call("SET k changed");
+            assertThat(client.call(command)).startsWith("-NOPERM");
+            assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+        }
+        assertThat(client.call("SCRIPT EXISTS 0")).isEqualTo("*1\r\n:0\r\n");
+        assertThat(client.call("GET k")).isEqualTo(TestClient.bulk("v"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "[FLUSHAL], write FLUSHALL",
+        "[script flsh], write SCRIPT FLUSH",
+        "[FLUSHALL KEYS], Redis 7 command",
+        "[JSON.DEL], ACL",
+        "[exec], cannot be denied",
+        "KEYS, brackets"
+    })
+    void invalidDenyListIsRejectedWithARemedy(String list, String remedy) {
+        assertThatThrownBy(() -> ServedRouter.start(fleet, "topology.yaml", ", deny: " + list))
+                .hasMessageContaining(remedy)
+                .hasMessageNotContaining("\n");
     }
 }

@@ -51,6 +51,9 @@ public abstract class ClientContext {
     /** Returns whether the client has watched keys. */
     public abstract boolean isWatching();
 
+    /** Returns whether MGET may reply with errors in place of some values, which Redis never does. */
+    public abstract boolean acceptsPartialMget();
+
     public final ClientSession session() {
         return session;
     }

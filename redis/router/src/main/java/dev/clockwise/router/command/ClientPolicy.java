@@ -1,7 +1,9 @@
 package dev.clockwise.router.command;
 
 import dev.clockwise.router.command.session.Authenticator;
+import dev.clockwise.router.route.MultiKeyRule;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The authentication, rate limit and compatibility settings for a listener's clients. Immutable.
@@ -16,4 +18,8 @@ public record ClientPolicy(
 
     /** No authentication, no rate limit, and default compatibility. */
     public static final ClientPolicy OPEN = new ClientPolicy(Authenticator.NONE, 0, Compatibility.DEFAULT, List.of());
+
+    /** The policy of the Java API, whose typed replies can represent a partly failed MGET. */
+    public static final ClientPolicy JAVA_API = new ClientPolicy(
+            Authenticator.NONE, 0, new Compatibility(MultiKeyRule.SAME_TAG, false, false, true, Set.of()), List.of());
 }

@@ -184,6 +184,16 @@ public final class RedisCommands {
         if (!client.session().requests().isLoggedIn() && !AuthCommands.isAllowedBeforeAuth(spec)) {
             return AuthCommands.NOAUTH_ERROR;
         }
+        if (clientPolicy.compatibility().denies(spec)) {
+            return "NOPERM command '" + spec.name() + "' is in this listener's deny list: it was not executed";
+        }
+        // RediSearch declares an index name as a key. Only its suggestion dictionaries are ordinary keys.
+        if (spec.name().startsWith("ft.")
+                && !spec.name().startsWith("ft.sug")
+                && loop.table().active().size() > 1) {
+            return "ERR command '" + spec.name()
+                    + "' is refused: a search index covers only one node's keys; use a topology with one node";
+        }
         if (spec.routingMode() == RoutingMode.EVERY
                 && spec.name().startsWith("slowlog|")
                 && !clientPolicy.slowlogUsers().contains(client.user())) {
@@ -225,6 +235,11 @@ public final class RedisCommands {
         @Override
         public long heldBytes() {
             return super.heldBytes() + executor.queuedBytes(this) + blocking.retainedBytes(this);
+        }
+
+        @Override
+        public boolean acceptsPartialMget() {
+            return clientPolicy.compatibility().partialMget();
         }
 
         @Override

@@ -5,6 +5,7 @@ import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.ClientPolicy;
+import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.command.SharedCommandState;
 import dev.clockwise.router.command.session.ClientRegistry;
@@ -12,6 +13,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
@@ -34,10 +36,15 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Assembles a router from the fleet, the key policies, and the state that its event loops share. Thread-safe. */
 public final class RedisRouter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RedisRouter.class);
+
     private final KeyPolicy policy;
     private final Fleet fleet;
     private final CommandDiscovery discovery;
@@ -107,11 +114,29 @@ public final class RedisRouter implements AutoCloseable {
 
     /** Creates the command handler for one event loop's clients. */
     public RedisCommands newCommandHandler(FleetLoop loop, ClientPolicy clientPolicy) {
+        if (loop == fleet.controlLoop()) {
+            warnOfSplitsWithoutTag(loop, clientPolicy.compatibility());
+        }
         Replicator replicator = new Replicator(loop, replicationMeter, supervisor::refreshTopology);
         MultiKeyRule rule = clientPolicy.compatibility().multiKeyRule();
         ReplicaReader replicaReader = new ReplicaReader(loop, replicaMonitor, readMeter);
         return new RedisCommands(
                 loop, backends.forLoop(loop, rule, replicator, replicaReader, nearCache), clientPolicy, shared);
+    }
+
+    /** Warns once, at the start or after the first topology change that causes the risk. */
+    private void warnOfSplitsWithoutTag(FleetLoop loop, Compatibility compatibility) {
+        AtomicBoolean warned = new AtomicBoolean();
+        TableWatcher watcher = table -> {
+            if (compatibility.splitsWithoutTag(table) && !warned.getAndSet(true)) {
+                LOG.warn(
+                        "{} splits transactions, but its placement has no hash tag. {}",
+                        fleet.options().nodes().name(),
+                        Compatibility.SPLIT_WITHOUT_TAG_ADVICE);
+            }
+        };
+        loop.watch(watcher);
+        watcher.onTableChanged(fleet.table());
     }
 
     /** Returns the near cache, or null if it is disabled. */

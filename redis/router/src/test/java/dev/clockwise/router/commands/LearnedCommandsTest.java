@@ -147,4 +147,30 @@ class LearnedCommandsTest {
         awaitReply(client, "FOO.SET k value", "+FOO");
         await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("8.8.0"));
     }
+
+    @Test
+    void searchCommandsAreRefusedOnSeveralNodes() throws Exception {
+        String specs =
+                "*2\r\n" + command("FT.SEARCH", -1, "readonly", 1, 1) + command("FT.SUGLEN", -1, "readonly", 1, 1);
+        int port = fleet.add(new CustomCommandServer(specs)).port();
+        awaitReply(fleet.newFleet().startRouter(port).openClient(), "FT.SEARCH index word", "+OK");
+        TestClient client = fleet.startRouter(
+                        port, fleet.add(new CustomCommandServer(specs)).port())
+                .openClient();
+        awaitReply(client, "FT.SUGLEN dictionary", "+OK");
+        assertThat(client.call("FT.SEARCH index word")).startsWith("-ERR command 'ft.search' is refused");
+        client.call("MULTI");
+        assertThat(client.call("FT.SEARCH index word")).contains("is refused");
+        assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+    }
+
+    @Test
+    void timeSeriesReadIsRefusedOnlyIfItBlocks() throws Exception {
+        CustomCommandServer node =
+                fleet.add(new CustomCommandServer("*1\r\n" + command("ts.read", -3, "readonly", 1, 1)));
+        TestClient client = fleet.startRouter(node.port()).openClient();
+        awaitReply(client, "TS.READ block 0 MAX_COUNT 5", "+OK");
+        assertThat(client.call("TS.READ k 0 BLOCK 0 1")).contains("with BLOCK is refused");
+        assertThat(client.call("TS.READ k 0 MAX_COUNT 5 block 0 1")).contains("with BLOCK is refused");
+    }
 }

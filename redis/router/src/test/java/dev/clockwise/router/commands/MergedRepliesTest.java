@@ -66,10 +66,6 @@ class MergedRepliesTest {
         });
     }
 
-    private static boolean isOnFirstNode(TestRouter router, String key) {
-        return router.fleet().table().placement().owner(key).id().equals("a");
-    }
-
     private static List<String> keys(int count) {
         return IntStream.range(0, count).mapToObj(i -> "key" + i).toList();
     }
@@ -81,18 +77,11 @@ class MergedRepliesTest {
         return new String(client.call(words.toArray(new byte[0][])), StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns the expected MGET reply, with the error in place of each value from the first node. */
-    private static String expectedMgetReply(TestRouter router, List<String> keys, String error) {
-        StringBuilder reply = new StringBuilder("*" + keys.size() + "\r\n");
-        keys.forEach(key -> reply.append(isOnFirstNode(router, key) ? error : value(key)));
-        return reply.toString();
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {"+OK", ":5", "$3|foo", "$-1", "*0", "*-1", "*1|$3|foo", "*2|*1|:1|$1|x", "*1001|", "%1|$1|x|$1|y"
             })
-    void malformedReplyOfOneNodeKeepsOtherValuesInOrder(String reply) throws Exception {
+    void malformedReplyOfOneNodeFailsMget(String reply) throws Exception {
         // A | stands for CRLF. The header *1001 is followed by its elements, which outnumber the requested keys.
         String bytes = reply.replace("|", "\r\n") + (reply.endsWith("|") ? ":1\r\n".repeat(1001) : "\r\n");
         ScriptedNode nodeWithFault = fleet.add(faultyNode(bytes));
@@ -100,7 +89,7 @@ class MergedRepliesTest {
         TestRouter router = fleet.startRouter(nodeWithFault.port(), healthyNode.port());
         TestClient client = router.openClient();
         List<String> keys = keys(1000);
-        assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(router, keys, UNEXPECTED_REPLY_ERROR));
+        assertThat(call(client, "MGET", keys)).isEqualTo(UNEXPECTED_REPLY_ERROR);
         assertThat(client.call("GET key0")).isEqualTo("$-1\r\n");
     }
 
@@ -122,13 +111,13 @@ class MergedRepliesTest {
     }
 
     @Test
-    void nodeErrorFailsItsKeysOrTheWholeCommand() throws Exception {
+    void nodeErrorFailsTheWholeCommand() throws Exception {
         ScriptedNode nodeWithFault = fleet.add(faultyNode("-LOADING soon\r\n"));
         ScriptedNode healthyNode = fleet.add(new ScriptedNode(MergedRepliesTest::healthyReply));
         TestRouter router = fleet.startRouter(nodeWithFault.port(), healthyNode.port());
         TestClient client = router.openClient();
         List<String> keys = keys(10_000);
-        assertThat(call(client, "MGET", keys)).isEqualTo(expectedMgetReply(router, keys, "-LOADING soon\r\n"));
+        assertThat(call(client, "MGET", keys)).isEqualTo("-LOADING soon\r\n");
         for (String command : List.of("EXISTS", "TOUCH")) {
             assertThat(call(client, command, keys)).as(command).isEqualTo("-LOADING soon\r\n");
         }
@@ -139,7 +128,7 @@ class MergedRepliesTest {
     }
 
     @Test
-    void onlyKeysOfAnUnresponsiveNodeGetErrors() throws Exception {
+    void unresponsiveNodeFailsMget() throws Exception {
         ScriptedNode silentNode = fleet.add(faultyNode(null));
         ScriptedNode healthyNode = fleet.add(new ScriptedNode(MergedRepliesTest::healthyReply));
         TestRouter router = fleet.newRouter(silentNode.port(), healthyNode.port())
@@ -147,10 +136,7 @@ class MergedRepliesTest {
                 .start();
         TestClient client = router.openClient();
         List<String> keys = keys(10_000);
-        String reply = call(client, "MGET", keys);
-        String error = reply.substring(reply.indexOf('-'), reply.indexOf("\r\n", reply.indexOf('-')) + 2);
-        assertThat(error).startsWith("-OUTCOMEUNKNOWN node \"a\"");
-        assertThat(reply).isEqualTo(expectedMgetReply(router, keys, error));
+        assertThat(call(client, "MGET", keys)).startsWith("-OUTCOMEUNKNOWN node \"a\"");
     }
 
     /**

@@ -289,7 +289,7 @@ class RoutedCommandsTest {
         String getReply = client.call("GET " + keyOnA);
         assertThat(getReply).startsWith("-").contains("node \"a\" at 127.0.0.1:" + port);
         String mgetReply = client.call("MGET " + keyOnB + " " + keyOnA);
-        assertThat(mgetReply).startsWith("*2\r\n$1\r\n2\r\n-").contains("node \"a\"");
+        assertThat(mgetReply).startsWith("-").contains("node \"a\"");
         assertThat(client.call("GET " + keyOnB)).isEqualTo("$1\r\n2\r\n");
         nodes.set(0, RedisServer.start(port));
         String reply;

@@ -118,7 +118,7 @@ class KnownProxyFailuresTest {
 
     /** Guards against an MGET that gets no reply when one node is down, and against crashes on unbalanced hash tags. */
     @Test
-    void mgetReturnsErrorsOnlyForKeysOfTheDeadNode() throws Exception {
+    void mgetFailsOnlyIfItHasAKeyOfTheDeadNode() throws Exception {
         restartRouterWithShortTimeout();
         String keyOnA = keyOf("a");
         String keyOnB = keyOf("b");
@@ -127,36 +127,20 @@ class KnownProxyFailuresTest {
                 "MSET " + keyOnA + " A " + keyOnB + " B " + keyOnC + " C {" + keyOnA + "}x AX {" + keyOnB + "}x BX");
         for (NetworkFault fault : OUTAGE_FAULTS) {
             proxies.get(0).setFault(fault);
-            String[] replies = client.call("MGET "
-                            + String.join(
-                                    " ",
-                                    keyOnB,
-                                    keyOnA,
-                                    keyOnC,
-                                    "{" + keyOnA + "}x",
-                                    "{" + keyOnB + "}x",
-                                    "{" + keyOnA,
-                                    "}{",
-                                    keyOnB,
-                                    keyOnA))
-                    .split("\r\n", -1);
-            assertThat(replies[0]).isEqualTo("*9");
-            List<String> values = new ArrayList<>();
-            for (int i = 1; i < replies.length - 1; i++) {
-                boolean isError = replies[i].startsWith("-");
-                assertThat(!isError || replies[i].contains("node \"a\"") || replies[i].equals("$-1"))
-                        .as(replies[i])
-                        .isTrue();
-                values.add(replies[i].startsWith("$") && !replies[i].equals("$-1") ? replies[++i] : replies[i]);
-            }
-            assertThat(values).hasSize(9);
-            assertThat(values.get(0)).isEqualTo("B");
-            assertThat(values.get(1)).startsWith("-");
-            assertThat(values.get(2)).isEqualTo("C");
-            assertThat(values.get(3)).startsWith("-");
-            assertThat(values.get(4)).isEqualTo("BX");
-            assertThat(values.get(7)).isEqualTo("B");
-            assertThat(values.get(8)).startsWith("-");
+            String reply = client.call("MGET "
+                    + String.join(
+                            " ",
+                            keyOnB,
+                            keyOnA,
+                            keyOnC,
+                            "{" + keyOnA + "}x",
+                            "{" + keyOnB + "}x",
+                            "{" + keyOnA,
+                            "}{",
+                            keyOnB,
+                            keyOnA));
+            assertThat(reply).startsWith("-").contains("node \"a\"");
+            assertThat(client.call("MGET " + keyOnB + " " + keyOnC)).isEqualTo("*2\r\n$1\r\nB\r\n$1\r\nC\r\n");
             assertThat(client.call("EXISTS " + keyOnA + " " + keyOnB))
                     .startsWith("-")
                     .contains("node \"a\"");

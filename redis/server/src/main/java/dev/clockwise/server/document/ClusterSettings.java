@@ -12,6 +12,7 @@ import dev.clockwise.server.hot.HotKeyOptions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param multiKeyRule which keys may be combined in a command that cannot be split across nodes
  * @param splitTransactions whether a transaction without WATCH is split by node
  * @param exactSubscribers whether each subscriber has its own connections to the nodes
+ * @param partialMget whether MGET returns an error in place of each value of a failed node
+ * @param deniedCommands the lowercase names of commands to refuse, such as {@code keys} or {@code script|flush}
  * @param limits the limits for clients
  * @param users the users who may authenticate; empty to disable authentication
  * @param slowlogUsers the names of the users who may run SLOWLOG
@@ -52,6 +55,8 @@ public record ClusterSettings(
         MultiKeyRule multiKeyRule,
         boolean splitTransactions,
         boolean exactSubscribers,
+        boolean partialMget,
+        Set<String> deniedCommands,
         ClientLimits limits,
         List<User> users,
         List<String> slowlogUsers,

@@ -14,13 +14,19 @@ import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.document.Spelling;
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.CommandTable;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Parses and validates one entry under {@code clusters} in a server document (the router's configuration file). */
 final class ClusterSettingsReader {
@@ -41,6 +47,8 @@ final class ClusterSettingsReader {
             "together",
             "transactions",
             "subscribers",
+            "mget",
+            "deny",
             "limits",
             "users",
             "slowlogUsers",
@@ -82,6 +90,8 @@ final class ClusterSettingsReader {
                 cluster.enumValue("together", MultiKeyRule.SAME_TAG),
                 isSetToAlternative(cluster, "transactions", "one-node", "split"),
                 isSetToAlternative(cluster, "subscribers", "shared", "exact"),
+                isSetToAlternative(cluster, "mget", "all-or-error", "partial"),
+                Set.copyOf(cluster.list("deny", ClusterSettingsReader::readDeniedCommand)),
                 readLimits(cluster.subsection("limits", LIMITS_FIELDS)),
                 users,
                 readSlowlogUsers(cluster, users),
@@ -272,6 +282,31 @@ final class ClusterSettingsReader {
                 name,
                 fields.placeOf("password")
                         .check(() -> hashes.stream().map(PasswordHash::parse).toList(), ""));
+    }
+
+    /** Accepts only built-in commands, because a misspelled name would silently deny nothing. */
+    private static String readDeniedCommand(Value value) {
+        String label = "an entry of the \"deny\" list";
+        String text = value.text(label);
+        String name = text.strip().toLowerCase(Locale.ROOT).replaceAll(" +", "|");
+        List<String> known =
+                CommandTable.redis7().specs().stream().map(CommandSpec::name).toList();
+        if (!known.contains(name)) {
+            String nearest = Spelling.nearest(name, known);
+            throw value.place()
+                    .error(label + " must be one Redis 7 command or subcommand (was " + Formatting.quoted(text) + "): "
+                            + (nearest == null
+                                    ? "correct it"
+                                    : "write "
+                                            + nearest.toUpperCase(Locale.ROOT).replace('|', ' '))
+                            + ", or use the servers' ACL for newer and module commands");
+        }
+        if (name.matches("auth|hello|quit|reset|multi|exec|discard")) {
+            throw value.place()
+                    .error(Formatting.quoted(text)
+                            + " cannot be denied, because it starts or ends a session or a transaction: remove it");
+        }
+        return name;
     }
 
     private static Subnet readSubnet(Value value) {

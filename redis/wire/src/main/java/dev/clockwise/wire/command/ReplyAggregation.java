@@ -8,8 +8,8 @@ public enum ReplyAggregation {
     /** There is only one reply. */
     NONE("the node's reply"),
     /**
-     * Merges array elements into the order of the requested keys. An error takes the place of the affected keys'
-     * values.
+     * Merges array elements into the order of the requested keys. If the client accepts partial replies, an
+     * error takes the place of the affected keys' values.
      */
     MERGE("values in the order of the keys"),
     /** Adds the integer replies. */
@@ -27,7 +27,7 @@ public enum ReplyAggregation {
     /** Concatenates the arrays and removes duplicates. */
     UNION("all distinct values"),
     /** Returns the element-wise minimum of integer arrays. */
-    SMALLEST("true only if true on all nodes"),
+    SMALLEST("true only if true on all reachable nodes"),
     /** Takes the maximum per name from arrays of alternating names and integers, in the order of the first reply. */
     LARGEST_BY_NAME("the largest for each name"),
 

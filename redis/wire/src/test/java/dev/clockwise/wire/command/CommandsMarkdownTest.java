@@ -28,7 +28,7 @@ class CommandsMarkdownTest {
               [tag prefix](frameworks.md#tag-prefixes). Hash tags work only if the placement has `tag: "{}"`, and adding that
               option later moves keys. A topology with a single node accepts any keys.
             * **`MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH`** are split by node, and are atomic only per node. `MGET`
-              preserves the key order, and returns an error in place of each value whose node fails.
+              preserves the key order, and returns one error if any of its nodes fails.
             * **Transactions** run on the node of their first key or watched key.
             * **Blocking commands** use a dedicated node connection until they finish.
             * **Channels** are placed like keys. If a node fails, its subscribers are disconnected because they may have missed
@@ -36,6 +36,10 @@ class CommandsMarkdownTest {
             * **Scripts and functions** are loaded on every node, and run on the node of their declared keys.
             * **Commands that go to every node** fail while a node is down. A write is still executed on the reachable nodes,
               and the error says so. `INFO` instead skips unreachable nodes and counts them in `clockwise_nodes_down`.
+              `SCRIPT LOAD` and `SCRIPT EXISTS` skip them too.
+            * **`FT.*`** is rejected on more than one node, because a search would miss the other nodes' keys. The `FT.SUG*`
+              commands use ordinary keys, and are allowed.
+            * **`TS.READ`** is rejected with `BLOCK`.
 
             ## Errors
 

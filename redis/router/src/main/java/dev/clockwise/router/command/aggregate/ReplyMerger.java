@@ -177,8 +177,8 @@ public final class ReplyMerger {
     }
 
     /**
-     * Returns the values in key order. Each key of a node that failed or returned the wrong number of values gets an
-     * error element.
+     * Returns the values in key order. A node that failed or returned the wrong number of values fails the command, or
+     * only its own keys if the client accepts that.
      */
     private static ByteBuf mergeInKeyOrder(ByteBuf[] replies, int[] partOfKey, ClientContext client) {
         int[] expected = new int[replies.length];
@@ -195,6 +195,11 @@ public final class ReplyMerger {
             if (isError(replies[part])
                     && replies[part].toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE ")) {
                 return replies[part].retainedDuplicate();
+            }
+            if (bounds[part].length != expected[part] + 1 && !client.acceptsPartialMget()) {
+                return isError(reply)
+                        ? reply.retainedDuplicate()
+                        : client.session().encodeError(PendingReply.UNEXPECTED_REPLY_ERROR);
             }
             bytes += (long) (reply.writerIndex() - bounds[part][0]) * (isError(reply) ? expected[part] : 1);
         }

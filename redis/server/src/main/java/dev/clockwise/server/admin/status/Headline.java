@@ -2,12 +2,14 @@ package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.server.admin.status.FleetSnapshot.NodeRow;
 import dev.clockwise.server.hot.KeyLoad;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +65,17 @@ public record Headline(
                                         hotKeyHeadline(fleet))
                                 .flatMap(Optional::stream))
                 .sorted(Comparator.comparing(Headline::level))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (fleet.cluster().listener().compatibility().splitsWithoutTag(fleet.table())) {
+            // This warning is permanent, so it comes last, where it cannot hide the progress of a move.
+            headlines.add(new Headline(
+                    Level.WARNING,
+                    "split-without-tag",
+                    "Transactions are split without a hash tag.",
+                    Compatibility.SPLIT_WITHOUT_TAG_ADVICE,
+                    null,
+                    ""));
+        }
         return headlines.isEmpty() ? List.of(healthyHeadline(fleet)) : headlines;
     }
 
