@@ -16,15 +16,21 @@ final class RandomSchedule {
         this.random = random;
     }
 
-    /** Sometimes rotates the secrets. Then injects two to five faults, heals some of them early, and heals the others after the checks. */
+    /** Sometimes runs harmless changes. Then injects two to six faults, heals some of them early, and heals the others after the checks. */
     void run(Episode episode) throws Exception {
         List<String> moveOptions = testbed.backend.moveOptions(episode.initialRevision());
         List<Fault> active = new ArrayList<>();
         if (!testbed.options.release11() && random.nextInt(5) == 0) {
             episode.checkHarmless(new SecretRotation());
         }
+        if (!testbed.options.release11() && random.nextInt(5) == 0) {
+            SlowReader.checkHarmless(episode, router());
+        }
         if (random.nextInt(3) == 0) {
             active.add(episode.inject(new Move(moveOptions, random.nextInt(3) == 0)));
+        }
+        if (random.nextBoolean()) {
+            active.add(episode.inject(new SlowReader(router(), random.nextInt(4) > 0)));
         }
         for (int remaining = random.nextInt(2, 5); remaining > 0; remaining--) {
             active.add(episode.inject(random.nextInt(3) == 0 ? drawAddressFault(episode) : drawFault()));

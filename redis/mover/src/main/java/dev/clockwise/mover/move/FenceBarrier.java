@@ -11,7 +11,9 @@ import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,7 +46,8 @@ final class FenceBarrier {
     private Set<String> knownRouters = Set.of();
 
     /** A router or mover connection from a server's CLIENT LIST. */
-    private record Client(AsyncNodeClient server, long id, String name, long version, boolean isRouter) {}
+    private record Client(
+            AsyncNodeClient server, long id, String name, long version, boolean isRouter, boolean hasUnreadReplies) {}
 
     FenceBarrier(MoveJob job, MoveConnections servers) {
         this.servers = servers;
@@ -225,6 +228,18 @@ final class FenceBarrier {
         fenceAndKill(startVersion, 0, startVersion);
     }
 
+    /** Waits until each router connection has had an empty output buffer at its server. Returns false on timeout. */
+    boolean awaitRepliesRead(Duration timeout) {
+        Set<Map.Entry<AsyncNodeClient, Long>> emptied = new HashSet<>();
+        Predicate<List<Client>> allEmptied = routers -> {
+            routers.stream()
+                    .filter(client -> !client.hasUnreadReplies())
+                    .forEach(client -> emptied.add(Map.entry(client.server(), client.id())));
+            return routers.stream().allMatch(client -> emptied.contains(Map.entry(client.server(), client.id())));
+        };
+        return allEmptied.test(awaitRouters(servers.all(), timeout, allEmptied));
+    }
+
     /** Returns the routers that have no connection at or above a version. */
     private static Set<String> routersBehind(List<Client> routers, long version) {
         Set<String> names = names(routers);
@@ -297,8 +312,13 @@ final class FenceBarrier {
                 // Skip connections without a version: they only serve subscriptions or announce a router's topology,
                 // and access no keys.
                 if (name.hasVersion()) {
-                    clients.add(
-                            new Client(connections.get(i), entry.id(), name.owner(), name.version(), !name.isMover()));
+                    clients.add(new Client(
+                            connections.get(i),
+                            entry.id(),
+                            name.owner(),
+                            name.version(),
+                            !name.isMover(),
+                            entry.number("omem") > 0));
                 }
             }
         }

@@ -39,6 +39,12 @@ final class ReplicatedMove implements Cutover.Copy {
     /** Time allowed for in-flight writes to reach their replicas once all routers have paused new commands. */
     static final Duration DRAIN_TIME = Duration.ofMillis(50);
 
+    /** Time allowed for a slow client's replies that have left the server, but are still in socket buffers. */
+    private static final Duration SOCKET_DRAIN_TIME = Duration.ofSeconds(2);
+
+    /** How many router timeouts to wait for a slow client before each hold. */
+    private static final int SLOW_CLIENT_ROUNDS = 30;
+
     private final MoveJob job;
     private final MovePublisher publisher;
     private final Revision startRevision;
@@ -157,8 +163,8 @@ final class ReplicatedMove implements Cutover.Copy {
         }
         barrier.prepareHold(startRevision.version());
         if (!new Cutover(job, servers, barrier, startRevision.version()).run(this)) {
-            throw new MoveException(
-                    "routers received each of " + Cutover.MAX_HOLDS + " holds too late: raise --patience");
+            throw new MoveException("routers received each of " + Cutover.MAX_HOLDS
+                    + " holds too late, or were delayed by slow clients: raise --patience");
         }
     }
 
@@ -178,6 +184,12 @@ final class ReplicatedMove implements Cutover.Copy {
 
     @Override
     public Duration catchUp() {
+        Duration patience = job.options().routerTimeout();
+        if (!barrier.awaitRepliesRead(DRAIN_TIME)) {
+            job.stats().reportNotice("waiting for a router that is delivering large replies to a slow client");
+            barrier.awaitRepliesRead(patience.multipliedBy(SLOW_CLIENT_ROUNDS));
+            job.waiter().sleep(SOCKET_DRAIN_TIME);
+        }
         evictionDetector.check();
         return DRAIN_TIME;
     }
@@ -185,6 +197,11 @@ final class ReplicatedMove implements Cutover.Copy {
     /** Waits for in-flight writes. The new servers receive every write, so nothing is left to copy. */
     @Override
     public boolean complete(Revision holding, Duration timeout) {
+        // A router cannot replicate a write while it has paused reading the primary's replies.
+        if (!barrier.awaitRepliesRead(timeout)) {
+            release(holding);
+            return false;
+        }
         job.waiter().sleep(DRAIN_TIME);
         if (holding.nextStoredReplicas() == 1) {
             // Without replication, no router raises the servers' version. Raise it here, so that a delayed copy cannot

@@ -85,12 +85,12 @@ class ChangedConnectionsTest extends OnTwoServers {
                 .start();
         TestClient client = client();
         assertThat(client.call("SET k " + "v".repeat(150_000))).isEqualTo(OK);
-        // At 100,000 bytes per second, the reply takes 1.5 s, which exceeds the reply timeout.
+        // At 100,000 bytes per second, the reply takes 1.5 s. That exceeds the reply timeout, but is not silence.
         network.setFault(NetworkFault.slow(Duration.ZERO, 100_000));
         send(client, "GETDEL k");
         eventually(() -> assertThat(first.call("EXISTS k")).isEqualTo(":0\r\n"));
         apply(Change.NODE_LEAVES);
-        assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
+        assertThat(reply(client)).startsWith("$150000");
         // Only this test's direct connection remains.
         eventually(() -> assertThat(count(first, "connected_clients")).isOne());
     }
