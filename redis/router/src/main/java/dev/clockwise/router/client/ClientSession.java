@@ -213,10 +213,10 @@ public final class ClientSession {
     /**
      * Reserves the next position in the reply queue.
      *
-     * @param withheldBytes the memory to allow for the reply while the client waits for replication
+     * @param returnsData whether the size of the reply depends on stored data
      */
-    public PendingReply reserveReply(int withheldBytes) {
-        PendingReply pending = new PendingReply(this, withheldBytes);
+    public PendingReply reserveReply(boolean returnsData) {
+        PendingReply pending = new PendingReply(this, returnsData);
         pipelined = pipelined || unanswered() > 0;
         replies.add(pending);
         return pending;
@@ -406,7 +406,7 @@ public final class ClientSession {
     /** Sends an error after the pending replies, and then closes the session. */
     public void closeWithError(String error) {
         closingWithError = true;
-        reserveReply(0).completeWithError("ERR " + error);
+        reserveReply(false).completeWithError("ERR " + error);
         closeGracefully();
     }
 

@@ -36,12 +36,12 @@ public final class PendingReply {
     @Nullable
     PendingReply next;
 
-    /** The size at which this reply counts toward {@link ReplyQueue#withheldBytes}. */
-    final int withheldBytes;
+    /** Whether the size of the reply depends on stored data. */
+    final boolean returnsData;
 
-    PendingReply(ClientSession session, int withheldBytes) {
+    PendingReply(ClientSession session, boolean returnsData) {
         this.session = session;
-        this.withheldBytes = withheldBytes;
+        this.returnsData = returnsData;
     }
 
     /**

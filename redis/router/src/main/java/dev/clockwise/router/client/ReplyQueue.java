@@ -1,5 +1,6 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ final class ReplyQueue {
     private int size;
     private int unanswered;
     private int gatedCount;
-    private long withheldBytes;
+    private int dataReplyCount;
 
     ReplyQueue(ReplySink sink, ClientMemory memory) {
         this.sink = sink;
@@ -42,7 +43,7 @@ final class ReplyQueue {
      * connections, so the router must buffer all of these replies before it can deliver the gated one.
      */
     long withheldBytes() {
-        return gatedCount > 0 ? withheldBytes : 0;
+        return gatedCount > 0 ? (long) dataReplyCount * ReplicationOptions.DEFAULT.largestKey() : 0;
     }
 
     void onGateAdded(PendingReply pending) {
@@ -60,7 +61,7 @@ final class ReplyQueue {
         }
         last = pending;
         size++;
-        withheldBytes += pending.withheldBytes;
+        dataReplyCount += pending.returnsData ? 1 : 0;
         unanswered++;
     }
 
@@ -88,7 +89,7 @@ final class ReplyQueue {
 
     private void onRemoved(PendingReply pending) {
         size--;
-        withheldBytes -= pending.withheldBytes;
+        dataReplyCount -= pending.returnsData ? 1 : 0;
         gatedCount -= pending.gated ? 1 : 0;
     }
 

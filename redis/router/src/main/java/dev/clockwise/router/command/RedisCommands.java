@@ -13,7 +13,6 @@ import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.command.session.LocalCommands;
 import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.Sampler;
 import dev.clockwise.router.io.MemoryBudget;
@@ -112,9 +111,7 @@ public final class RedisCommands {
                         || (spec != null && requiresEmptyPipeline(client, backend, spec, routingMode)))) {
             return false;
         }
-        boolean mayBeWithheld =
-                table.membership() != null && spec != null && returnsData(client, spec, routingMode, request);
-        PendingReply pending = session.reserveReply(mayBeWithheld ? ReplicationOptions.DEFAULT.largestKey() : 0);
+        PendingReply pending = session.reserveReply(spec != null && returnsData(client, spec, routingMode, request));
         client.lastGeneration = table.generation();
         String error = spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
         if (spec == null || !error.isEmpty()) {
