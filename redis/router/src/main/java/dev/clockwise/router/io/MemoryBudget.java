@@ -116,7 +116,8 @@ public final class MemoryBudget {
 
     /** Returns whether a reply is the {@link #replyTooLargeError}. */
     public static boolean isReplyTooLargeError(ByteBuf reply) {
-        return reply.getByte(reply.readerIndex()) == '-'
+        return reply.isReadable()
+                && reply.getByte(reply.readerIndex()) == '-'
                 && reply.toString(StandardCharsets.UTF_8).startsWith(REPLY_TOO_LARGE_PREFIX, 1);
     }
 
