@@ -11,9 +11,7 @@ import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -47,7 +45,7 @@ final class FenceBarrier {
 
     /** A router or mover connection from a server's CLIENT LIST. */
     private record Client(
-            AsyncNodeClient server, long id, String name, long version, boolean isRouter, boolean hasUnreadReplies) {}
+            AsyncNodeClient server, long id, String name, long version, boolean isRouter, boolean isDelayed) {}
 
     FenceBarrier(MoveJob job, MoveConnections servers) {
         this.servers = servers;
@@ -228,16 +226,10 @@ final class FenceBarrier {
         fenceAndKill(startVersion, 0, startVersion);
     }
 
-    /** Waits until each router connection has had an empty output buffer at its server. Returns false on timeout. */
+    /** Waits until no router reports replies that are delayed by a slow client. Returns false on timeout. */
     boolean awaitRepliesRead(Duration timeout) {
-        Set<Map.Entry<AsyncNodeClient, Long>> emptied = new HashSet<>();
-        Predicate<List<Client>> allEmptied = routers -> {
-            routers.stream()
-                    .filter(client -> !client.hasUnreadReplies())
-                    .forEach(client -> emptied.add(Map.entry(client.server(), client.id())));
-            return routers.stream().allMatch(client -> emptied.contains(Map.entry(client.server(), client.id())));
-        };
-        return allEmptied.test(awaitRouters(servers.all(), timeout, allEmptied));
+        Predicate<List<Client>> allRead = routers -> routers.stream().noneMatch(Client::isDelayed);
+        return allRead.test(awaitRouters(servers.all(), timeout, allRead));
     }
 
     /** Returns the routers that have no connection at or above a version. */
@@ -318,7 +310,7 @@ final class FenceBarrier {
                             name.owner(),
                             name.version(),
                             !name.isMover(),
-                            entry.number("omem") > 0));
+                            entry.isDelayed()));
                 }
             }
         }

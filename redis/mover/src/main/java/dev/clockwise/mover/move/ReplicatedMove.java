@@ -39,9 +39,6 @@ final class ReplicatedMove implements Cutover.Copy {
     /** Time allowed for in-flight writes to reach their replicas once all routers have paused new commands. */
     static final Duration DRAIN_TIME = Duration.ofMillis(50);
 
-    /** Time allowed for a slow client's replies that have left the server, but are still in socket buffers. */
-    private static final Duration SOCKET_DRAIN_TIME = Duration.ofSeconds(2);
-
     /** How many router timeouts to wait for a slow client before each hold. */
     private static final int SLOW_CLIENT_ROUNDS = 30;
 
@@ -188,7 +185,6 @@ final class ReplicatedMove implements Cutover.Copy {
         if (!barrier.awaitRepliesRead(DRAIN_TIME)) {
             job.stats().reportNotice("waiting for a router that is delivering large replies to a slow client");
             barrier.awaitRepliesRead(patience.multipliedBy(SLOW_CLIENT_ROUNDS));
-            job.waiter().sleep(SOCKET_DRAIN_TIME);
         }
         evictionDetector.check();
         return DRAIN_TIME;
@@ -198,11 +194,12 @@ final class ReplicatedMove implements Cutover.Copy {
     @Override
     public boolean complete(Revision holding, Duration timeout) {
         // A router cannot replicate a write while it has paused reading the primary's replies.
-        if (!barrier.awaitRepliesRead(timeout)) {
+        boolean delayed = !barrier.awaitRepliesRead(timeout);
+        job.waiter().sleep(DRAIN_TIME);
+        if (delayed || !barrier.awaitRepliesRead(Duration.ZERO)) {
             release(holding);
             return false;
         }
-        job.waiter().sleep(DRAIN_TIME);
         if (holding.nextStoredReplicas() == 1) {
             // Without replication, no router raises the servers' version. Raise it here, so that a delayed copy cannot
             // overwrite a newer write.

@@ -39,7 +39,8 @@ class PausedConnectionMoveTest extends GatedRouterTestBase {
         GatedClient slow = newClient();
         slow.roundTrips("SETRANGE large 999999 x;");
         slow.stopReading();
-        slow.send(repeat(100, "GET large;") + "INCR {large}n;");
+        // The replies beyond the limit fit in socket buffers, so the server cannot tell that they are unread.
+        slow.send(repeat(34, "GET large;") + "INCR {large}n;");
 
         AtomicBoolean moverIsWaiting = new AtomicBoolean();
         MoveListener listener = new MoveListener() {
@@ -78,7 +79,7 @@ class PausedConnectionMoveTest extends GatedRouterTestBase {
         network.idle(Duration.ofSeconds(1));
         assertThat(slow.replies())
                 .filteredOn(reply -> reply.startsWith("$1000000 "))
-                .hasSize(100);
+                .hasSize(34);
         for (GatedClient writer : writersByVersion.values()) {
             assertThat(writer.replies()).allMatch(reply -> reply.startsWith(":"));
         }

@@ -112,6 +112,7 @@ public final class ClientSession {
             return;
         }
         if (deferredRequest == null && requests.isEmpty()) {
+            flow.onBatchStart();
             handler.onBatchStart();
         }
         backpressure.onInput();
@@ -169,6 +170,9 @@ public final class ClientSession {
             stallPollScheduled = true;
             loop.schedule(STALL_POLL_NANOS, () -> {
                 stallPollScheduled = false;
+                if (!closed) {
+                    backpressure.evictIfIdle();
+                }
                 serveRequests();
             });
         }

@@ -2,6 +2,7 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.FleetLoop;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +22,18 @@ final class FlowControl {
     /** The approximate number of replies in the moving average. */
     private static final int AVERAGED_REPLIES = 32;
 
+    /** The idle time after which the average is forgotten. */
+    private static final long AVERAGE_RETENTION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final FleetLoop loop;
     private final ReplySink sink;
     private final ReplyQueue replies;
     private final Runnable onResume;
+    private final long largestKeyBytes;
     private final ClientMemory memory;
     private final @Nullable ClientRateLimiter rateLimiter;
     private long averageReplyBytes;
+    private long lastNarrowedNanos;
 
     /** Cached, because the limit depends on other threads, and the session must see each change. */
     private boolean windowFull;
@@ -53,6 +59,7 @@ final class FlowControl {
         this.replies = replies;
         this.memory = memory;
         this.onResume = onResume;
+        this.largestKeyBytes = loop.options().replication().largestKey();
         this.rateLimiter =
                 maxRequestsPerSecond == 0 ? null : new ClientRateLimiter(maxRequestsPerSecond, loop.nanoTime());
     }
@@ -73,12 +80,26 @@ final class FlowControl {
                 && (replies.size() >= MAX_IN_FLIGHT
                         || dueBytes >= MAX_DUE_BYTES
                         || memory.exceedsUnreadLimit(dueBytes)
-                        || replies.withheldBytes() >= loop.memory().withheldLimit());
+                        || replies.withheldCount() * largestKeyBytes
+                                >= loop.memory().withheldLimit());
     }
 
     /** Records the size of a node's reply. */
     void onReply(int bytes) {
         averageReplyBytes += (bytes - averageReplyBytes) / AVERAGED_REPLIES;
+        if (isNarrowed()) {
+            lastNarrowedNanos = loop.nanoTime();
+        }
+    }
+
+    void onBatchStart() {
+        if (isNarrowed() && replies.size() == 0 && loop.nanoTime() - lastNarrowedNanos > AVERAGE_RETENTION_NANOS) {
+            averageReplyBytes = 0;
+        }
+    }
+
+    private boolean isNarrowed() {
+        return averageReplyBytes > MAX_DUE_BYTES / MAX_IN_FLIGHT;
     }
 
     /** Narrows the window at once, so that the repeated reads are not dropped again. */

@@ -1,6 +1,7 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.connection.Call;
+import dev.clockwise.router.io.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,9 @@ final class ReplyBackpressure {
 
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(1);
 
+    /** How long a client that neither reads nor sends may keep memory that others are short of. */
+    private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(10);
+
     /** The total time for which the commands of one window may pause node connections. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
@@ -34,6 +38,7 @@ final class ReplyBackpressure {
 
     private long writtenBytes = Long.MIN_VALUE;
     private long lastProgressNanos;
+    private long lastInputNanos;
     private long lastPollNanos;
     private long pausedNanos;
     private boolean active;
@@ -71,8 +76,23 @@ final class ReplyBackpressure {
 
     /** Counts input as progress during a pause, because some clients send a whole pipeline before they read. */
     void onInput() {
+        if (!session.sink().isWritable()) {
+            lastInputNanos = session.loop().nanoTime();
+        }
         if (active && !isStalled()) {
             lastProgressNanos = session.loop().nanoTime();
+        }
+    }
+
+    /** Disconnects a client that has neither read nor sent for {@link #MAX_IDLE_TIME}, if it uses more than is spare. */
+    void evictIfIdle() {
+        MemoryBudget budget = session.loop().memory();
+        long cutoffNanos = session.loop().nanoTime() - MAX_IDLE_TIME.toNanos();
+        if (isStalled()
+                && lastProgressNanos - cutoffNanos < 0
+                && lastInputNanos - cutoffNanos < 0
+                && session.memory().heldBytes() > Math.max(budget.spareBytes(), budget.backlogLimit())) {
+            session.evict("has read no replies for " + MAX_IDLE_TIME.toSeconds() + " s");
         }
     }
 
@@ -95,7 +115,7 @@ final class ReplyBackpressure {
 
     /**
      * Returns whether the reply to a call must stay in the node's socket for now. A client that has stalled or exceeded
-     * {@link #MAX_PAUSE} delays no reply, and is disconnected as soon as one does not fit in memory.
+     * {@link #MAX_PAUSE} delays no reply, and is disconnected once its replies alone use up the spare memory.
      */
     boolean mustDelay(Call call, long incomingBytes) {
         session.memory().update();
@@ -107,7 +127,8 @@ final class ReplyBackpressure {
         }
         boolean stalled = isStalled();
         if (stalled || pausedNanos > MAX_PAUSE.toNanos()) {
-            if (incomingBytes > spareBytes) {
+            if (session.memory().unreadBytes() + incomingBytes
+                    > session.loop().memory().maxSpareBytes()) {
                 session.evict(
                         stalled
                                 ? "has read no replies for " + STALL_TIMEOUT.toSeconds() + " s"

@@ -1,6 +1,5 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +38,11 @@ final class ReplyQueue {
     }
 
     /**
-     * Returns the size that the queued replies may reach before a {@link ReplyGate} opens. Replication uses the same node
+     * Returns the number of queued replies with data that may arrive before a {@link ReplyGate} opens. Replication uses the same node
      * connections, so the router must buffer all of these replies before it can deliver the gated one.
      */
-    long withheldBytes() {
-        return gatedCount > 0 ? (long) dataReplyCount * ReplicationOptions.DEFAULT.largestKey() : 0;
+    int withheldCount() {
+        return gatedCount > 0 ? dataReplyCount : 0;
     }
 
     void onGateAdded(PendingReply pending) {

@@ -24,7 +24,7 @@ public abstract class Call {
     private int sendCount;
 
     private boolean done;
-    /** Applies while the call is unsent, is blocking, or is part of a handshake. */
+    /** Applies while the call is unsent, is blocking, or is part of a handshake. A read that times out after it is not retried. */
     long deadlineNanos;
     /** The newest topology version known to route this call to its node. */
     long routingVersion;
@@ -128,7 +128,8 @@ public abstract class Call {
     }
 
     /**
-     * Returns whether the connection must pause before it reads more of this call's reply.
+     * Returns whether the connection must pause before it reads more of this call's reply. May instead abandon the
+     * call, by postponing it or disconnecting its client.
      *
      * @param sent this call, or the attempt that was sent for it
      * @param incomingBytes the further memory that the reply is known to need

@@ -148,7 +148,7 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     boolean hasProgressedSince(long nanos) {
-        return link != null && (link.isPaused() || link.lastReadNanos() - nanos > 0);
+        return link != null && (link.isReadPaused() || link.lastReadNanos() - nanos > 0);
     }
 
     boolean isWritable() {
@@ -343,6 +343,9 @@ final class CallQueue implements PendingCalls.Listener {
         }
         if (oldest.mustDelayReply(oldest, incomingBytes)) {
             replyDueSinceNanos = LoopClock.nanoTime(dialer.loop());
+            if (!exclusive) {
+                name.onReadPaused(rename -> sendAhead(from, rename));
+            }
             return true;
         }
         if (oldest.isAbandoned()
@@ -375,7 +378,12 @@ final class CallQueue implements PendingCalls.Listener {
                 timeout ? cause.text() : "was lost (" + cause.text() + ") before it replied", cause);
         if (retry) {
             long nowNanos = LoopClock.nanoTime(dialer.loop());
-            calls.requeueRetryable(call -> nowNanos - call.deadlineNanos >= 0, call -> call.fail(unanswered));
+            calls.requeueRetryable(
+                    call -> timeout && nowNanos - call.deadlineNanos >= 0, call -> call.fail(unanswered));
+            // The time that a read has spent behind other calls does not count.
+            calls.allWaiting().stream()
+                    .filter(call -> !timeout && call.isSent() && nowNanos - call.deadlineNanos >= 0)
+                    .forEach(call -> call.deadlineNanos = nowNanos + replyTimeoutNanos);
         } else {
             calls.failAll(call -> call.fail(unanswered), call -> call.fail(notSent()));
         }

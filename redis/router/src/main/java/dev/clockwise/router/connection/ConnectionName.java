@@ -26,6 +26,11 @@ public final class ConnectionName {
     /** The version at which an interrupted handshake was last retried. */
     private long lastRetryVersion = NO_VERSION;
 
+    /** Whether the name tells the mover that some replies are delayed by a pause. */
+    private boolean delayed;
+
+    private boolean pausedSinceRename;
+
     /** Creates a name. {@code retryLater} runs if the node answers a rename with BUSY. */
     ConnectionName(String prefix, LongSupplier currentVersion, Runnable retryLater) {
         this.prefix = prefix;
@@ -44,7 +49,8 @@ public final class ConnectionName {
             return prefix;
         }
         sentVersion = version;
-        return new ClientName(prefix, version).toString();
+        ClientName name = new ClientName(prefix, version);
+        return delayed ? name.toDelayedString() : name.toString();
     }
 
     public ConnectionRole role() {
@@ -72,6 +78,28 @@ public final class ConnectionName {
         long previous = lastRetryVersion;
         lastRetryVersion = currentVersion();
         return sentVersion != NO_VERSION && previous < lastRetryVersion;
+    }
+
+    /** Marks the name as delayed, until a rename has been answered without a pause in between. */
+    void onReadPaused(Consumer<Call> send) {
+        pausedSinceRename = true;
+        if (!delayed && sentVersion != NO_VERSION) {
+            updateDelayMark(send);
+        }
+    }
+
+    private void updateDelayMark(Consumer<Call> send) {
+        boolean marks = pausedSinceRename;
+        delayed = marks;
+        pausedSinceRename = false;
+        send.accept(new InternalCall(
+                InternalCall.encode("CLIENT", "SETNAME", nameFor(sentVersion)),
+                reply -> {
+                    if (marks) {
+                        updateDelayMark(send);
+                    }
+                },
+                failure -> delayed = false));
     }
 
     /** Returns the CLIENT SETNAME call for a new version. */

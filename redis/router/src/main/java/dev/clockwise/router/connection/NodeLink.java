@@ -135,7 +135,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return outgoing == null || outgoing.isWritable();
     }
 
-    boolean isPaused() {
+    boolean isReadPaused() {
         return paused;
     }
 

@@ -82,7 +82,12 @@ public final class MemoryBudget {
 
     /** Returns the free memory, minus a reserve for the largest reply. The result may be negative. */
     public long spareBytes() {
-        return totalLimit - maxReplyBytes() - total.get();
+        return maxSpareBytes() - total.get();
+    }
+
+    /** Returns the {@link #spareBytes} of an idle router. */
+    public long maxSpareBytes() {
+        return totalLimit - maxReplyBytes();
     }
 
     /** Returns the limit for the replies of one client that may have to wait for replication. */

@@ -26,6 +26,9 @@ final class PendingCopy {
     /** The deadline after which the callback receives a timeout error. */
     long deadlineNanos;
 
+    /** How often the deadline has passed while the servers were answering, and was renewed. */
+    int renewals;
+
     /** The membership under which the key is copied. The key's primary has not changed since the command ran. */
     Membership membership;
 

@@ -46,6 +46,7 @@ public final class Replicator implements TableWatcher {
      */
     private static final int MAX_REJECTIONS = 6;
 
+    private static final int MAX_RENEWALS = 3;
     private static final long MAX_BACKLOG_BYTES = 32 << 20;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long BACKGROUND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -296,7 +297,10 @@ public final class Replicator implements TableWatcher {
             boolean immediately = error.kind() == ReplicationException.Kind.RETRY
                     || error.kind() == ReplicationException.Kind.NEWER_VERSION;
             for (PendingCopy copy = first; copy != null; copy = copy.next) {
-                if (immediately) { // no server has failed, and the time behind other calls does not count
+                // No server has failed, and the time behind other calls does not count.
+                if (immediately
+                        && loop.nanoTime() + RETRY_NANOS - copy.deadlineNanos > 0
+                        && copy.renewals++ < MAX_RENEWALS) {
                     copy.deadlineNanos = loop.nanoTime() + timeoutNanos;
                 }
                 copy.lastError = error.text();

@@ -139,6 +139,15 @@ class FlowControlTest extends GatedRouterTestBase {
     }
 
     @Test
+    void windowOfAnIdleClientOpensAgain() throws IOException {
+        setLargeValue(20_000_000);
+        GatedClient client = newClient();
+        client.roundTrips("GET large;");
+        network.idle(Duration.ofSeconds(11));
+        assertThat(client.roundTrips(repeat(1000, "GET a;"))).isOne();
+    }
+
+    @Test
     void oversizedReplyIsCounted() throws IOException {
         setLargeValue(40_000_000);
         assertThat(newClient().call("GETDEL large")).startsWith("-TOOLARGE ");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.GatedClient;
 import dev.clockwise.router.testing.GatedRouterTestBase;
@@ -102,8 +103,31 @@ class SlowReaderTest extends GatedRouterTestBase {
         startRouter(startServers(1), DEFAULTS, null);
         GatedClient stalled = startSlowReader(55);
         assertThat(newClient().call("INCR n")).isEqualTo(":1\r\n");
-        network.idle(Duration.ofSeconds(10));
+        network.idle(Duration.ofSeconds(5));
         assertReceivesAll(stalled, 55);
+    }
+
+    @Test
+    void stalledClientCostsOthersNoRepliesAndGivesUpItsMemory() throws Exception {
+        startRouter(startServers(1), DEFAULTS, null);
+        startSlowReader(62);
+        network.idle(Duration.ofSeconds(2));
+        GatedClient late = startSlowReader(15);
+        network.idle(Duration.ofSeconds(2));
+        assertReceivesAll(late, 15);
+        network.idle(Duration.ofSeconds(10));
+        assertThat(router.clients().all()).hasSize(1);
+    }
+
+    @Test
+    void readThatWaitedBehindAPauseIsRetriedOnANewConnection() throws Exception {
+        startRouter(startServers(1), DEFAULTS, null);
+        GatedClient slow = startSlowReader(60);
+        GatedClient other = newClient();
+        other.send("GET k;");
+        readSlowly(slow, 7);
+        network.breakConnections(false);
+        assertThat(other.replies()).containsExactly("$-1");
     }
 
     @Test
@@ -141,13 +165,18 @@ class SlowReaderTest extends GatedRouterTestBase {
         assertThat(writer.replies()).containsOnly(":1000000");
     }
 
-    @Test
-    void repliesThatWaitForReplicationFitInMemory() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void repliesThatWaitForReplicationFitInMemory(int megabytes) throws Exception {
         fleet.startReplicated(2, 2);
-        startRouter(TopologySource.open(fleet.topologyFile().toString()), DEFAULTS, null);
+        ReplicationOptions replication = new ReplicationOptions(
+                ReplicationOptions.Acknowledge.ALL, 0, ReplicationOptions.Reads.PRIMARY, megabytes << 20);
+        startRouter(TopologySource.open(fleet.topologyFile().toString()), DEFAULTS.withReplication(replication), null);
         GatedClient client = newClient();
-        client.roundTrips("SETRANGE large 999999 x;");
-        client.send(repeat(150, "INCR n#;GET large;"));
-        assertReceivesAll(client, 150);
+        client.roundTrips("SETRANGE large " + (megabytes * 1_000_000 - 1) + " x;");
+        client.send(repeat(120 / megabytes, "INCR n#;GET large;"));
+        assertThat(client.replies())
+                .filteredOn(reply -> reply.startsWith("$" + megabytes + "000000 "))
+                .hasSize(120 / megabytes);
     }
 }

@@ -27,7 +27,7 @@ public enum ReplyAggregation {
     /** Concatenates the arrays and removes duplicates. */
     UNION("all distinct values"),
     /** Returns the element-wise minimum of integer arrays. */
-    SMALLEST("true only if true on all reachable nodes"),
+    SMALLEST("true only if true on all nodes"),
     /** Takes the maximum per name from arrays of alternating names and integers, in the order of the first reply. */
     LARGEST_BY_NAME("the largest for each name"),
 

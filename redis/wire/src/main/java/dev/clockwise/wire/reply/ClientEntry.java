@@ -28,6 +28,11 @@ public record ClientEntry(String line) {
         return ClientName.parse(text("name"));
     }
 
+    /** Returns whether a router has reported that it is reading this connection's replies late. */
+    public boolean isDelayed() {
+        return ClientName.isDelayed(text("name"));
+    }
+
     public boolean hasFlag(char flag) {
         return text("flags").indexOf(flag) >= 0;
     }

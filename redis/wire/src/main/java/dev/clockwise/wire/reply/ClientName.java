@@ -28,6 +28,19 @@ public record ClientName(String owner, long version) {
                 : new ClientName(name, NO_VERSION);
     }
 
+    /**
+     * Returns the name of a connection whose replies the router is reading late, because of a slow client. The mark is a
+     * leading zero in the version, which every release parses as the same version.
+     */
+    public String toDelayedString() {
+        return owner + VERSION_LABEL + "0" + version;
+    }
+
+    /** Returns whether a name has the mark of {@link #toDelayedString}. */
+    static boolean isDelayed(String name) {
+        return name.equals(parse(name).toDelayedString());
+    }
+
     public boolean hasVersion() {
         return version != NO_VERSION;
     }
