@@ -42,6 +42,9 @@ final class PendingCalls {
     /** Lets one timer expire all calls whose deadlines are close together. */
     private static final long TIMER_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** A timer that is this late shows that the event loop was busy, and may not have written requests or read replies. */
+    private static final long BUSY_LOOP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final EventLoop loop;
     private final Listener listener;
     private final ArrayDeque<Call> waiting = new ArrayDeque<>();
@@ -215,6 +218,14 @@ final class PendingCalls {
     }
 
     private void onTimer() {
+        if (nanosUntilReplyTimeout(LoopClock.nanoTime(loop)) < -BUSY_LOOP_NANOS) {
+            timer = loop.schedule(this::expireAndReschedule, BUSY_LOOP_NANOS, TimeUnit.NANOSECONDS);
+        } else {
+            expireAndReschedule();
+        }
+    }
+
+    private void expireAndReschedule() {
         timer = null;
         BackgroundTasks.runGuarded(this::expireCalls);
         scheduleTimer();

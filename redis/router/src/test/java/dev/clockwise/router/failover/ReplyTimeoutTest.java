@@ -73,6 +73,14 @@ class ReplyTimeoutTest extends GatedRouterTestBase {
     }
 
     @Test
+    void busyEventLoopIsNotMistakenForASilentNode() throws Exception {
+        GatedClient client = start(DEFAULTS);
+        client.send("INCR n;");
+        network.advance(DEFAULTS.replyTimeout().plusSeconds(1));
+        assertThat(client.replies()).containsExactly(":1");
+    }
+
+    @Test
     void silenceIsDetectedAtTheReplyTimeout() throws Exception {
         GatedClient client = start(DEFAULTS);
         network.suspend(port);

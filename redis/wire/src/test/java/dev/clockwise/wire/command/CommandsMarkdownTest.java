@@ -28,7 +28,7 @@ class CommandsMarkdownTest {
               [tag prefix](frameworks.md#tag-prefixes). Hash tags work only if the placement has `tag: "{}"`, and adding that
               option later moves keys. A topology with a single node accepts any keys.
             * **`MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH`** are split by node, and are atomic only per node. `MGET`
-              preserves the key order, and returns one error if any of its nodes fails.
+              preserves the key order, and returns one error if any of its nodes fails, except with `mget: partial`.
             * **Transactions** run on the node of their first key or watched key.
             * **Blocking commands** use a dedicated node connection until they finish.
             * **Channels** are placed like keys. If a node fails, its subscribers are disconnected because they may have missed
@@ -59,7 +59,7 @@ class CommandsMarkdownTest {
             | `BUSY` | The node is running a script. | No | When the script has finished |
             | `EXECABORT` | A queued command was rejected, or the keys are no longer on one node. | No | Yes |
             | `NOAUTH`, `WRONGPASS` | The client is not authenticated to the router. | No | After authenticating |
-            | `NOPERM` | The user may not run [`SLOWLOG`](configuration.md#slow-log). | No | With permission |
+            | `NOPERM` | The user may not run [`SLOWLOG`](configuration.md#slow-log), or the command is in `deny`. | No | With permission |
             | `ERR` | The command was rejected for the stated reason. | No | No |
 
             ## Supported commands
