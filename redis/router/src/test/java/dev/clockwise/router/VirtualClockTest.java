@@ -121,6 +121,7 @@ class VirtualClockTest implements Environment {
             advanceMinutes(59);
             assertThat(incrFailure).isNotDone();
             advanceMinutes(2);
+            advanceMinutes(1); // a timer that runs late first lets the event loop read
             assertThat(incrFailure.getNow("")).contains("OUTCOMEUNKNOWN");
         } finally {
             ChannelFuture unused = node.close();

@@ -74,9 +74,10 @@ class ReplyTimeoutTest extends GatedRouterTestBase {
 
     @Test
     void busyEventLoopIsNotMistakenForASilentNode() throws Exception {
-        GatedClient client = start(DEFAULTS);
+        startRouter(startServers(1));
+        GatedClient client = newClient();
         client.send("INCR n;");
-        network.advance(DEFAULTS.replyTimeout().plusSeconds(1));
+        network.advance(OPTIONS.nodes().replyTimeout().plusSeconds(1));
         assertThat(client.replies()).containsExactly(":1");
     }
 
