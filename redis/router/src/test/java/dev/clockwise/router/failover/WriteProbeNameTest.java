@@ -43,6 +43,10 @@ class WriteProbeNameTest {
                 proxy.setFault(NetworkFault.slow(REPLY_TIMEOUT.multipliedBy(2), 1_000_000));
                 proxy.setFaultOnExisting(NetworkFault.NONE);
                 assertThat(admin.call("CLIENT KILL ID " + firstId)).isEqualTo(":1\r\n");
+                // Delay only the login, because a late reply to the probe itself would close its connection.
+                await().until(() ->
+                        admin.call("CLIENT LIST").lines().anyMatch(line -> line.matches(".* name= .*cmd=ping.*")));
+                proxy.setFault(NetworkFault.NONE);
 
                 assertThat(awaitProbe(admin)).as("health: %s", router.health()).contains(",probe ");
             }
