@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * the total exceeds the limit, accounts above their fair share are evicted. Thread-safe.
  */
 public final class MemoryBudget {
-    /** The start of {@link #replyTooLargeError}, by which callers recognize a dropped reply. */
-    public static final String REPLY_TOO_LARGE_PREFIX = "TOOLARGE the router";
+    /** The start of {@link #replyTooLargeError}, which identifies a dropped reply. */
+    private static final String REPLY_TOO_LARGE_PREFIX = "TOOLARGE the router";
 
     /**
      * The process-wide budget. The heap size is rounded up, because the serial collector reports -Xmx minus a survivor

@@ -46,7 +46,9 @@ public final class Replicator implements TableWatcher {
      */
     private static final int MAX_REJECTIONS = 6;
 
+    /** Maximum number of times that a copy's deadline is renewed while the servers keep answering. */
     private static final int MAX_RENEWALS = 3;
+
     private static final long MAX_BACKLOG_BYTES = 32 << 20;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long BACKGROUND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -89,7 +89,8 @@ class RoundTripTest extends GatedRouterTestBase {
 
         GatedClient writer = newClient();
         writer.roundTrips(repeat(200, "SET k# v;"));
-        assertThat(writer.roundTrips(repeat(50, "LPOP empty#;"))).isEqualTo(tripsPerWrite);
+        int pops = tripsPerWrite == 1 ? 100 : 50; // replication limits the commands in flight that return data
+        assertThat(writer.roundTrips(repeat(pops, "LPOP empty#;"))).isEqualTo(tripsPerWrite);
 
         GatedClient reader = newClient();
         assertThat(reader.roundTrips(repeat(200, "GET large#;"))).isOne();

@@ -193,9 +193,7 @@ public final class ReplicatedScripts {
      * too, so a script that may write gets OUTCOMEUNKNOWN.
      */
     ByteBuf unwrap(ClientContext client, ByteBuf reply, boolean mayWrite, List<byte[]> written) {
-        if (!mayWrite
-                || !RedisProtocol.isError(reply)
-                || !reply.toString(StandardCharsets.UTF_8).startsWith("-" + MemoryBudget.REPLY_TOO_LARGE_PREFIX)) {
+        if (!mayWrite || !RedisProtocol.isError(reply) || !MemoryBudget.isReplyTooLargeError(reply)) {
             return ScriptWrapper.unwrap(reply, written);
         }
         reply.release();
