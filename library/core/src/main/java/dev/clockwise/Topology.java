@@ -19,17 +19,22 @@ public final class Topology {
     /** The maximum replication factor. */
     public static final int MAX_REPLICAS = 64;
 
+    /** The maximum number of Redis databases. */
+    public static final int MAX_DATABASES = 256;
+
     private static final Comparator<Node> BY_ID = Comparator.comparing(Node::id, Node.ID_ORDER);
 
     private final long epoch;
     private final PlacementRule rule;
     private final int replicas;
+    private final int databases;
     private final List<Node> nodes;
 
-    private Topology(long epoch, PlacementRule rule, int replicas, List<Node> nodes) {
+    private Topology(long epoch, PlacementRule rule, int replicas, int databases, List<Node> nodes) {
         this.epoch = epoch;
         this.rule = rule;
         this.replicas = replicas;
+        this.databases = databases;
         this.nodes = nodes;
     }
 
@@ -63,7 +68,7 @@ public final class Topology {
                         + " was given twice): rename or drop one");
             }
         }
-        return new Topology(1, rule, 1, List.copyOf(sorted));
+        return new Topology(1, rule, 1, 1, List.copyOf(sorted));
     }
 
     /**
@@ -80,7 +85,7 @@ public final class Topology {
         List<Node> updated = new ArrayList<>(nodes.size() + 1);
         updated.addAll(nodes);
         updated.add(-binarySearch(node.id()) - 1, node);
-        return withNextEpoch(new Topology(epoch, rule, replicas, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, replicas, databases, List.copyOf(updated)));
     }
 
     /** Returns a copy with a node of weight 1 added; see {@link #plus(Node)}. */
@@ -96,7 +101,7 @@ public final class Topology {
     public Topology minus(String id) {
         List<Node> updated = new ArrayList<>(nodes);
         updated.remove(requireIndex(id));
-        return withNextEpoch(new Topology(epoch, rule, replicas, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, replicas, databases, List.copyOf(updated)));
     }
 
     /**
@@ -107,12 +112,12 @@ public final class Topology {
     public Topology with(Node node) {
         List<Node> updated = new ArrayList<>(nodes);
         updated.set(requireIndex(node.id()), node);
-        return withNextEpoch(new Topology(epoch, rule, replicas, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, replicas, databases, List.copyOf(updated)));
     }
 
     /** Returns a copy with the given rule and the epoch incremented. */
     public Topology withRule(PlacementRule rule) {
-        return withNextEpoch(new Topology(epoch, rule, replicas, nodes));
+        return withNextEpoch(new Topology(epoch, rule, replicas, databases, nodes));
     }
 
     /**
@@ -127,7 +132,22 @@ public final class Topology {
             throw new IllegalArgumentException(
                     "replicas must be from 1 to " + MAX_REPLICAS + " (was " + replicas + ")");
         }
-        return new Topology(nextEpoch(), rule, replicas, nodes);
+        return new Topology(nextEpoch(), rule, replicas, databases, nodes);
+    }
+
+    /**
+     * Returns a copy with the given number of Redis databases. A key has the same owner in every database, so the epoch
+     * is unchanged.
+     *
+     * @param databases from 1 to {@value #MAX_DATABASES}
+     * @throws IllegalArgumentException if the value is out of range
+     */
+    public Topology withDatabases(int databases) {
+        if (databases < 1 || databases > MAX_DATABASES) {
+            throw new IllegalArgumentException(
+                    "databases must be from 1 to " + MAX_DATABASES + " (was " + databases + ")");
+        }
+        return new Topology(epoch, rule, replicas, databases, nodes);
     }
 
     /**
@@ -139,11 +159,11 @@ public final class Topology {
         if (epoch < 0) {
             throw new IllegalArgumentException("epoch must be 0 or more (was " + epoch + ")");
         }
-        return new Topology(epoch, rule, replicas, nodes);
+        return new Topology(epoch, rule, replicas, databases, nodes);
     }
 
     private Topology withNextEpoch(Topology changed) {
-        return new Topology(nextEpoch(), changed.rule, replicas, changed.nodes);
+        return new Topology(nextEpoch(), changed.rule, replicas, databases, changed.nodes);
     }
 
     /**
@@ -174,6 +194,11 @@ public final class Topology {
         return replicas;
     }
 
+    /** Returns the number of Redis databases that routers serve, starting with database 0. The default is 1. */
+    public int databases() {
+        return databases;
+    }
+
     /** Returns all nodes, including drained ones, sorted by id. */
     public List<Node> nodes() {
         return nodes;
@@ -202,6 +227,9 @@ public final class Topology {
     /** Returns a fingerprint of everything except the epoch, including addresses and drained nodes. O(nodes). */
     public Fingerprint documentFingerprint() {
         Fingerprint.Builder fields = ruleFields("clockwise-document-1", rule.allOptions());
+        if (databases > 1) {
+            fields.add("databases=" + databases);
+        }
         for (Node node : nodes) {
             addNodeFields(fields, node).add(node.address());
         }
@@ -262,12 +290,13 @@ public final class Topology {
         return -from - 1;
     }
 
-    /** Returns whether {@code other} has the same epoch, rule, replication factor and nodes. */
+    /** Returns whether {@code other} has the same epoch, rule, replication factor, database count and nodes. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Topology topology
                 && epoch == topology.epoch
                 && replicas == topology.replicas
+                && databases == topology.databases
                 && rule.equals(topology.rule)
                 && nodes.equals(topology.nodes);
     }

@@ -33,13 +33,14 @@ final class TopologyReader {
             "epoch",
             "placement",
             "replicas",
+            "databases",
             "nodes",
             "state",
             "next",
             "deadline",
             "held",
             ReplicationFormat.FIELD);
-    private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "nodes");
+    private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "databases", "nodes");
 
     private final ValueReader values;
     private final Map<String, Place> seenFields = new LinkedHashMap<>();
@@ -53,6 +54,7 @@ final class TopologyReader {
     private int pointCount;
     private long epoch = 1;
     private int replicas = 1;
+    private int databases = 1;
 
     private @Nullable Long version;
     private Revision.State state = Revision.State.PLAIN;
@@ -150,6 +152,7 @@ final class TopologyReader {
             case "epoch" -> epoch = values.read().integer("epoch", 0, Long.MAX_VALUE);
             case "placement" -> readPlacement(values.read().mapping("placement"));
             case "replicas" -> replicas = (int) values.read().integer("replicas", 1, Topology.MAX_REPLICAS);
+            case "databases" -> databases = (int) values.read().integer("databases", 1, Topology.MAX_DATABASES);
             default -> readNodes(values.next());
         }
     }
@@ -206,7 +209,10 @@ final class TopologyReader {
         deferredNodes.forEach(this::addNode);
         validatePointsAndAttributes();
         List<Node> nodeList = nodes.stream().map(ParsedNode::node).toList();
-        Topology topology = Topology.of(rule, nodeList).withReplicas(replicas).withEpoch(epoch);
+        Topology topology = Topology.of(rule, nodeList)
+                .withReplicas(replicas)
+                .withDatabases(databases)
+                .withEpoch(epoch);
         try {
             validate(topology);
         } catch (RefusedNodeException e) {

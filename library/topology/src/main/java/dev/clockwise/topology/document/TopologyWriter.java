@@ -52,6 +52,9 @@ final class TopologyWriter {
         header.number("epoch", topology.epoch())
                 .raw("placement", formatPlacement(topology))
                 .number("replicas", topology.replicas());
+        if (topology.databases() > 1) { // releases before 1.3 reject the field
+            header.number("databases", topology.databases());
+        }
         boolean empty = topology.nodes().isEmpty();
         if (format == DocumentFormat.YAML) {
             header.lines().forEach(line -> out.append(line).append('\n'));

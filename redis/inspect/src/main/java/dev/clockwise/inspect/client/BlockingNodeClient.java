@@ -1,5 +1,7 @@
 package dev.clockwise.inspect.client;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.NodeOptions;
@@ -43,8 +45,13 @@ public final class BlockingNodeClient implements AutoCloseable {
 
     /** Creates a client with a total time budget. The connection's timeouts also apply to each command. */
     public BlockingNodeClient(NodeClientFactory factory, Node node, long budgetNanos) {
+        this(factory, node, 0, budgetNanos);
+    }
+
+    /** Creates a client for one database. */
+    public BlockingNodeClient(NodeClientFactory factory, Node node, int database, long budgetNanos) {
         this.node = node;
-        this.async = factory.newClient(node);
+        this.async = factory.newClient(node, database);
         this.budgetNanos = budgetNanos;
     }
 

@@ -225,9 +225,15 @@ public final class NodeClientFactory implements AutoCloseable {
                 : CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, loop);
     }
 
-    /** Creates a client that connects on its first command. */
+    /** Creates a client for database 0 that connects on its first command. */
     public AsyncNodeClient newClient(Node node) {
-        AsyncNodeClient client = new AsyncNodeClient(this, node, () -> connect(node, RedisProtocol.RESP2));
+        return newClient(node, 0);
+    }
+
+    /** Creates a client for one database that connects on its first command. */
+    public AsyncNodeClient newClient(Node node, int database) {
+        AsyncNodeClient client = new AsyncNodeClient(
+                this, node, () -> connect(node, RedisProtocol.RESP2).inDatabase(database));
         if (client.isClusterMember()) {
             clusterClients.add(client);
         }

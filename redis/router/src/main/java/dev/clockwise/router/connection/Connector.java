@@ -65,6 +65,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     private @Nullable Handshake handshake;
     private @Nullable Future<?> reconnect;
     private int failures;
+    private int database;
     private boolean forClient;
 
     Connector(
@@ -141,6 +142,14 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
 
     void setPushListener(PushListener listener) {
         pushListener = listener;
+    }
+
+    int database() {
+        return database;
+    }
+
+    void setDatabase(int index) {
+        database = index;
     }
 
     void countAsClient() {
@@ -246,7 +255,8 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         Handshake started = dialer.newHandshake(node, errors.address(), name, call -> queue.sendAhead(opened, call));
         handshake = started;
         lastHandshake = started;
-        CompletableFuture<?> unused = started.run(protocol, queue.oldestRoutingVersion(versions), dialer.lastStep())
+        CompletableFuture<?> unused = started.run(
+                        protocol, database, queue.oldestRoutingVersion(versions), dialer.lastStep())
                 .thenAccept(result -> afterHandshake(opened, started, result))
                 .exceptionally(opened::failWithException);
     }

@@ -134,6 +134,16 @@ public final class NodeConnection {
         return this;
     }
 
+    /** Makes this new connection select a database at the end of each handshake. */
+    public NodeConnection inDatabase(int database) {
+        connector.setDatabase(database);
+        return this;
+    }
+
+    public int database() {
+        return connector.database();
+    }
+
     public Node node() {
         return node;
     }
@@ -233,7 +243,7 @@ public final class NodeConnection {
     /** Runs the {@linkplain Handshake.Step#maintain periodic maintenance} of the final handshake step. */
     public void maintain() {
         Handshake handshake = connector.handshake();
-        if (isReady() && handshake != null && maintenance.isDone()) {
+        if (isReady() && handshake != null && database() == 0 && maintenance.isDone()) {
             maintenance = dialer.lastStep().maintain(handshake);
         }
     }

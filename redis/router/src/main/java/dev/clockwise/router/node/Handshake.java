@@ -80,10 +80,13 @@ public final class Handshake {
     private final List<String> passwords;
     private final ConnectionName name;
     private final NodeClient client;
+    private final NodeClient channelClient;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private @Nullable ConnectionId id;
     private String runId = UNKNOWN_RUN_ID;
     private boolean clusterNode;
+    private int database;
+    private boolean databaseSelected;
     private Supplier<CompletableFuture<?>> beforeAccept = () -> CompletableFuture.completedFuture(null);
 
     public Handshake(
@@ -97,11 +100,15 @@ public final class Handshake {
         this.login = login;
         this.passwords = login == null ? List.of() : login.passwords();
         this.name = name;
-        this.client = NodeClient.over(channel);
+        this.channelClient = NodeClient.over(channel);
+        this.client = arguments -> databaseSelected
+                ? CompletableFuture.failedFuture(new IllegalStateException("the connection has left database 0"))
+                : channelClient.send(arguments);
     }
 
     /** Sends the handshake commands as one pipeline, with {@code version} in the client name. */
-    public CompletableFuture<Result> run(RedisProtocol protocol, long version, Step lastStep) {
+    public CompletableFuture<Result> run(RedisProtocol protocol, int database, long version, Step lastStep) {
+        this.database = database;
         Runnable next = () -> initialize(protocol, version, lastStep);
         if (login == null) {
             next.run();
@@ -208,8 +215,29 @@ public final class Handshake {
     /** Accepts the channel. */
     public void accept() {
         if (!isDone()) {
-            CompletableFuture<?> unused =
-                    beforeAccept.get().whenComplete((done, error) -> result.complete(new Accepted()));
+            CompletableFuture<?> unused = beforeAccept.get().whenComplete((done, error) -> selectDatabase());
+        }
+    }
+
+    /** Selects the database last, because the checks read and write reserved keys, which are in database 0. */
+    private void selectDatabase() {
+        if (database == 0) {
+            result.complete(new Accepted());
+        } else if (!isDone()) {
+            send(this::onDatabaseSelected, "SELECT", database);
+            databaseSelected = true;
+        }
+    }
+
+    private void onDatabaseSelected(Value reply) {
+        rejectIfBusy(reply);
+        if (reply instanceof Value.Error error) {
+            reject(
+                    DisconnectReason.Kind.REFUSED,
+                    "it refuses SELECT " + database + " (" + Failure.sanitize(error.text())
+                            + "): raise databases in its configuration, and allow +select");
+        } else {
+            result.complete(new Accepted());
         }
     }
 
@@ -233,7 +261,7 @@ public final class Handshake {
         return result.isDone();
     }
 
-    /** Returns a client whose commands are sent before all waiting calls. */
+    /** Returns a client whose commands are sent before all waiting calls. They run in database 0, or fail. */
     public NodeClient client() {
         return client;
     }

@@ -57,7 +57,7 @@ class NodeSecretsTest {
                         NodeCredentials.NONE.loginFor(address),
                         new ConnectionName("router", () -> 0, () -> {}),
                         calls::add)
-                .run(RedisProtocol.RESP2, 0, handshake -> {})
+                .run(RedisProtocol.RESP2, 0, 0, handshake -> {})
                 .thenAccept(result ->
                         reasons.add(((Handshake.Rejected) result).cause().text()));
         Call authCall = calls.get(0);

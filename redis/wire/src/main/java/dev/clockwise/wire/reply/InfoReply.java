@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,6 +49,17 @@ public record InfoReply(Map<String, String> fields) {
     /** Returns the value of a field, or "" if it is missing. */
     public String text(String field) {
         return fields.getOrDefault(field, "");
+    }
+
+    /** Returns the key count of each nonempty database, by database number. Requires the keyspace section. */
+    public SortedMap<Integer, Long> keysByDatabase() {
+        SortedMap<Integer, Long> keys = new TreeMap<>();
+        for (String name : fields().keySet()) {
+            if (name.startsWith("db") && name.matches("db\\d{1,9}")) {
+                keys.put(Integer.parseInt(name.substring(2)), number(name));
+            }
+        }
+        return keys;
     }
 
     /** Returns the first unsigned integer in a field, or 0 if there is none. For {@code db0}, that is the key count. */
