@@ -1,5 +1,6 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.topology.document.Feature;
 import dev.clockwise.topology.secret.ClientTls;
 import dev.clockwise.topology.secret.Credential;
 import dev.clockwise.wire.Limits;
@@ -69,7 +70,7 @@ public record NodeOptions(
      */
     public static NodeOptions of(String routerName) {
         return new NodeOptions(
-                routerName + "/" + PROCESS_ID,
+                Feature.announce(routerName, PROCESS_ID),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(5),
                 Duration.ofMillis(50),

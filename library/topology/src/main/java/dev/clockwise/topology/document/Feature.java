@@ -1,0 +1,54 @@
+package dev.clockwise.topology.document;
+
+import dev.clockwise.Topology;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A field of the topology document that older releases reject. Each has a feature level. A process announces the highest level that it understands in the names of its connections, as in {@code NAME/f1/ID}. Older releases read the level as part of {@code NAME}.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings({"InvalidBlockTag", "ImmutableEnumChecker"}) // Error Prone does not know @hidden; the predicates are stateless
+public enum Feature {
+    /** Several Redis databases. */
+    DATABASES(1, "databases", topology -> topology.databases() > 1);
+
+    private static final Pattern ANNOUNCED_LEVEL = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
+
+    private final int level;
+    private final String field;
+    private final Predicate<Topology> isUsed;
+
+    Feature(int level, String field, Predicate<Topology> isUsed) {
+        this.level = level;
+        this.field = field;
+        this.isUsed = isUsed;
+    }
+
+    /** Returns the features that only the second topology uses. */
+    public static List<Feature> introduced(Topology current, Topology next) {
+        return Arrays.stream(values())
+                .filter(feature -> feature.isUsed.test(next) && !feature.isUsed.test(current))
+                .toList();
+    }
+
+    /** Returns a process name that announces the feature level of this release. */
+    public static String announce(String name, String processId) {
+        return name + "/f" + Arrays.stream(values()).mapToInt(feature -> feature.level).max().orElse(0) + "/" + processId;
+    }
+
+    /** Returns whether the process with this name can read the field. */
+    public boolean isSupportedBy(String processName) {
+        Matcher announced = ANNOUNCED_LEVEL.matcher(processName);
+        return announced.matches() && Integer.parseInt(announced.group(1)) >= level;
+    }
+
+    /** Returns the name of the field in a document. */
+    public String field() {
+        return field;
+    }
+}
