@@ -176,9 +176,7 @@ public final class HashRing<T> {
         List<Node> nodes =
                 members.keySet().stream().map(this::existingOrNewNode).toList();
         changeNodes(
-                Topology.of(before.rule(), nodes)
-                        .withReplicas(before.replicas())
-                        .withEpoch(before.nextEpoch()),
+                before.withRuleAndNodes(before.rule(), nodes).withEpoch(before.nextEpoch()),
                 node -> members.get(node.id()));
     }
 

@@ -115,6 +115,15 @@ public final class Topology {
         return withNextEpoch(new Topology(epoch, rule, replicas, databases, List.copyOf(updated)));
     }
 
+    /**
+     * Returns a copy with the given rule and nodes. Everything else is kept, including the epoch.
+     *
+     * @throws IllegalArgumentException if two nodes have the same id
+     */
+    public Topology withRuleAndNodes(PlacementRule rule, Collection<Node> nodes) {
+        return new Topology(epoch, rule, replicas, databases, of(rule, nodes).nodes);
+    }
+
     /** Returns a copy with the given rule and the epoch incremented. */
     public Topology withRule(PlacementRule rule) {
         return withNextEpoch(new Topology(epoch, rule, replicas, databases, nodes));

@@ -44,6 +44,7 @@ final class AuditJson {
                 .number("seen", server.seen())
                 .number("stray", server.stray())
                 .number("onlyCopies", server.onlyCopies())
+                .number("unserved", server.unserved())
                 .array("examples", server.examples(), json::text)
                 .text("problem", server.problem());
     }

@@ -37,6 +37,13 @@ final class AuditText {
                                     + " per server)."
                             : Formatting.plural(report.problems().size(), "server") + " could not be read."));
         }
+        long unserved =
+                report.servers().stream().mapToLong(ServerResult::unserved).sum();
+        if (unserved > 0) {
+            terminal.println("Not scanned: " + Formatting.plural(unserved, "key") + " in databases above "
+                    + (report.revision().topology().databases() - 1)
+                    + ", which routers do not serve. To serve them, use clockwise move --databases N.");
+        }
         if (report.strayKeys() > 0) {
             terminal.println((report.isReplicated()
                             ? "A stray key is stored on a node that is neither its primary nor a replica."

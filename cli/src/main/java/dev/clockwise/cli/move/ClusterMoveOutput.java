@@ -1,5 +1,6 @@
 package dev.clockwise.cli.move;
 
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.SlotRanges;
@@ -171,7 +172,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
                         " All nodes agree on the slot owners.");
             }
             if (reversible) {
-                terminal.println("To undo: " + MoveText.moveCommandLine(location, credentials, SlotGoal.REVERSE));
+                terminal.println("To undo: " + MoveCommandLine.of(location, credentials, SlotGoal.REVERSE));
             }
         });
     }

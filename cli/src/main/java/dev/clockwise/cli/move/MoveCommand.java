@@ -1,6 +1,7 @@
 package dev.clockwise.cli.move;
 
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NumericOptions;
@@ -92,6 +93,8 @@ public final class MoveCommand implements Callable<Integer> {
 
     /** Whether replication is enabled before or after the move. */
     private boolean replicated;
+
+    private boolean onlyDatabasesChange;
 
     /** The topologies whose Redis nodes receive progress reports. Routers show these reports on their web page. */
     private List<Topology> progressTopologies = List.of();
@@ -197,8 +200,10 @@ public final class MoveCommand implements Callable<Integer> {
                 // The cleanup must not cancel another user's move.
                 TopologyPublisher.requireNoActiveMove(current, force);
             } else {
-                plan.requireSupported(MoveText.moveCommandLine(location, credentials, "--replicas 1"));
+                plan.requireSupported(MoveCommandLine.of(location, credentials, "--replicas 1"));
+                onlyDatabasesChange = MoveText.differOnlyInDatabases(current.topology(), after);
                 showPlan(before, new NamedTopology(target.name(), current.then(after)));
+                printText(() -> text.printDroppedDatabases(current.topology(), after));
                 Preflight preflight = runPreflight(plan, options);
                 if (targetOptions.hasDocuments()) {
                     preflight = preflight.withFindings(
@@ -268,12 +273,17 @@ public final class MoveCommand implements Callable<Integer> {
     private boolean confirm(Preflight preflight, Throttle throttle) {
         knownBigKeys = preflight.bigKeys();
         jsonReport.add(preflight);
-        printText(() -> text.printPreflight(preflight, throttle, replicated));
+        if (!onlyDatabasesChange) {
+            printText(() -> text.printEstimate(preflight, throttle, replicated));
+        }
+        printText(() -> text.printFindings(preflight));
         if (preflight.hasFinding(PreflightFinding.Level.REFUSED)
                 || (preflight.hasFinding(PreflightFinding.Level.RISK) && !force)) {
             return false;
         }
-        return yes || (isInteractive() && terminal.confirm("Move the keys now?"));
+        return yes
+                || (isInteractive()
+                        && terminal.confirm(onlyDatabasesChange ? "Change the databases now?" : "Move the keys now?"));
     }
 
     /**

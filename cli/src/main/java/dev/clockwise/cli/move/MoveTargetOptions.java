@@ -8,6 +8,7 @@ import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.ChangeOptions;
+import dev.clockwise.cli.plan.DatabasesOption;
 import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
@@ -20,6 +21,7 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -64,6 +66,9 @@ final class MoveTargetOptions {
                     + " docs/reference/replication.md.")
     private @Nullable String replicas;
 
+    @Mixin
+    private DatabasesOption databases = new DatabasesOption();
+
     @Option(names = "--reverse", description = "Undo the last move, keeping all data written since.")
     private boolean reverse;
 
@@ -104,11 +109,14 @@ final class MoveTargetOptions {
         if (replicas != null && cancel) {
             throw error("--cancel and --replicas are mutually exclusive");
         }
+        if (databases.isGiven() && cancel) {
+            throw error("--cancel and --databases are mutually exclusive");
+        }
         if (modeCount > 1
-                || (modeCount == 0 && replicas == null)
+                || (modeCount == 0 && replicas == null && !databases.isGiven())
                 || (!documents.isEmpty() && (documents.size() != 2 || store != null))) {
             throw error("specify either BEFORE and AFTER, or -t with one of: a change (--add, --remove,"
-                    + " --weight, --replace, --placement, --replicas), --reverse, --cancel");
+                    + " --weight, --replace, --placement, --replicas, --databases), --reverse, --cancel");
         }
         if (!documents.isEmpty() && documents.get(0).isCluster()) {
             throw error(
@@ -135,12 +143,21 @@ final class MoveTargetOptions {
         Topology topology = target.topology();
         if (replicas != null) {
             int copies = NumericOptions.parseInt("--replicas", replicas, 1, Topology.MAX_REPLICAS, "2");
-            return new NamedTopology(target.name(), target.revision().withTopology(topology.withReplicas(copies)));
-        }
-        if (!documents.isEmpty()) {
+            topology = topology.withReplicas(copies);
+        } else if (!documents.isEmpty()) {
             MovePlan.requireSameReplicas(before.revision(), target.name(), topology);
         }
-        return target;
+        int current = before.topology().databases();
+        if (databases.isGiven()) {
+            topology = databases.applyTo(topology);
+        } else if (ClusterReference.isCluster(topology) || (replicas != null && topology.replicas() > 1)) {
+            topology = topology.withDatabases(1);
+        } else if (!documents.isEmpty() && topology.databases() < current) {
+            throw error(target.name() + " has " + Formatting.plural(topology.databases(), "database")
+                    + ", but the fleet has " + current + ": add --databases " + current
+                    + " to keep the count, or --databases " + topology.databases() + " to lower it");
+        }
+        return new NamedTopology(target.name(), target.revision().withTopology(topology));
     }
 
     private NamedTopology requestedTopology(

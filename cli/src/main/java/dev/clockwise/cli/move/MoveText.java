@@ -2,6 +2,7 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
@@ -78,7 +79,24 @@ final class MoveText {
         terminal.println();
     }
 
-    void printPreflight(Preflight preflight, Throttle throttle, boolean replicated) {
+    static boolean differOnlyInDatabases(Topology before, Topology after) {
+        return before.databases() != after.databases()
+                && before.withDatabases(after.databases())
+                        .withEpoch(after.epoch())
+                        .equals(after);
+    }
+
+    void printDroppedDatabases(Topology before, Topology after) {
+        if (after.databases() < before.databases()) {
+            String reason = ClusterReference.isCluster(after)
+                    ? ", because routers use only database 0 of a cluster"
+                    : after.replicas() > 1 ? ", because replication supports only database 0" : "";
+            terminal.println("The number of databases drops from " + before.databases() + " to " + after.databases()
+                    + reason + ". The others must be empty.");
+        }
+    }
+
+    void printEstimate(Preflight preflight, Throttle throttle, boolean replicated) {
         if (!preflight.hasFinding(PreflightFinding.Level.REFUSED)) {
             Duration minDuration = preflight.copyTime(throttle).plus(preflight.removalTime(throttle));
             Duration maxDuration =
@@ -93,6 +111,9 @@ final class MoveText {
             }
             printBigKeys(preflight);
         }
+    }
+
+    void printFindings(Preflight preflight) {
         if (preflight.findings().isEmpty()) {
             terminal.println(
                     "Preflight checks passed: versions, memory, eviction, disks, permissions, databases and clients.");
@@ -184,7 +205,17 @@ final class MoveText {
             return;
         }
         terminal.println();
-        if (moved && outcome.attempts() > 0) {
+        Topology after = outcome.revision().topology();
+        int oldDatabases = before.topology().databases();
+        if (after.databases() != oldDatabases) {
+            terminal.println(
+                    Styled.bold("The fleet now has " + Formatting.plural(after.databases(), "database")),
+                    " (was " + oldDatabases + ").");
+        }
+        if (moved && differOnlyInDatabases(before.topology(), after)) {
+            terminal.println("No key moved. Version " + outcome.revision().version() + " is active.");
+            terminal.println("To undo: " + MoveCommandLine.of(location, credentials, "--databases " + oldDatabases));
+        } else if (moved && outcome.attempts() > 0) {
             int copies = outcome.revision().storedReplicas();
             boolean replicated = copies > 1 || before.storedReplicas() > 1;
             terminal.println(
@@ -208,7 +239,7 @@ final class MoveText {
                         "The cluster serves all keys. Stop the old servers once you have checked it. Do not flush them: their fences keep outdated routers out.");
             } else if (outcome.problem() == null) {
                 terminal.println("To undo: "
-                        + moveCommandLine(
+                        + MoveCommandLine.of(
                                 location,
                                 credentials,
                                 replicated && copies == 1
@@ -238,19 +269,9 @@ final class MoveText {
                 case FAILED, OVERTAKEN -> terminal.printErr("clockwise move: " + outcome.problem());
                 case MOVED, CANCELLED ->
                     terminal.warn("warning: " + outcome.problem() + "; to delete the leftover keys, run "
-                            + moveCommandLine(location, credentials, remedy));
+                            + MoveCommandLine.of(location, credentials, remedy));
             }
         }
-    }
-
-    /** Returns a {@code clockwise move} command line that connects like the current one, but reveals no secrets. */
-    static String moveCommandLine(
-            @Nullable TopologyLocation location, NodeCredentialOptions credentials, String option) {
-        return "clockwise move" + (location == null ? "" : " -t " + Formatting.shellQuote(location.toArgument()))
-                + credentials.toArguments() + " " + option
-                + (location != null && location.isRedacted()
-                        ? "  # add the credentials and parameters of the URI"
-                        : "");
     }
 
     /** Formats a duration, such as {@code 12 ms}, {@code 2.5 s} or {@code 4 min}. */

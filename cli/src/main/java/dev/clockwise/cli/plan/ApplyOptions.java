@@ -2,7 +2,6 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.TopologySource;
@@ -25,7 +24,7 @@ final class ApplyOptions {
     @Option(
             names = "--force",
             description = "Apply even if keys move between unchanged nodes, an address is missing or invalid,"
-                    + " or a move is in progress.")
+                    + " a server cannot be checked, or a move is in progress.")
     private boolean force;
 
     boolean isGiven() {
@@ -72,18 +71,19 @@ final class ApplyOptions {
 
     /** Publishes the new topology and reports the result to {@code messages}. */
     void apply(
-            NodeCredentialOptions credentials,
+            AskOption askOption,
             TopologyLocation location,
             Revision before,
             Revision after,
             String command,
             Consumer<String> messages) {
         try (TopologySource source = TopologySource.open(location.withSecrets())) {
-            TopologyPublisher publisher = new TopologyPublisher(location, source, credentials);
+            TopologyPublisher publisher = new TopologyPublisher(location, source, askOption.credentials());
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
                 AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());
             }
+            askOption.requireServable(location, before.topology(), after.topology(), force, messages);
             publisher.publish(before, TopologyPublisher.nextRevision(before, after.topology()), command, messages);
         }
     }

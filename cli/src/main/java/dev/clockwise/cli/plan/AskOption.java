@@ -3,9 +3,13 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NodeCredentialOptions;
+import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.PublishCheck;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.text.Formatting;
@@ -17,11 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The {@code --ask} option. Checks whether the nodes that gain keys already store stale values for them. */
+/** The {@code --ask} option. Runs the checks of a topology change that contact its nodes. */
 public final class AskOption {
     private static final int PROBE_TIMEOUT_MILLIS = 300;
     private static final int MAX_PROBED_NODES = 64;
@@ -31,8 +36,9 @@ public final class AskOption {
             names = "--ask",
             paramLabel = "NODES",
             defaultValue = "${CLOCKWISE_ASK:-all}",
-            description = "Which Redis nodes to check for stale values of the keys they gain: all, loopback or"
-                    + " none (default: the CLOCKWISE_ASK environment variable, or all).")
+            description =
+                    "Which Redis nodes to check for stale values of the keys they gain, and for support of new databases: all, loopback or"
+                            + " none (default: the CLOCKWISE_ASK environment variable, or all).")
     private String scope = "all";
 
     @Mixin
@@ -45,14 +51,11 @@ public final class AskOption {
 
     /** Scans the nodes that gain keys for stale values, skipping the nodes that {@code --ask} excludes. */
     public StaleValues findStaleValues(Movement movement, long version) {
-        if (!List.of("all", "loopback", "none").contains(scope)) {
-            throw new CliException(
-                    "--ask must be all, loopback or none (was " + Formatting.quoted(scope) + "); nothing was written");
-        }
+        requireValidScope();
         List<Node> targets = movement.flows().stream()
                 .map(Flow::to)
                 .distinct()
-                .filter(this::shouldQuery)
+                .filter(node -> node.address() != null && shouldQuery(node))
                 .toList();
         // Probe with plain sockets first, to avoid starting the Redis client if no node is reachable.
         Map<Node, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
@@ -76,8 +79,54 @@ public final class AskOption {
                         .toList());
     }
 
+    /**
+     * Fails if publishing without a move would drop databases, or if a router or server could not serve the result.
+     *
+     * @param force whether to accept servers that do not answer
+     */
+    public void requireServable(
+            TopologyLocation location, Topology current, Topology next, boolean force, Consumer<String> notes) {
+        requireValidScope();
+        if (next.databases() < current.databases()) {
+            throw new CliException("nothing was written, because lowering databases from " + current.databases()
+                    + " to " + next.databases()
+                    + " could strand keys: keep \"databases: " + current.databases() + "\", or first run "
+                    + MoveCommandLine.of(location, credentials, "--databases " + next.databases()));
+        }
+        PublishCheck check = new PublishCheck(current, next);
+        List<Node> needed = check.nodesToAsk();
+        // An id without a port is probably a name, and not the host of a server.
+        List<Node> allowed = needed.stream()
+                .filter(node -> (node.address() != null || node.id().contains(":")) && shouldQuery(node))
+                .toList();
+        PublishCheck.Result result = check.run(allowed, credentials::applyTo);
+        if (!result.refusals().isEmpty()) {
+            throw new CliException(summarize(result.refusals()) + "; nothing was written");
+        }
+        if (!force && !result.unchecked().isEmpty()) {
+            throw new CliException(summarize(result.unchecked()) + "; try again, or add --force; nothing was written");
+        }
+        int skipped = needed.size() - allowed.size() + result.unchecked().size();
+        if (skipped > 0) {
+            notes.accept("note: did not check " + Formatting.plural(skipped, "node")
+                    + " for older routers and missing databases");
+        }
+    }
+
+    private static String summarize(List<String> problems) {
+        return problems.get(0)
+                + (problems.size() == 1 ? "" : " (and " + Formatting.plural(problems.size() - 1, "more problem") + ")");
+    }
+
+    private void requireValidScope() {
+        if (!List.of("all", "loopback", "none").contains(scope)) {
+            throw new CliException(
+                    "--ask must be all, loopback or none (was " + Formatting.quoted(scope) + "); nothing was written");
+        }
+    }
+
     private boolean shouldQuery(Node node) {
-        if (scope.equals("none") || node.address() == null) {
+        if (scope.equals("none")) {
             return false;
         }
         try {

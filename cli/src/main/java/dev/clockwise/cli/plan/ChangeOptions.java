@@ -141,7 +141,7 @@ public final class ChangeOptions {
             }
             nodes.add(stripped);
         }
-        return Topology.of(rule, nodes).withReplicas(topology.replicas()).withEpoch(topology.epoch());
+        return topology.withRuleAndNodes(rule, nodes);
     }
 
     private Topology applyNodeChanges(Topology topology, Terminal terminal) {

@@ -97,6 +97,9 @@ public final class PlanCommand extends ReportCommand {
     private ChangeOptions changeOptions = new ChangeOptions();
 
     @Mixin
+    private DatabasesOption databases = new DatabasesOption();
+
+    @Mixin
     private CopiesOption copies = new CopiesOption();
 
     @Option(
@@ -152,7 +155,7 @@ public final class PlanCommand extends ReportCommand {
         NamedTopology before = readBefore();
         rejectOptionsUnsupportedByCluster(); // the document may refer to a cluster
 
-        NamedTopology after = resolveAfter(before);
+        NamedTopology after = withDatabases(before, resolveAfter(before));
         if (isCluster() && before.topology().rule().equals(after.topology().rule())) {
             slotTransfers = SlotTransfer.between(before.topology(), after.topology());
         }
@@ -239,7 +242,7 @@ public final class PlanCommand extends ReportCommand {
             writeOutputs(files, report, movement, after.revision());
             if (applyOptions.shouldApply(report)) {
                 applyOptions.apply(
-                        askOption.credentials(),
+                        askOption,
                         Objects.requireNonNull(currentLocation()),
                         before.revision(),
                         after.revision(),
@@ -340,9 +343,9 @@ public final class PlanCommand extends ReportCommand {
 
     private NamedTopology readBefore() {
         if (documents.isEmpty()) {
-            if (changeOptions.isEmpty() && topology.targetRule() == null) {
+            if (changeOptions.isEmpty() && !databases.isGiven() && topology.targetRule() == null) {
                 throw new CliException("no change to plan: specify BEFORE and AFTER, or a topology with --add,"
-                        + " --remove, --weight, --zone or --address, or -t with --placement");
+                        + " --remove, --weight, --zone or --address, or -t with --placement or --databases");
             }
             topology.setCredentials(askOption.credentials());
             return topology.readBeforeChange(terminal);
@@ -365,6 +368,18 @@ public final class PlanCommand extends ReportCommand {
         return needsSlots && !applyOptions.isGiven() && saveFile == null
                 ? read.withClusterResolved(askOption.credentials())
                 : read;
+    }
+
+    private NamedTopology withDatabases(NamedTopology before, NamedTopology after) {
+        Topology target = databases.applyTo(after.topology());
+        if (target.equals(after.topology())) {
+            return after;
+        }
+        return new NamedTopology(
+                after.name(),
+                documents.isEmpty()
+                        ? before.revision().then(target)
+                        : after.revision().withTopology(target));
     }
 
     private NamedTopology resolveAfter(NamedTopology before) {

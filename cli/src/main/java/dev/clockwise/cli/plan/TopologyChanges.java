@@ -60,6 +60,9 @@ final class TopologyChanges {
         if (before.replicas() != after.replicas()) {
             changes.add(new Change(null, "replicas", "" + before.replicas(), "" + after.replicas()));
         }
+        if (before.databases() != after.databases()) {
+            changes.add(new Change(null, "databases", "" + before.databases(), "" + after.databases()));
+        }
         for (Node node : before.nodes()) {
             Optional<Node> next = after.node(node.id());
             if (next.isEmpty()) {

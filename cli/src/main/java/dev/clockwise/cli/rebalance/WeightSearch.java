@@ -78,6 +78,6 @@ final class WeightSearch {
                     .setScale(Node.MAX_WEIGHT_DECIMALS, RoundingMode.UP)
                     .min(Node.MAX_WEIGHT)));
         }
-        return Topology.of(before.rule(), nodes).withReplicas(before.replicas()).withEpoch(before.nextEpoch());
+        return before.withRuleAndNodes(before.rule(), nodes).withEpoch(before.nextEpoch());
     }
 }

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.topology;
 
+import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.AddressValidator;
@@ -38,7 +39,7 @@ abstract class ChangeCommand extends StoreCommand {
     @Option(
             names = "--force",
             description = "Continue even if keys move between unchanged nodes, an address is missing or"
-                    + " invalid, a move is in progress, or the stored document is corrupt.")
+                    + " invalid, a server cannot be checked, a move is in progress, or the stored document is corrupt.")
     private boolean force;
 
     @Mixin
@@ -97,8 +98,16 @@ abstract class ChangeCommand extends StoreCommand {
         if (!(plan == null ? confirm() : reviewPlan(plan))) {
             return new ChangeReport(plan, null, List.of());
         }
+        List<String> notes = new ArrayList<>();
+        askOption.requireServable(
+                store,
+                lastRecorded.map(Revision::topology).orElse(Topology.of()),
+                target.topology(),
+                force,
+                notes::add);
         Revision first = versions.create(draft, TopologyPublisher.commandLineForHistory(spec), force);
-        return new ChangeReport(plan, first.version(), List.of(TopologyPublisher.appliedMessage(store, first)));
+        notes.add(TopologyPublisher.appliedMessage(store, first));
+        return new ChangeReport(plan, first.version(), notes);
     }
 
     /**
@@ -154,6 +163,7 @@ abstract class ChangeCommand extends StoreCommand {
             return new ChangeReport(plan, null, List.of());
         }
         List<String> notes = new ArrayList<>();
+        askOption.requireServable(store, current.topology(), next.topology(), force, notes::add);
         publisher.publish(current, next, TopologyPublisher.commandLineForHistory(spec), notes::add);
         if (isDraft() && target.revision().version() > next.version()) {
             notes.add("note: to raise the version number to "

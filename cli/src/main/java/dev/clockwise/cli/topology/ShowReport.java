@@ -65,7 +65,8 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 + Formatting.plural(topology.nodes().size(), "node") + ", placement "
                 + topology.rule().type()
                 + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")")
-                + (topology.replicas() > 1 ? ", " + Formatting.copies(topology.replicas()) : ""));
+                + (topology.replicas() > 1 ? ", " + Formatting.copies(topology.replicas()) : "")
+                + (topology.databases() > 1 ? ", " + topology.databases() + " databases" : ""));
         TextTable table = new TextTable("NODE", ">WEIGHT", "ZONE", "ADDRESS");
         for (Node node : topology.nodes()) {
             table.addRow(
@@ -90,6 +91,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 .text("rule", topology.rule().type())
                 .array("options", TopologyDocument.options(topology.rule()), json::text)
                 .number("replicas", topology.replicas())
+                .number("databases", topology.databases())
                 .text("placementFingerprint", topology.placementFingerprint().toString())
                 .objects(
                         "nodes",

@@ -28,11 +28,12 @@ final class DemoTopology implements AutoCloseable {
      * Writes a topology with nodes node-1 to node-N. It starts at version 0 and becomes version 1 once the addresses
      * are filled in.
      */
-    DemoTopology(int count) throws IOException {
+    DemoTopology(int count, int databases) throws IOException {
         List<Node> nodes = IntStream.rangeClosed(1, count)
                 .mapToObj(i -> Node.of("node-" + i).withAddress(NodeAddress.EMBEDDED))
                 .toList();
-        String text = TopologyDocument.write(Revision.of(0, Topology.of(SLOTS, nodes)), DocumentFormat.YAML);
+        String text = TopologyDocument.write(
+                Revision.of(0, Topology.of(SLOTS, nodes).withDatabases(databases)), DocumentFormat.YAML);
         watchdog = Watchdog.forDirectory("clockwise-up-");
         try {
             Files.writeString(file(), text);

@@ -31,6 +31,9 @@ final class EmbeddedServers implements AutoCloseable {
     /** Maximum number of servers, so that a mistake in a topology file cannot start thousands of processes. */
     static final int MAX_SERVERS = 64;
 
+    /** The number of databases that Redis has by default. */
+    static final int DEFAULT_DATABASES = 16;
+
     private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
 
     /** Addresses of servers that were started for a move but are not yet in any topology version. */
@@ -111,7 +114,7 @@ final class EmbeddedServers implements AutoCloseable {
             if (isPlaceholder(node)) {
                 String currentAddress =
                         served.node(node.id()).map(EmbeddedServers::address).orElse("");
-                nodes.add(node.withAddress(isRunning(currentAddress) ? currentAddress : start()));
+                nodes.add(node.withAddress(isRunning(currentAddress) ? currentAddress : start(target)));
             } else {
                 nodes.add(node);
             }
@@ -136,7 +139,7 @@ final class EmbeddedServers implements AutoCloseable {
         if (byAddress.size() >= MAX_SERVERS) {
             throw new IOException("at most " + MAX_SERVERS + " embedded nodes are supported");
         }
-        String address = start();
+        String address = start(current.topology());
         reserved.add(address);
         return address;
     }
@@ -169,9 +172,7 @@ final class EmbeddedServers implements AutoCloseable {
     }
 
     private static Topology withNodesAtNextEpoch(Topology topology, List<Node> nodes) {
-        return Topology.of(topology.rule(), nodes)
-                .withReplicas(topology.replicas())
-                .withEpoch(topology.nextEpoch());
+        return topology.withRuleAndNodes(topology.rule(), nodes).withEpoch(topology.nextEpoch());
     }
 
     private boolean isRunning(String address) {
@@ -179,9 +180,10 @@ final class EmbeddedServers implements AutoCloseable {
         return server != null && server.process().isAlive();
     }
 
-    private String start() throws IOException, InterruptedException {
+    private String start(Topology topology) throws IOException, InterruptedException {
         while (true) {
-            LocalRedis server = LocalRedis.startRestricted();
+            LocalRedis server =
+                    LocalRedis.startRestricted("--databases", "" + Math.max(DEFAULT_DATABASES, topology.databases()));
             String address = "redis://" + LocalRedis.HOST + ":" + server.port();
             if (byAddress.putIfAbsent(address, server) == null) {
                 watch(address, server);

@@ -184,7 +184,13 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
         if (wasReplicated) {
             LOG.info("{} is replicated and all its embedded servers are new: replication restarts with no keys", path);
         }
-        return ReplicationBootstrap.initialize(stored.then(target));
+        if (target.databases() > 1) {
+            LOG.warn(
+                    "{} now has 1 database instead of {}, because replication supports only database 0",
+                    path,
+                    target.databases());
+        }
+        return ReplicationBootstrap.initialize(stored.then(target.withDatabases(1)));
     }
 
     private void restartLater(String address) {

@@ -350,7 +350,8 @@ public final class UpCommand implements Callable<Integer> {
                 : new DemoTopology(
                         embedded == null
                                 ? DEFAULT_DEMO_NODES
-                                : NumericOptions.parseInt("--embedded", embedded, 1, EmbeddedServers.MAX_SERVERS, "4"));
+                                : NumericOptions.parseInt("--embedded", embedded, 1, EmbeddedServers.MAX_SERVERS, "4"),
+                        replicas == null && !emptyCluster ? EmbeddedServers.DEFAULT_DATABASES : 1);
     }
 
     private @Nullable DemoCluster startDemoCluster() throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package dev.clockwise.cli.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,6 @@ class MoveCommandLineTest {
     }
 
     private static String undoCommand(String uri) {
-        return MoveText.moveCommandLine(new TopologyLocation(uri), new NodeCredentialOptions(), "--reverse");
+        return MoveCommandLine.of(new TopologyLocation(uri), new NodeCredentialOptions(), "--reverse");
     }
 }

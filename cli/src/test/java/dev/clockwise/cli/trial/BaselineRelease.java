@@ -13,12 +13,18 @@ public final class BaselineRelease {
 
     private static final String RELEASE_1_0_COMMIT = "d7a391f3";
     private static final String RELEASE_1_1_COMMIT = "a845301c";
+    private static final String RELEASE_1_2_COMMIT = "6764603e";
 
     private BaselineRelease() {}
 
     /** Returns the command that runs the last release. */
     static List<String> command() throws IOException, InterruptedException {
         return build();
+    }
+
+    /** Returns the command that runs release 1.2.0, which announces no feature level. */
+    static List<String> commandOfRelease12() throws IOException, InterruptedException {
+        return build(RELEASE_1_2_COMMIT);
     }
 
     /** Returns the command that runs release 1.1.0, whose known faults show that the chaos test can fail. */

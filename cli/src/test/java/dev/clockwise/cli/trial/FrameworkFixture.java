@@ -28,6 +28,9 @@ final class FrameworkFixture implements AutoCloseable {
     private final List<ChildProcess> processes = new ArrayList<>();
     private int port;
 
+    /** The database of the framework's cache: 1 if the topology has several. */
+    private int database;
+
     FrameworkFixture(Path directory) {
         this.directory = directory;
     }
@@ -44,10 +47,14 @@ final class FrameworkFixture implements AutoCloseable {
         List<String> serverOptions = new ArrayList<>(List.of("--maxmemory", "100mb"));
         StringBuilder placement = new StringBuilder("type: slots, tag: \"{}\"");
         StringBuilder cluster = new StringBuilder("name: cache, listen: 127.0.0.1:0, topology: topology.yaml");
+        String databases = "";
         for (String setting : settings) {
             assertThat(documentedRow).contains("`" + setting + "`");
             if (setting.startsWith("notify-keyspace-events ")) {
                 serverOptions.addAll(List.of(("--" + setting).split(" ", -1)));
+            } else if (setting.startsWith("databases:")) {
+                databases = setting;
+                database = 1;
             } else {
                 (setting.startsWith("tagPrefixes:") ? placement : cluster)
                         .append(", ")
@@ -60,10 +67,11 @@ final class FrameworkFixture implements AutoCloseable {
         Files.writeString(topologyFile(), """
                 clockwise: 1
                 placement: { %s }
+                %s
                 nodes:
                   - { id: node-1, address: "%s" }
                   - { id: node-2, address: "%s" }
-                """.formatted(placement, address(0), address(1)));
+                """.formatted(placement, databases, address(0), address(1)));
         Path configFile = Files.writeString(
                 directory.resolve("server.yaml"), "clockwise: 1\nadmin: off\nclusters:\n  - { " + cluster + " }\n");
         String servingLine = startClockwise("up", "-c", configFile.toString()).awaitLine("serving");
@@ -149,6 +157,7 @@ final class FrameworkFixture implements AutoCloseable {
 
     private long countResults(int node, String listCommand) throws IOException {
         try (TestClient client = nodes.get(node).connect()) {
+            client.call("SELECT " + database);
             String reply = client.call(listCommand);
             return Long.parseLong(reply.substring(1, reply.indexOf('\r')));
         }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class FrameworksTrialTest {
+    private static final String LARAVEL_QUEUES = "tagPrefixes: [\"laravel_database_queues:\"]";
 
     private FrameworkFixture fixture = new FrameworkFixture(Path.of(""));
 
@@ -49,8 +50,30 @@ class FrameworksTrialTest {
     @Tag("exhaustive")
     void djangoCacheWorksDuringMove() throws Throwable {
         Peer.python("django_redis").require();
-        fixture.start("django-redis", "transactions: split");
-        fixture.addNodeWhileRunning(startPythonWorkload("django_cache.py"), "KEYS *page:*");
+        fixture.start("django-redis", "databases: 16", "transactions: split");
+        ChildProcess django = startScript("django_cache.py", "/usr/bin/python3", "-B");
+        fixture.addNodeWhileRunning(roundOf(django), "KEYS *page:*");
+        assertThat(clearCache(django)).isEqualTo("left: 0 pages");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void laravelCacheAndQueueWorkDuringMove() throws Throwable {
+        String php = requireLaravel();
+        fixture.start("Laravel", "databases: 16", "transactions: split", LARAVEL_QUEUES);
+        ChildProcess laravel = startScript("laravel.php", php);
+        fixture.addNodeWhileRunning(roundOf(laravel), "KEYS *page:*");
+        assertThat(clearCache(laravel)).isEqualTo("left: 0 pages, 20 jobs");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void laravelKeepsItsQueueWithoutTheDatabasesSetting() throws Throwable {
+        String php = requireLaravel();
+        fixture.start("Laravel", "transactions: split", LARAVEL_QUEUES);
+        ChildProcess laravel = startScript("laravel.php", php);
+        roundOf(laravel).execute();
+        assertThat(clearCache(laravel)).isEqualTo("left: 30 pages, 20 jobs");
     }
 
     @Test
@@ -112,6 +135,23 @@ class FrameworksTrialTest {
                 "KEYS big:*");
     }
 
+    /** Returns the PHP interpreter. */
+    private static String requireLaravel() {
+        List.of("Cache", "Queue", "Redis")
+                .forEach(name -> Peer.php("Illuminate/" + name).require());
+        return Peer.named("php").require().toString();
+    }
+
+    /** Makes a script clear its cache, checks that database 0 keeps its other keys, and returns the script's report. */
+    private String clearCache(ChildProcess script) throws Exception {
+        script.writeLine("clear");
+        String report = script.awaitLine("left: ");
+        try (TestClient client = new TestClient(fixture.port())) {
+            assertThat(client.call("KEYS filler:*")).startsWith("*" + FrameworkFixture.FILLER_KEYS + "\r\n");
+        }
+        return report;
+    }
+
     /** Returns a NODE_PATH that contains the given packages. */
     private static String nodePathFor(String... names) {
         List<String> directories = new ArrayList<>();
@@ -143,7 +183,10 @@ class FrameworksTrialTest {
 
     /** Starts a script, and returns an action that makes it run one round. */
     private Executable startWorkload(String script, String... interpreter) throws Exception {
-        ChildProcess process = startScript(script, interpreter);
+        return roundOf(startScript(script, interpreter));
+    }
+
+    private static Executable roundOf(ChildProcess process) {
         return () -> {
             assertThat(process.isAlive()).as("%s", process).isTrue();
             process.writeLine("round");

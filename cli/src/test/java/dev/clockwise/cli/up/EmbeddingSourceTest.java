@@ -232,4 +232,18 @@ class EmbeddingSourceTest implements TopologySource.Listener {
                     .isLessThanOrEqualTo(initialChildCount + 3);
         }
     }
+
+    @Test
+    void serversGetAllDatabasesUnlessReplicationStarts() throws Exception {
+        Path file = writeTopology(1, 2);
+        Files.writeString(file, Files.readString(file) + "databases: 32\n");
+        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+            assertThat(ask(source.current().topology(), "n1", "SELECT 31")).isEqualTo("+OK");
+        }
+        assertThat(TopologyDocument.read(file).databases()).isEqualTo(32);
+        try (EmbeddingSource source = EmbeddingSource.open(file, new ReplicasOption(2))) {
+            assertThat(source.current().storedReplicas()).isEqualTo(2);
+            assertThat(source.current().topology().databases()).isOne();
+        }
+    }
 }

@@ -57,8 +57,6 @@ final class SlotTablePlanner implements Planner {
         List<Node> nodes = topology.nodes().stream()
                 .map(node -> node.withPoints(points.getOrDefault(node.id(), List.of())))
                 .toList();
-        return Topology.of(topology.rule(), nodes)
-                .withReplicas(topology.replicas())
-                .withEpoch(topology.epoch());
+        return topology.withRuleAndNodes(topology.rule(), nodes);
     }
 }

@@ -59,9 +59,7 @@ public final class TokenPlanner implements Planner {
         List<Node> nodes = desired.nodes().stream()
                 .map(node -> node.withPoints(ring.tokens(node.id())))
                 .toList();
-        return Topology.of(desired.rule(), nodes)
-                .withReplicas(desired.replicas())
-                .withEpoch(desired.epoch());
+        return desired.withRuleAndNodes(desired.rule(), nodes);
     }
 
     private static RingRule requireSupportedRule(Topology topology) {

@@ -147,9 +147,7 @@ public final class Adoption {
         List<Node> nodes = topology.nodes().stream()
                 .map(node -> node.isActive() ? node.withWeight(1) : node)
                 .toList();
-        return Topology.of(new JumpRule(hash), nodes)
-                .withReplicas(topology.replicas())
-                .withEpoch(topology.nextEpoch());
+        return topology.withRuleAndNodes(new JumpRule(hash), nodes).withEpoch(topology.nextEpoch());
     }
 
     /**
@@ -243,8 +241,7 @@ public final class Adoption {
                             ? converted.withWeight(0).withPoints(nodePoints)
                             : converted.withPoints(nodePoints));
         }
-        Topology adopted =
-                Topology.of(rule, nodes).withReplicas(topology.replicas()).withEpoch(topology.nextEpoch());
+        Topology adopted = topology.withRuleAndNodes(rule, nodes).withEpoch(topology.nextEpoch());
         rule.check(adopted);
         return adopted;
     }

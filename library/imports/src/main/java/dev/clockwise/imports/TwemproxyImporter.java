@@ -141,8 +141,9 @@ final class TwemproxyImporter {
             pool.warn(
                     value.location(),
                     "\"redis_db: " + database
-                            + "\" is kept in the addresses, but clockwise up serves only database 0: move the keys"
-                            + " to database 0, then remove /" + database + " from each address");
+                            + "\" is kept in the addresses, which clockwise up rejects: set \"databases: "
+                            + (database + 1) + "\" and make the clients select database " + database
+                            + ", or move the keys to database 0; then remove /" + database + " from each address");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.clockwise.inspect;
 
-import dev.clockwise.Fingerprint;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.NodeClientFactory;
@@ -54,14 +53,19 @@ public record Presence(
                     + "(?:,store:(\\w+))?(,can:replicate)?)?");
 
     /**
-     * Returns the node's role: a digest of the placement and the node id. Servers with equal roles own the same keys.
+     * Returns the node's role: a digest of the placement, the database count and the node id. Servers with equal roles own the same keys.
      */
     public static String roleOf(Topology topology, Node node) {
-        return roleOf(topology.placementFingerprint(), node);
+        return roleOf(layoutOf(topology), node);
     }
 
-    static String roleOf(Fingerprint placement, Node node) {
-        return UUID.nameUUIDFromBytes((placement + " " + node.id()).getBytes(StandardCharsets.UTF_8))
+    /** Returns the part of the role that all nodes share. With one database, it must match that of older releases. */
+    static String layoutOf(Topology topology) {
+        return topology.placementFingerprint() + (topology.databases() == 1 ? "" : "/" + topology.databases());
+    }
+
+    static String roleOf(String layout, Node node) {
+        return UUID.nameUUIDFromBytes((layout + " " + node.id()).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
 

@@ -1,6 +1,5 @@
 package dev.clockwise.inspect;
 
-import dev.clockwise.Fingerprint;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
@@ -191,12 +190,12 @@ public final class PresenceAnnouncer implements AutoCloseable {
                 announcements.remove(node);
             }
         });
-        Fingerprint placement = router.document().topology().placementFingerprint();
+        String layout = Presence.layoutOf(router.document().topology());
         String addresses = Presence.digestAddresses(topology);
         Set<String> down = router.downNodeIds();
         List<CompletableFuture<Value>> replies = new ArrayList<>();
         for (Node node : activeNodes) {
-            String role = changing ? Presence.CHANGING : Presence.roleOf(placement, node);
+            String role = changing ? Presence.CHANGING : Presence.roleOf(layout, node);
             String name = new Presence(
                             router.name(),
                             role,

@@ -46,19 +46,25 @@ public final class PublishCheck {
     public static List<String> problems(Revision current, Topology next, UnaryOperator<NodeOptions> options) {
         PublishCheck check = new PublishCheck(current.topology(), next);
         Result result = check.run(check.nodesToAsk(), options);
-        return Stream.concat(result.refusals().stream(), result.unchecked().stream()).toList();
+        return Stream.concat(result.refusals().stream(), result.unchecked().stream())
+                .toList();
     }
 
     /** Returns the nodes that a complete check connects to. Most changes need none. */
     public List<Node> nodesToAsk() {
         if (concernsRouters()) {
-            return Stream.concat(activeServers(next), activeServers(current)).distinct().toList();
+            return Stream.concat(activeServers(next), activeServers(current))
+                    .distinct()
+                    .toList();
         }
         if (databases == 1) {
             return List.of();
         }
-        Set<String> known = activeServers(current).map(NodeClientFactory::hostAndPort).collect(Collectors.toSet());
-        return activeServers(next).filter(node -> !known.contains(NodeClientFactory.hostAndPort(node))).toList();
+        Set<String> known =
+                activeServers(current).map(NodeClientFactory::hostAndPort).collect(Collectors.toSet());
+        return activeServers(next)
+                .filter(node -> !known.contains(NodeClientFactory.hostAndPort(node)))
+                .toList();
     }
 
     /** Queries some or all of {@link #nodesToAsk}. */
@@ -95,19 +101,24 @@ public final class PublishCheck {
     private void checkRouter(Presence router, Set<String> refusals) {
         for (Feature feature : newFeatures) {
             if (!feature.isSupportedBy(router.router())) {
-                refusals.add("router " + router.router() + " runs an older release, which rejects the field \"" + feature.field() + "\": upgrade or stop it first");
+                refusals.add("router " + router.router() + " runs an older release, which rejects the field \""
+                        + feature.field() + "\": upgrade or stop it first");
             }
         }
         if (addsDatabases && router.rerouteTtlMillis() > 0) {
-            refusals.add("router " + router.router() + " uses the reroute policy, which supports only one database: restart it without that policy");
+            refusals.add("router " + router.router()
+                    + " uses the reroute policy, which supports only one database: restart it without that policy");
         }
     }
 
     /** Selects the last database, because a server may deny {@code CONFIG GET}. */
     private void checkServer(BlockingNodeClient client, Set<String> refusals) {
         if (client.send("SELECT", databases - 1) instanceof Value.Error error) {
-            refusals.add(AsyncNodeClient.describe(client.node()) + " refuses SELECT " + (databases - 1) + " (" + error.text() + "): "
-                    + (error.text().startsWith("NOPERM") ? "add +select to its ACL" : "set \"databases " + databases + "\" in its configuration, or use fewer databases"));
+            refusals.add(AsyncNodeClient.describe(client.node()) + " refuses SELECT " + (databases - 1) + " ("
+                    + error.text() + "): "
+                    + (error.text().startsWith("NOPERM")
+                            ? "add +select to its ACL"
+                            : "set \"databases " + databases + "\" in its configuration, or use fewer databases"));
         }
     }
 

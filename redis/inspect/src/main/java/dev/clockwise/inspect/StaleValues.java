@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -90,10 +91,9 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
             long deadlineNanos = System.nanoTime() + timeout.toNanos();
             Map<Node, AffectedNode> samples = new ConcurrentHashMap<>();
             BlockingNodeClient.forEachConcurrently(targets, node -> {
-                long remainingNanos = deadlineNanos - System.nanoTime();
-                if (remainingNanos > 0) {
-                    try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, remainingNanos)) {
-                        sample(client, samples);
+                if (deadlineNanos - System.nanoTime() > 0) {
+                    try {
+                        sampleDatabases(node, deadlineNanos, samples);
                     } catch (MoveException ignored) {
                         // Keep the partial result. A node without any sample is reported as unchecked.
                     }
@@ -112,10 +112,35 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
                             .toList());
         }
 
-        private void sample(BlockingNodeClient client, Map<Node, AffectedNode> samples) {
+        private void sampleDatabases(Node node, long deadlineNanos, Map<Node, AffectedNode> samples) {
+            TreeSet<Integer> databases = new TreeSet<>(Set.of(0));
+            int count = after.topology().databases();
+            boolean allScanned = true;
+            while (!databases.isEmpty()) {
+                int database = databases.first();
+                databases.remove(database);
+                try (BlockingNodeClient client =
+                        new BlockingNodeClient(clientFactory, node, database, deadlineNanos - System.nanoTime())) {
+                    if (database == 0 && count > 1) {
+                        databases.addAll(client.await("INFO", client.async().info("keyspace"))
+                                .keysByDatabase()
+                                .subMap(1, count)
+                                .keySet());
+                    }
+                    allScanned &= sample(client, samples);
+                }
+            }
+            if (allScanned) {
+                samples.computeIfPresent(node, (same, sum) -> new AffectedNode(node, sum.keys(), sum.scanned(), true));
+            }
+        }
+
+        /** Adds a sample of one database to the node's counts. Returns whether it counted all keys. */
+        private boolean sample(BlockingNodeClient client, Map<Node, AffectedNode> samples) {
             Node node = client.node();
             Map<Node, Boolean> isOtherServerByOwner = new HashMap<>();
-            long keys = 0;
+            AffectedNode earlier = samples.getOrDefault(node, new AffectedNode(node, 0, 0, false));
+            long keys = earlier.keys();
             while (client.hasMoreKeys(MAX_SAMPLE_KEYS)) {
                 long gained = client.nextKeys().stream()
                         .filter(key -> after.owner(key).id().equals(node.id()))
@@ -123,11 +148,12 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
                                 before.owner(key), owner -> isOnAnotherServer(owner, node)))
                         .count();
                 if (!isBeforeAdoption.getAsBoolean() || (keys == 0 && gained > 0 && isServedAlready(client))) {
-                    return;
+                    return false;
                 }
                 keys += gained;
-                samples.put(node, new AffectedNode(node, keys, client.scannedKeys(), client.isScanComplete()));
+                samples.put(node, new AffectedNode(node, keys, earlier.scanned() + client.scannedKeys(), false));
             }
+            return client.isScanComplete();
         }
 
         private boolean isOnAnotherServer(Node owner, Node target) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Locates a <em>peer</em>: third-party software that a test runs Clockwise against. A peer is an executable, a C
- * library, a Node.js package or a Python package.
+ * library, or a Node.js, PHP or Python package.
  *
  * <p>If a peer is missing, the test is skipped. It fails instead if the system property {@code clockwise.peers} or the
  * environment variable {@code CLOCKWISE_PEERS} is set to {@code required}.
@@ -31,6 +31,7 @@ public final class Peer {
         EXECUTABLE("on the PATH"),
         HEADER("among the headers"),
         MODULE("among the Node.js modules"),
+        PHP("among Debian's PHP packages"),
         PYTHON("among Debian's Python packages");
 
         private final String location;
@@ -94,6 +95,15 @@ public final class Peer {
         return new Peer(name, "/usr/lib/python3/dist-packages", Kind.PYTHON, areRequired());
     }
 
+    /**
+     * Returns a peer for one of Debian's PHP packages. It need not be installed.
+     *
+     * @param name an include path such as {@code Illuminate/Cache}
+     */
+    public static Peer php(String name) {
+        return new Peer(name, "/usr/share/php", Kind.PHP, areRequired());
+    }
+
     /** Returns whether a test fails, instead of being skipped, if the machine lacks something that it needs. */
     public static boolean areRequired() {
         return System.getProperty("clockwise.peers", System.getenv().getOrDefault("CLOCKWISE_PEERS", ""))
@@ -114,6 +124,7 @@ public final class Peer {
             case EXECUTABLE -> Files.isRegularFile(file) && Files.isExecutable(file);
             case HEADER -> Files.isRegularFile(file);
             case MODULE -> Files.isRegularFile(file.resolve("package.json"));
+            case PHP -> Files.isRegularFile(file.resolve("autoload.php"));
             case PYTHON -> Files.isRegularFile(file.resolve("__init__.py"));
         };
     }

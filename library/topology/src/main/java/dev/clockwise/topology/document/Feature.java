@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  *
  * @hidden internal
  */
-@SuppressWarnings({"InvalidBlockTag", "ImmutableEnumChecker"}) // Error Prone does not know @hidden; the predicates are stateless
+@SuppressWarnings({"InvalidBlockTag", "ImmutableEnumChecker"
+}) // Error Prone does not know @hidden; the predicates are stateless
 public enum Feature {
     /** Several Redis databases. */
     DATABASES(1, "databases", topology -> topology.databases() > 1);
@@ -38,7 +39,11 @@ public enum Feature {
 
     /** Returns a process name that announces the feature level of this release. */
     public static String announce(String name, String processId) {
-        return name + "/f" + Arrays.stream(values()).mapToInt(feature -> feature.level).max().orElse(0) + "/" + processId;
+        return name + "/f"
+                + Arrays.stream(values())
+                        .mapToInt(feature -> feature.level)
+                        .max()
+                        .orElse(0) + "/" + processId;
     }
 
     /** Returns whether the process with this name can read the field. */

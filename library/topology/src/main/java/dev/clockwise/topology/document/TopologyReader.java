@@ -213,6 +213,7 @@ final class TopologyReader {
                 .withReplicas(replicas)
                 .withDatabases(databases)
                 .withEpoch(epoch);
+        requireDatabasesSupported(nodeList, seenFields.getOrDefault("databases", root));
         try {
             validate(topology);
         } catch (RefusedNodeException e) {
@@ -233,6 +234,19 @@ final class TopologyReader {
         if (rule instanceof DialectRule dialect) {
             dialect.requireNumbers(topology);
         }
+    }
+
+    private void requireDatabasesSupported(List<Node> nodeList, Place location) {
+        if (databases > 1 && (replicas > 1 || nodeList.stream().anyMatch(TopologyReader::isCluster))) {
+            throw location.error(
+                    "databases must be 1 with " + (replicas > 1 ? replicas + " replicas" : "a Redis Cluster") + " (was "
+                            + databases
+                            + "): remove the field; if the fleet already has several databases, undo your edit and run clockwise move -t TOPOLOGY --databases 1");
+        }
+    }
+
+    private static boolean isCluster(Node node) {
+        return String.valueOf(node.address()).matches("(?is)cluster://.*");
     }
 
     private ParsedNode findNode(String id) {

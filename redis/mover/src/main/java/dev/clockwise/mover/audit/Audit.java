@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -44,7 +45,7 @@ public final class Audit implements AutoCloseable {
     /** Memory limit for stray key names. Further stray keys are counted but not stored. */
     private static final long MAX_KEY_MEMORY_BYTES = 128 << 20;
 
-    private static final int KEY_OVERHEAD_BYTES = 96;
+    private static final int KEY_OVERHEAD_BYTES = 120;
     private static final int MAX_EXAMPLES = 3;
 
     private final Revision revision;
@@ -70,6 +71,7 @@ public final class Audit implements AutoCloseable {
      * @param examples the first stray keys, escaped for display
      * @param complete whether all keys were scanned; out-of-sync nodes are skipped
      * @param problem why the server could not be read, or null
+     * @param unserved the number of keys in databases beyond the topology's count, which are never scanned
      */
     public record ServerResult(
             List<String> ids,
@@ -78,13 +80,21 @@ public final class Audit implements AutoCloseable {
             long onlyCopies,
             List<String> examples,
             boolean complete,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            long unserved) {}
+
+    record StrayKey(int database, Value.Text name) {
+        String describe() {
+            return (database == 0 ? "" : "[db" + database + "] ")
+                    + Formatting.key(name.bytes(), 0, name.bytes().length);
+        }
+    }
 
     /** One Redis process. Several nodes may point to it, even with different addresses. */
     static final class Server {
         final BlockingNodeClient client;
         final List<Node> topologyNodes = new ArrayList<>();
-        final Set<Value.Text> strayKeys = new LinkedHashSet<>();
+        final Set<StrayKey> strayKeys = new LinkedHashSet<>();
 
         @Nullable
         String problem;
@@ -98,9 +108,19 @@ public final class Audit implements AutoCloseable {
         private @Nullable String runId;
         private long strayCount;
         private long onlyCopies;
+        private long unserved;
+        private boolean scanComplete;
+        private final Map<Integer, BlockingNodeClient> clientsByDatabase = new HashMap<>();
 
         private Server(BlockingNodeClient client) {
             this.client = client;
+            clientsByDatabase.put(0, client);
+        }
+
+        private long scannedKeys() {
+            return clientsByDatabase.values().stream()
+                    .mapToLong(BlockingNodeClient::scannedKeys)
+                    .sum();
         }
 
         boolean isActive() {
@@ -121,16 +141,17 @@ public final class Audit implements AutoCloseable {
         private ServerResult toResult() {
             List<String> examples = strayKeys.stream()
                     .limit(MAX_EXAMPLES)
-                    .map(key -> Formatting.key(key.bytes(), 0, key.bytes().length))
+                    .map(StrayKey::describe)
                     .toList();
             return new ServerResult(
                     topologyNodes.stream().map(Node::id).toList(),
-                    client.scannedKeys(),
+                    scannedKeys(),
                     strayCount,
                     onlyCopies,
                     examples,
-                    client.isScanComplete() && problem == null,
-                    problem);
+                    scanComplete && problem == null,
+                    problem,
+                    unserved);
         }
     }
 
@@ -272,13 +293,38 @@ public final class Audit implements AutoCloseable {
                 .toString();
     }
 
+    private BlockingNodeClient clientFor(Server server, int database) {
+        return server.clientsByDatabase.computeIfAbsent(
+                database,
+                unused -> new BlockingNodeClient(clientFactory, server.client.node(), database, Long.MAX_VALUE));
+    }
+
     private void scan(Server server, long maxKeysPerServer) {
-        while (server.client.hasMoreKeys(maxKeysPerServer)) {
+        SortedMap<Integer, Long> sizes = server.client
+                .await("INFO", server.client.async().info("keyspace"))
+                .keysByDatabase();
+        int count = revision.topology().databases();
+        server.unserved = sizes.tailMap(count).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+        sizes.putIfAbsent(0, 0L);
+        for (int database : sizes.headMap(count).keySet()) {
+            scanDatabase(server, database, maxKeysPerServer - server.scannedKeys());
+            if (!clientFor(server, database).isScanComplete()) {
+                return;
+            }
+        }
+        server.scanComplete = true;
+    }
+
+    private void scanDatabase(Server server, int database, long maxKeys) {
+        BlockingNodeClient client = clientFor(server, database);
+        while (client.hasMoreKeys(maxKeys)) {
             Map<Server, List<byte[]>> byOwner = new HashMap<>();
-            List<byte[]> page = server.client.nextKeys();
+            List<byte[]> page = client.nextKeys();
             for (byte[] key : page) {
                 List<Server> holders = serversFor(key, false);
-                if (!holders.isEmpty() && !holders.contains(server) && recordStrayKey(server, key)) {
+                if (!holders.isEmpty() && !holders.contains(server) && recordStrayKey(server, database, key)) {
                     Server owner = serversFor(key, true).stream().findFirst().orElse(holders.get(0));
                     byOwner.computeIfAbsent(owner, unused -> new ArrayList<>()).add(key);
                 }
@@ -286,8 +332,8 @@ public final class Audit implements AutoCloseable {
             byOwner.forEach((owner, keys) -> {
                 server.strayCount += keys.size();
                 server.onlyCopies += keys.size();
-                owner.runIfAvailable(
-                        () -> server.onlyCopies -= owner.client.requireInteger(owner.client.call("EXISTS", keys)));
+                owner.runIfAvailable(() -> server.onlyCopies -=
+                        owner.client.requireInteger(clientFor(owner, database).call("EXISTS", keys)));
             });
             if (membership != null) {
                 comparator.add(server, page);
@@ -296,10 +342,10 @@ public final class Audit implements AutoCloseable {
     }
 
     /** Records a stray key, and returns false for a duplicate, which SCAN may return. */
-    private boolean recordStrayKey(Server server, byte[] key) {
+    private boolean recordStrayKey(Server server, int database, byte[] key) {
         remainingBytes -= key.length + KEY_OVERHEAD_BYTES;
-        Value.Text text = new Value.Text(key);
-        return remainingBytes >= 0 ? server.strayKeys.add(text) : !server.strayKeys.contains(text);
+        StrayKey stray = new StrayKey(database, new Value.Text(key));
+        return remainingBytes >= 0 ? server.strayKeys.add(stray) : !server.strayKeys.contains(stray);
     }
 
     /** Returns the result for each server, ordered by node id. */

@@ -11,8 +11,10 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -156,21 +158,47 @@ public final class StrayKeyRemoval {
     }
 
     private void deleteStrayKeys(Server server) {
-        List<byte[]> keys = server.strayKeys.stream().map(Value.Text::bytes).toList();
-        for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH_SIZE) {
-            delete(server, keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH_SIZE)));
-        }
+        Map<Integer, List<byte[]>> byDatabase = server.strayKeys.stream()
+                .collect(Collectors.groupingBy(
+                        Audit.StrayKey::database,
+                        Collectors.mapping(key -> key.name().bytes(), Collectors.toList())));
+        byDatabase.forEach((database, keys) -> {
+            for (int from = 0; from < keys.size(); from += BlockingNodeClient.BATCH_SIZE) {
+                delete(
+                        server,
+                        database,
+                        keys.subList(from, Math.min(keys.size(), from + BlockingNodeClient.BATCH_SIZE)));
+            }
+        });
     }
 
-    private void delete(Server server, List<byte[]> batch) {
+    private void delete(Server server, int database, List<byte[]> batch) {
         BlockingNodeClient client = server.client;
         client.call("WATCH", NodeClientFactory.FENCE_KEY);
-        client.call("WATCH", batch);
+        runInDatabase(client, database, () -> client.call("WATCH", batch));
         long fallbackTtlMillis = check(server).stream()
                 .mapToLong(Presence::rerouteTtlMillis)
                 .max()
                 .orElse(0);
-        List<byte[]> keys = fallbackTtlMillis == 0 ? batch : excludeShortLived(client, batch, fallbackTtlMillis);
+        runInDatabase(
+                client,
+                database,
+                () -> deleteWatched(
+                        client, fallbackTtlMillis == 0 ? batch : excludeShortLived(client, batch, fallbackTtlMillis)));
+    }
+
+    /** Switches databases on one connection, because a transaction must watch both its keys and the fence in database 0. A failure ends the removal. */
+    private static void runInDatabase(BlockingNodeClient client, int database, Runnable commands) {
+        if (database == 0) {
+            commands.run();
+        } else {
+            client.call("SELECT", database);
+            commands.run();
+            client.call("SELECT", 0);
+        }
+    }
+
+    private void deleteWatched(BlockingNodeClient client, List<byte[]> keys) {
         requireTopologyUnchanged();
         if (keys.isEmpty()) {
             client.call("UNWATCH");

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +66,7 @@ class AuditTest {
                 Audit audit = runAudit(topology.with(b.withAddress("127.0.0.1:" + alias.port())))) {
             // Both nodes share one result, with 2 keys seen and none of them stray.
             assertThat(audit.serverResults())
-                    .containsExactly(new Audit.ServerResult(List.of("a", "b"), 2, 0, 0, List.of(), true, null));
+                    .containsExactly(new Audit.ServerResult(List.of("a", "b"), 2, 0, 0, List.of(), true, null, 0));
         }
     }
 
@@ -119,6 +120,22 @@ class AuditTest {
                     .isEqualTo(new StrayKeyRemoval.Outcome(0, 0, null));
         }
         assertThat(call("GET " + strayKey)).contains("new");
+    }
+
+    @Test
+    void aWriteOrFenceAfterTheLastCheckProtectsAnotherDatabase() {
+        call("MOVE " + strayKey + " 1");
+        call("SELECT 1");
+        List<BooleanSupplier> races = List.of(
+                () -> call("SET " + strayKey + " new").startsWith("+"),
+                () -> serverA.call("SET clockwise:fence 1").startsWith("+"));
+        for (BooleanSupplier race : races) {
+            try (Audit audit = runAudit(topology.withDatabases(2))) {
+                assertThat(audit.prepareRemoval(race, true).run(() -> true))
+                        .isEqualTo(new StrayKeyRemoval.Outcome(0, 0, null));
+            }
+        }
+        assertThat(removeStrayKeys(topology.withDatabases(2)).removed()).isOne();
     }
 
     @Test

@@ -92,12 +92,10 @@ final class TopologyEndpoint implements AdminEndpoint {
     }
 
     private static Topology withoutCredentials(Topology topology) {
-        return Topology.of(
-                        topology.rule(),
-                        topology.nodes().stream()
-                                .map(node -> node.withAddress(RedactedAddress.of(node)))
-                                .toList())
-                .withReplicas(topology.replicas())
-                .withEpoch(topology.epoch());
+        return topology.withRuleAndNodes(
+                topology.rule(),
+                topology.nodes().stream()
+                        .map(node -> node.withAddress(RedactedAddress.of(node)))
+                        .toList());
     }
 }

@@ -140,7 +140,11 @@ public final class FleetProbe implements AutoCloseable {
         NodeClient client = connections.clientFor(node);
         CompletableFuture<Long> reserved = FleetKind.of(table).countReservedKeys(client);
         return client.info("keyspace")
-                .thenCombine(reserved, (info, reservedKeys) -> Math.max(0, info.number("db0") - reservedKeys))
+                .thenApply(
+                        info -> info.keysByDatabase().headMap(table.topology().databases()).values().stream()
+                                .mapToLong(Long::longValue)
+                                .sum())
+                .thenCombine(reserved, (keys, reservedKeys) -> Math.max(0, keys - reservedKeys))
                 .thenCombine(
                         client.info("memory"),
                         (keys, info) -> new NodeUsage(keys, info.number("used_memory"), info.number("maxmemory")))
