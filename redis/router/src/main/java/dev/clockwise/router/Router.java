@@ -10,6 +10,7 @@ import dev.clockwise.router.health.Health;
 import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.router.transport.NettyVersion;
 import dev.clockwise.topology.TopologySource;
@@ -140,8 +141,14 @@ public final class Router implements AutoCloseable {
     /** Returns the error for a request that cannot use the shared connection, or null if it can. */
     private @Nullable String checkShareable(Request request) {
         CommandSpec spec = router.knownCommands().find(request);
+        boolean changesDatabase = spec != null && Databases.selectsAnother(spec, request, 0);
+        if (changesDatabase) {
+            // The session must see a rejected SELECT too, so that it refuses a FLUSHDB that follows.
+            CompletableFuture<Value> unused = sharedClient.send(utf8("SELECT", "-1"));
+        }
         return spec != null
-                        && (NEEDS_CONNECTION.contains(spec.routingMode(request))
+                        && (changesDatabase
+                                || NEEDS_CONNECTION.contains(spec.routingMode(request))
                                 || CONNECTION_STATE_COMMANDS.contains(spec.name()))
                 ? "ERR '" + spec.name() + "' needs a dedicated connection: use connection(); nothing was sent"
                 : null;

@@ -46,7 +46,7 @@ public final class DedicatedConnection {
     /** Borrows a connection from the pool. The caller must release, close or abort it. */
     public static DedicatedConnection borrow(ClientSession session, Node node) {
         FleetLoop loop = session.loop();
-        return new DedicatedConnection(loop, loop.pool().borrow(node, session.protocol()));
+        return new DedicatedConnection(loop, loop.pool().borrow(node, session.protocol(), session.database()));
     }
 
     /** Opens a connection for subscriptions. */

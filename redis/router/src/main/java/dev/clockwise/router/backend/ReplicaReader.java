@@ -69,6 +69,7 @@ public final class ReplicaReader {
     public boolean isEligible(Command command) {
         return policy.from() != ReadPolicy.From.PRIMARY
                 && command.spec().kind() == CommandKind.READ
+                && command.session().database() == 0
                 && (command.routingMode() == RoutingMode.KEYED || command.routingMode() == RoutingMode.SPLIT)
                 && !command.ignoresReadPolicy()
                 && !command.client().isPipelinedBehindWrite()

@@ -71,6 +71,7 @@ public final class ClientSession {
     private final FlowControl flow;
     private final Handler handler;
     private RedisProtocol protocol = RedisProtocol.RESP2;
+    private int database;
     /** A request that must wait for earlier replies. */
     private @Nullable Request deferredRequest;
 
@@ -226,9 +227,9 @@ public final class ClientSession {
         return pending;
     }
 
-    /** Returns the shared connection to a node for this client's protocol. */
+    /** Returns the shared connection to a node for this client's protocol and database. */
     public NodeConnection connection(Node node) {
-        return loop.connectionTo(node, protocol);
+        return loop.connectionTo(node, protocol, database);
     }
 
     /** Sends a call for this client, and pauses the client while the node connection is not writable. */
@@ -455,6 +456,15 @@ public final class ClientSession {
     /** Switches the client's protocol version. */
     public void setProtocol(RedisProtocol newProtocol) {
         protocol = newProtocol;
+    }
+
+    public int database() {
+        return database;
+    }
+
+    /** Switches the database. No other command may be in flight, because a retry uses the current database. */
+    public void setDatabase(int newDatabase) {
+        database = newDatabase;
     }
 
     public RequestBuffer requests() {

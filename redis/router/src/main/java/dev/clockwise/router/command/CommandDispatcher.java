@@ -47,7 +47,7 @@ final class CommandDispatcher {
             case SUBSCRIBE ->
                 client.subscriptions()
                         .serve(hub, backend.planner().table(), command.spec(), command.request(), command.pending());
-            case LOCAL -> local.serve(client, command);
+            case LOCAL -> local.serve(client, command, backend.planner().table());
             case REFUSED -> throw new RefusedException(command.spec().refusalError());
         }
     }

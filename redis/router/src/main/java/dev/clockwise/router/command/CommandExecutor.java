@@ -7,6 +7,7 @@ import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MoveWaits;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.RoutingMode;
@@ -55,6 +56,10 @@ final class CommandExecutor {
         Request request = command.request();
         boolean ownershipTransferred = false;
         try {
+            if (client.session().database() != 0 && needsDatabase(command.routingMode())) {
+                Databases.requireServed(
+                        backend.planner().table(), client.session().database());
+            }
             ownershipTransferred = backend.tryExecute(command);
             if (!ownershipTransferred) {
                 dispatcher.dispatch(client, command, backend);
@@ -69,6 +74,7 @@ final class CommandExecutor {
             if (command.routingMode() == RoutingMode.TRANSACTION) { // a retried command may precede the open MULTI
                 client.transaction().markAborted();
             }
+            client.selection().onRejected(command.spec());
             command.pending().completeWithError(refused.error());
         } finally {
             if (!ownershipTransferred) {
@@ -83,6 +89,11 @@ final class CommandExecutor {
             moveWaits.add(loop.nanoTime() - command.heldAtNanos().getAsLong());
             command.heldAtNanos(OptionalLong.empty());
         }
+    }
+
+    /** A transaction checks its databases itself, because a rejected EXEC must also end it. */
+    private static boolean needsDatabase(RoutingMode mode) {
+        return mode != RoutingMode.LOCAL && mode != RoutingMode.SUBSCRIBE && mode != RoutingMode.TRANSACTION;
     }
 
     /** See {@link RedisClient#retry}. */

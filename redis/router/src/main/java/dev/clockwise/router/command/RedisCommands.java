@@ -16,6 +16,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.Sampler;
 import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandKind;
@@ -108,7 +109,7 @@ public final class RedisCommands {
         // earlier ones.
         if (session.inFlight() > 0
                 && (client.lastGeneration != table.generation()
-                        || (spec != null && requiresEmptyPipeline(client, backend, spec, routingMode)))) {
+                        || (spec != null && requiresEmptyPipeline(client, backend, spec, routingMode, request)))) {
             return false;
         }
         PendingReply pending = session.reserveReply(spec != null && returnsData(client, spec, routingMode, request));
@@ -117,13 +118,16 @@ public final class RedisCommands {
         if (spec == null || !error.isEmpty()) {
             request.release();
             client.transaction().markAborted();
+            if (spec != null) {
+                client.selection().onRejected(spec);
+            }
             pending.completeWithError(error);
             return true;
         }
         if (isSmallRead(spec, routingMode, request)) {
             pending.allowPostponing(request.frame());
         }
-        sampler.onCommand(backend.planner(), spec, request);
+        sampler.onCommand(backend.planner(), spec, request, session.database());
         executor.execute(client, new Command(client, spec, routingMode, request, pending), backend);
         return true;
     }
@@ -148,7 +152,7 @@ public final class RedisCommands {
      * connection state or uses a different node connection.
      */
     private static boolean requiresEmptyPipeline(
-            RedisClient client, Backend backend, CommandSpec spec, RoutingMode routingMode) {
+            RedisClient client, Backend backend, CommandSpec spec, RoutingMode routingMode, Request request) {
         if (client.hasReplicaReadInFlight() && spec.kind() != CommandKind.READ && routingMode != RoutingMode.LOCAL) {
             return true; // the read could otherwise see this write
         }
@@ -157,7 +161,10 @@ public final class RedisCommands {
             case TRANSACTION ->
                 spec.name().equals("watch")
                         || (spec.name().equals("exec") && client.transaction().needsDedicatedConnection(backend));
-            case LOCAL -> Set.of("hello", "auth", "reset").contains(spec.name());
+            case LOCAL ->
+                Set.of("hello", "auth", "reset").contains(spec.name())
+                        || Databases.selectsAnother(
+                                spec, request, client.session().database());
             case REFUSED -> spec.name().equals("wait");
             default -> backend.requiresEmptyPipeline(spec) || backend.planner().requiresIsolation(spec, routingMode);
         };
@@ -183,6 +190,9 @@ public final class RedisCommands {
         }
         if (clientPolicy.compatibility().denies(spec)) {
             return "NOPERM command '" + spec.name() + "' is in this listener's deny list: it was not executed";
+        }
+        if (client.selection().isUnsafeFlush(spec, request)) {
+            return client.selection().unsafeFlushError();
         }
         // RediSearch declares an index name as a key. Only its suggestion dictionaries are ordinary keys.
         if (spec.name().startsWith("ft.")

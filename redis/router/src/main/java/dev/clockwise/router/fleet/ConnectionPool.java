@@ -26,7 +26,7 @@ public final class ConnectionPool {
     private static final int MAX_IDLE_PER_NODE = 4;
     private static final int MAX_IDLE_TOTAL = 128;
 
-    private record PoolKey(Endpoint endpoint, RedisProtocol protocol) {}
+    private record PoolKey(Endpoint endpoint, RedisProtocol protocol, int database) {}
 
     private record IdleConnection(NodeConnection connection, long sinceNanos) {}
 
@@ -42,8 +42,8 @@ public final class ConnectionPool {
     }
 
     /** Returns an idle or new connection. The caller must release or close it. */
-    public NodeConnection borrow(Node node, RedisProtocol protocol) {
-        ArrayDeque<IdleConnection> queue = idle.get(new PoolKey(Endpoint.of(node), protocol));
+    public NodeConnection borrow(Node node, RedisProtocol protocol, int database) {
+        ArrayDeque<IdleConnection> queue = idle.get(new PoolKey(Endpoint.of(node), protocol, database));
         while (queue != null && !queue.isEmpty()) {
             NodeConnection connection = queue.removeLast().connection();
             if (!connection.isClosed()) {
@@ -51,7 +51,7 @@ public final class ConnectionPool {
                 return connection;
             }
         }
-        return loop.openExclusive(node, protocol).forClient();
+        return loop.openExclusive(node, protocol, database).forClient();
     }
 
     /** Returns a connection to the pool. It must have no pending replies and no server-side state. */
@@ -62,7 +62,8 @@ public final class ConnectionPool {
             loop.schedule(SWEEP_INTERVAL_NANOS, this::sweep);
         }
         idle.computeIfAbsent(
-                        new PoolKey(Endpoint.of(connection.node()), connection.protocol()), key -> new ArrayDeque<>())
+                        new PoolKey(Endpoint.of(connection.node()), connection.protocol(), connection.database()),
+                        key -> new ArrayDeque<>())
                 .addLast(new IdleConnection(connection, loop.nanoTime()));
     }
 
@@ -87,7 +88,10 @@ public final class ConnectionPool {
         int remaining = descriptors.hasSpareCapacity() ? MAX_IDLE_TOTAL : 0;
         int perNode = Math.max(1, Math.min(MAX_IDLE_PER_NODE, remaining / idle.size()));
         for (Map.Entry<PoolKey, ArrayDeque<IdleConnection>> entry : idle.entrySet()) {
-            int limit = loop.adoptedTable().has(entry.getKey().endpoint()) ? Math.min(perNode, remaining) : 0;
+            RoutingTable table = loop.adoptedTable();
+            PoolKey key = entry.getKey();
+            int limit =
+                    table.has(key.endpoint()) && table.hasDatabase(key.database()) ? Math.min(perNode, remaining) : 0;
             trim(entry.getValue(), limit);
             remaining -= Math.min(limit, entry.getValue().size());
         }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.Topology;
 import dev.clockwise.router.connection.Dialer;
 import dev.clockwise.router.connection.InDoubtConnections;
 import dev.clockwise.router.connection.NodeConnection;
@@ -85,6 +86,7 @@ public final class Fleet implements AutoCloseable {
         Revision initial = source.current();
         requireServable(initial);
         requireCompatiblePolicy(initial);
+        requireSupportedDatabases(initial);
 
         resolver = new ClusterResolver(initial, clusterOpener);
         state = new FleetState(
@@ -255,6 +257,7 @@ public final class Fleet implements AutoCloseable {
                 requireServable(document);
             }
             requireCompatiblePolicy(document);
+            requireSupportedDatabases(document);
             if (document.version() == accepted.version() + 1) {
                 document.requireReplicationKept(accepted.revision());
             }
@@ -370,6 +373,26 @@ public final class Fleet implements AutoCloseable {
         Stream.concat(revision.next().stream(), Stream.of(revision.topology()))
                 .filter(topology -> !ClusterReference.isCluster(topology))
                 .forEach(topology -> topology.nodes().forEach(NodeAddress::of));
+    }
+
+    private void requireSupportedDatabases(Revision revision) {
+        int databases = Math.max(
+                revision.topology().databases(),
+                revision.next().map(Topology::databases).orElse(1));
+        String feature;
+        if (options.policy() == FailurePolicy.REROUTE) {
+            feature = "\"policy: reroute\"";
+        } else if (revision.replication().isPresent()) {
+            feature = "ring replication";
+        } else if (ClusterReference.uriIn(revision).isPresent()) {
+            feature = "Redis Cluster";
+        } else {
+            return;
+        }
+        if (databases > 1) {
+            throw new IllegalArgumentException(feature + " supports one database, but the topology has " + databases
+                    + ": run clockwise move -t " + source.name() + " --databases 1");
+        }
     }
 
     private void requireCompatiblePolicy(Revision revision) {

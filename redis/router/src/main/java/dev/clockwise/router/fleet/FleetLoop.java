@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -40,16 +41,23 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The node connections and routing table of one event loop. All clients of the loop share one connection per node and
- * RESP version, so a command never changes threads. Confined to that event loop.
+ * The node connections and routing table of one event loop. All clients of the loop share one connection per node,
+ * database and RESP version, so a command never changes threads. Confined to that event loop.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class FleetLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
     private static final long PREPARE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SWEEP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The number of shared connections outside database 0 at which a new one replaces an idle one. */
+    private static final int MAX_DATABASE_CONNECTIONS = 1024;
 
     private final Environment environment;
     private final EventLoop loop;
@@ -63,11 +71,10 @@ public final class FleetLoop {
     private final ConnectionPool pool;
     private final Set<NodeConnection> exclusiveConnections = new LinkedHashSet<>();
 
-    /** For each node, one shared connection for each protocol in use. */
-    private final Map<Endpoint, List<NodeConnection>> sharedByEndpoint = new LinkedHashMap<>();
+    private final Map<Endpoint, SharedConnections> sharedByEndpoint = new LinkedHashMap<>();
 
-    /** The lists of {@link #sharedByEndpoint}, keyed by node identity for allocation-free lookup. */
-    private final IdentityHashMap<Node, List<NodeConnection>> sharedByNode = new IdentityHashMap<>();
+    /** The values of {@link #sharedByEndpoint}, keyed by node identity for allocation-free lookup. */
+    private final IdentityHashMap<Node, SharedConnections> sharedByNode = new IdentityHashMap<>();
 
     private RoutingTable table;
 
@@ -75,6 +82,7 @@ public final class FleetLoop {
     private final List<RoutingTable> pendingTables = new ArrayList<>();
 
     private int roundRobinIndex;
+    private boolean sweepScheduled;
     private boolean closed;
 
     /** Revalidates queued commands after a routing table change. */
@@ -87,18 +95,6 @@ public final class FleetLoop {
     }
 
     private volatile RouteValidator routeValidator = (current, frame, node) -> false;
-
-    private final RoutingVersions versions = new RoutingVersions() {
-        @Override
-        public long current(Node node) {
-            return versionFor(node);
-        }
-
-        @Override
-        public boolean stillRoutesTo(Node node, ByteBuf frame) {
-            return table.version() == versionFor(node) && routeValidator.isStillValid(table, frame, node);
-        }
-    };
 
     FleetLoop(
             Environment environment,
@@ -170,6 +166,8 @@ public final class FleetLoop {
     }
 
     private void updateConnections() {
+        List.copyOf(sharedByEndpoint.values())
+                .forEach(shared -> shared.closeIf(connection -> !table.hasDatabase(connection.database())));
         List<NodeConnection> before = allShared();
         policies.onTopologyChange(this);
         pendingTables.removeIf(next -> !next.isNewerThan(table));
@@ -221,21 +219,74 @@ public final class FleetLoop {
         return connectionTo(node, RedisProtocol.RESP2);
     }
 
-    /** Returns the shared connection to a node for the given protocol. */
+    /** Returns the shared connection to a node's database 0 for the given protocol. */
     public NodeConnection connectionTo(Node node, RedisProtocol protocol) {
-        List<NodeConnection> connections = sharedByNode.get(node);
+        return connectionTo(node, protocol, 0);
+    }
+
+    /** Returns a shared connection. Outside database 0, it may be closed once it is idle, so do not keep it. */
+    public NodeConnection connectionTo(Node node, RedisProtocol protocol, int database) {
+        SharedConnections connections = sharedByNode.get(node);
         if (connections == null) {
-            connections = sharedByEndpoint.computeIfAbsent(Endpoint.of(node), unused -> new ArrayList<>(2));
+            connections = sharedByEndpoint.computeIfAbsent(Endpoint.of(node), unused -> new SharedConnections());
             sharedByNode.put(node, connections);
         }
-        for (int i = 0; i < connections.size(); i++) {
-            if (connections.get(i).protocol() == protocol) {
-                return connections.get(i);
-            }
+        NodeConnection connection = connections.find(protocol, database);
+        if (connection == null) {
+            connection = newShared(node, protocol, database);
+            connections.add(connection);
         }
-        NodeConnection opened = NodeConnection.shared(node, protocol, dialer, versions, new SharedConnectionObserver());
-        connections.add(opened);
-        return opened;
+        return connection;
+    }
+
+    private NodeConnection newShared(Node node, RedisProtocol protocol, int database) {
+        if (database == 0) {
+            return NodeConnection.shared(node, protocol, dialer, versionsIn(0), new SharedConnectionObserver());
+        }
+        List<NodeConnection> existing = outsideDatabaseZero();
+        existing.stream()
+                .filter(connection -> connection.pendingCount() == 0 && (connection.isReady() || connection.isDown()))
+                .limit(Math.max(0, existing.size() + 1 - MAX_DATABASE_CONNECTIONS))
+                .forEach(idle -> sharedWith(idle.node()).closeIf(idle::equals));
+        scheduleSweep();
+        return NodeConnection.shared(node, protocol, dialer, versionsIn(database), new DatabaseObserver(database))
+                .inDatabase(database)
+                .forClient();
+    }
+
+    private List<NodeConnection> outsideDatabaseZero() {
+        return allShared().stream()
+                .filter(connection -> connection.database() != 0)
+                .toList();
+    }
+
+    private void scheduleSweep() {
+        if (!sweepScheduled) {
+            sweepScheduled = true;
+            schedule(SWEEP_INTERVAL_NANOS, () -> {
+                sweepScheduled = false;
+                List.copyOf(sharedByEndpoint.values()).forEach(SharedConnections::closeUnused);
+                if (!outsideDatabaseZero().isEmpty()) {
+                    scheduleSweep();
+                }
+            });
+        }
+    }
+
+    private RoutingVersions versionsIn(int database) {
+        return new RoutingVersions() {
+            @Override
+            public long current(Node node) {
+                return versionFor(node);
+            }
+
+            @Override
+            public boolean stillRoutesTo(Node node, ByteBuf frame) {
+                return table.version() == versionFor(node)
+                        && table.hasDatabase(database)
+                        && routeValidator.isStillValid(table, frame, node);
+            }
+        };
     }
 
     /**
@@ -256,14 +307,18 @@ public final class FleetLoop {
 
     /** Opens an exclusive connection, which the caller must close. It does not reconnect. */
     public NodeConnection openExclusive(Node node, RedisProtocol protocol) {
-        NodeConnection created = NodeConnection.exclusive(node, protocol, dialer, versions, broken -> {
+        return openExclusive(node, protocol, 0);
+    }
+
+    NodeConnection openExclusive(Node node, RedisProtocol protocol, int database) {
+        NodeConnection created = NodeConnection.exclusive(node, protocol, dialer, versionsIn(database), broken -> {
             if (sharedByEndpoint.containsKey(Endpoint.of(node))) {
                 connectionTo(node).kill(broken);
             }
         });
         exclusiveConnections.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
         exclusiveConnections.add(created);
-        return created;
+        return created.inDatabase(database);
     }
 
     /**
@@ -279,9 +334,15 @@ public final class FleetLoop {
         return pool;
     }
 
-    /** Returns the existing shared connections to a node. */
+    /** Returns the existing shared connections to a node's database 0. */
     public List<NodeConnection> sharedConnections(Node node) {
-        return List.copyOf(sharedByEndpoint.getOrDefault(Endpoint.of(node), List.of()));
+        return sharedWith(node).stream()
+                .filter(connection -> connection.database() == 0)
+                .toList();
+    }
+
+    private SharedConnections sharedWith(Node node) {
+        return Objects.requireNonNullElseGet(sharedByEndpoint.get(Endpoint.of(node)), SharedConnections::new);
     }
 
     /**
@@ -298,7 +359,9 @@ public final class FleetLoop {
     }
 
     private List<NodeConnection> allShared() {
-        return sharedByEndpoint.values().stream().flatMap(List::stream).toList();
+        return sharedByEndpoint.values().stream()
+                .flatMap(SharedConnections::stream)
+                .toList();
     }
 
     /** Returns the status of a node's Sentinels. Thread-safe. */
@@ -417,9 +480,38 @@ public final class FleetLoop {
         exclusiveConnections.clear();
     }
 
+    /** Observes a connection outside database 0. Its failures do not affect the node's health. */
+    private final class DatabaseObserver implements NodeObserver {
+        private final int database;
+        private @Nullable DisconnectReason logged;
+
+        DatabaseObserver(int database) {
+            this.database = database;
+        }
+
+        @Override
+        public void onConnected(Node node) {
+            logged = null;
+        }
+
+        @Override
+        public void onReadOnly(Node node) {
+            policies.policyFor(node).onReadOnly(FleetLoop.this, node);
+        }
+
+        @Override
+        public void onConnectFailed(Node node, DisconnectReason reason) {
+            if (!reason.equals(logged) && sharedConnections(node).stream().anyMatch(NodeConnection::isReady)) {
+                logged = reason;
+                LOG.warn("commands for database {} of node {} fail: {}", database, node.quotedId(), reason.text());
+            }
+        }
+    }
+
     private final class SharedConnectionObserver implements NodeObserver {
         @Override
         public void onConnected(Node node) {
+            sharedWith(node).closeIf(NodeConnection::isDown); // so that no other database waits for its reconnect delay
             state.onConnected(node, FleetLoop.this, isControlLoop);
             watchers.forEach(watcher -> watcher.onConnected(node));
         }

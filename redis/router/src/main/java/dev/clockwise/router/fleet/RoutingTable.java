@@ -255,6 +255,17 @@ public final class RoutingTable {
         return movingKeys != null && movingKeys.moves(key, length);
     }
 
+    /** Returns whether a hold can apply to a key. A move that lowers the number of databases holds every key. */
+    public boolean isSubjectToHold(byte[] key, int length) {
+        return movingKeys != null
+                && (movingKeys.after().topology().databases() < topology.databases() || movingKeys.moves(key, length));
+    }
+
+    /** Returns whether the current topology includes the database with this number. */
+    public boolean hasDatabase(int database) {
+        return database < topology.databases();
+    }
+
     /** Returns whether some commands must wait, either for the cutover or for a big key to be copied. */
     public boolean holds() {
         return holds;

@@ -113,6 +113,9 @@ public final class NearCacheReader {
         }
         CommandSpec spec = command.spec();
         Request request = command.request();
+        if (spec.kind() == CommandKind.READ && command.session().database() != 0) {
+            return false; // writes are still recorded, because MOVE, COPY, FLUSHALL and scripts can reach database 0
+        }
         if (command.routingMode() == RoutingMode.KEYED
                 && spec.kind() == CommandKind.READ
                 && spec.singleKeyIndex() > 0) {

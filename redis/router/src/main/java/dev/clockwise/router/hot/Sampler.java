@@ -29,9 +29,9 @@ public final class Sampler {
     }
 
     /** Called for every accepted command. */
-    public void onCommand(RoutePlanner planner, CommandSpec spec, Request request) {
+    public void onCommand(RoutePlanner planner, CommandSpec spec, Request request, int database) {
         if (--countdown == 0) {
-            sample(planner, spec, request);
+            sample(planner, spec, request, database);
         }
     }
 
@@ -39,7 +39,7 @@ public final class Sampler {
      * Samples each key of a command separately. Attributing a large multi-key command to one key would make that key
      * look hot.
      */
-    private void sample(RoutePlanner planner, CommandSpec spec, Request request) {
+    private void sample(RoutePlanner planner, CommandSpec spec, Request request, int database) {
         countdown = MEAN_INTERVAL;
         if (samples == KeySampleSink.NONE) {
             return;
@@ -49,7 +49,7 @@ public final class Sampler {
         List<byte[]> keys = spec.kind() == CommandKind.KEYLESS ? List.of() : planner.knownKeysOf(spec, request);
         KeySampleSink.Access access = spec.kind() != CommandKind.READ
                 ? KeySampleSink.Access.WRITE
-                : CacheableRead.isCacheable(spec) && !planner.requiresReplication(spec)
+                : database == 0 && CacheableRead.isCacheable(spec) && !planner.requiresReplication(spec)
                         ? KeySampleSink.Access.CACHEABLE
                         : KeySampleSink.Access.READ;
         for (byte[] key : keys) {

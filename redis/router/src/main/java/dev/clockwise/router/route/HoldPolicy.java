@@ -25,12 +25,14 @@ public final class HoldPolicy implements KeyPolicy {
 
     @Override
     public boolean isServedByOwner(RoutingTable table, Node owner, byte[] key, int length) {
-        return !(table.holds() && table.moves(key, length)) && delegate.isServedByOwner(table, owner, key, length);
+        return !(table.holds() && table.isSubjectToHold(key, length))
+                && delegate.isServedByOwner(table, owner, key, length);
     }
 
     @Override
     public Route route(RoutingTable table, Node owner, byte[] key, Use use) {
-        if ((table.isSwitching() || (use != Use.READ && table.revision().isHeld(key))) && table.moves(key)) {
+        if ((table.isSwitching() || (use != Use.READ && table.revision().isHeld(key)))
+                && table.isSubjectToHold(key, key.length)) {
             return table.isOverdue() ? new Route.Refused(HealthCause.MOVE_STUCK, Node.NONE, OVERDUE_ERROR) : HELD;
         }
         return delegate.route(table, owner, key, use);

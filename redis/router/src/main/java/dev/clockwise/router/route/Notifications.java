@@ -16,9 +16,9 @@ public final class Notifications {
      */
     public static final String CUTOVER_CHANNEL = "clockwise:switch";
 
-    /** Captures the kind and the database. The last four kinds are the hash field notifications of Redis 8.8. */
+    /** Captures the kind. The last four kinds are the hash field notifications of Redis 8.8. */
     private static final Pattern CHANNEL =
-            Pattern.compile("__(keyspace|keyevent|subkeyspace|subkeyevent|subkeyspaceitem|subkeyspaceevent)@(\\d+)__:");
+            Pattern.compile("__(keyspace|keyevent|subkeyspace|subkeyevent|subkeyspaceitem|subkeyspaceevent)@\\d+__:");
 
     private static final Pattern LENGTH = Pattern.compile("(\\d{1,9}):");
 
@@ -29,13 +29,13 @@ public final class Notifications {
         return channel.startsWith("__") && CHANNEL.matcher(channel).lookingAt();
     }
 
-    /** Returns the key of a notification, or null if the message is not a notification for database 0. */
+    /** Returns the key of a notification, or null if the message is not a notification. */
     public static byte @Nullable [] keyOf(String channel, Supplier<byte[]> payload) {
         if (!channel.startsWith("__")) {
             return null;
         }
         Matcher prefix = CHANNEL.matcher(channel);
-        if (!prefix.lookingAt() || !prefix.group(2).equals("0")) {
+        if (!prefix.lookingAt()) {
             return null;
         }
         String rest = channel.substring(prefix.end());

@@ -306,6 +306,7 @@ public class RoutePlanner {
         if (error != null) {
             throw new RefusedException(error);
         }
+        Databases.parseTarget(table, spec, request);
     }
 
     /** Returns the route of each key, hashing each key once. */
@@ -499,12 +500,5 @@ public class RoutePlanner {
 
     private static byte[] copyArgument(Request request, int argument) {
         return ByteBufUtil.getBytes(request.frame(), request.start(argument), request.length(argument));
-    }
-
-    /** Rejects SELECT of any database other than 0. */
-    public static void requireDatabaseZero(Request select) {
-        if (!select.argumentEquals(1, "0")) {
-            throw new RefusedException("ERR SELECT is allowed for database 0 only: use /0 and a key prefix");
-        }
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.router.standalone;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.InternalCall;
@@ -35,10 +36,12 @@ final class KeyCountCommands {
         int nodes = plan.parts().size();
         JoinedReply joined =
                 new JoinedReply(command.pending(), replies -> join(command, table, plan, replies, joiner), 2 * nodes);
+        ClientSession session = command.session();
+        int database = command.spec().name().equals("info") ? 0 : session.database(); // INFO corrects only db0
         for (int i = 0; i < nodes; i++) {
             RoutePlan.Part part = plan.parts().get(i);
             Call reserved = joined.newPartCall(nodes + i, InternalCall.encode(EXISTS), true);
-            command.session().send(command.session().connection(part.node()), reserved);
+            session.send(session.loop().connectionTo(part.node(), session.protocol(), database), reserved);
             backend.sendRead(command, part.node(), joined.newPartCall(i, part.frame(), true));
         }
     }

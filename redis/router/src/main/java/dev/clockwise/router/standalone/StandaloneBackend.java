@@ -39,8 +39,7 @@ public class StandaloneBackend extends AbstractBackend {
     /** Forwards a script or function command to a joining node. The client's reply does not wait for it. */
     private void sendToJoiningNode(Command command, Node node) {
         ByteBuf frame = command.request().frame().retainedDuplicate();
-        command.session()
-                .connection(node)
+        loop.connectionTo(node, command.session().protocol())
                 .send(new InternalCall(frame, reply -> {}, failure -> scripts.reloadLater(table, node)));
     }
 }

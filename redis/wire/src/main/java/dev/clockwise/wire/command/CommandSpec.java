@@ -125,6 +125,11 @@ public final class CommandSpec {
                 : policy.routingMode();
     }
 
+    /** Returns the index of the argument that names the destination database of MOVE or COPY, or 0 if there is none. */
+    public int targetDatabaseIndex(Request request) {
+        return keyFinder.targetDatabaseIndex(request);
+    }
+
     /** Returns whether the command may increase memory use. A server that is out of memory rejects such commands. */
     public boolean mayIncreaseMemory() {
         return mayIncreaseMemory;

@@ -113,18 +113,36 @@ enum KeyFinder {
         }
     },
 
-    /** {@code COPY source destination [DB number] [REPLACE]}: only database 0 is allowed. */
+    /** {@code COPY source destination [DB number] [REPLACE]}. The last DB option takes effect. */
     COPY {
         @Override
         void find(CommandSpec command, Request request, KeyPositions positions) {
-            for (int i = 3; i < request.argumentCount() - 1; i++) {
-                if (request.argumentEquals(i, "db") && !request.argumentEquals(++i, "0")) {
-                    positions.reject("ERR copy to another database is refused: only database 0 is supported");
-                    return;
-                }
-            }
             positions.add(1);
             positions.add(2);
+        }
+
+        @Override
+        int targetDatabaseIndex(Request request) {
+            int index = 0;
+            for (int i = 3; i < request.argumentCount() - 1; i++) {
+                if (request.argumentEquals(i, "db")) {
+                    index = ++i;
+                }
+            }
+            return index;
+        }
+    },
+
+    /** {@code MOVE key database}. */
+    MOVE {
+        @Override
+        void find(CommandSpec command, Request request, KeyPositions positions) {
+            positions.add(1);
+        }
+
+        @Override
+        int targetDatabaseIndex(Request request) {
+            return 2;
         }
     },
 
@@ -149,9 +167,14 @@ enum KeyFinder {
             case "georadius", "georadiusbymember" -> GEORADIUS;
             case "xread", "xreadgroup" -> XREAD;
             case "copy" -> COPY;
+            case "move" -> MOVE;
             case "ts.read" -> TS_READ;
             default -> SPECS;
         };
+    }
+
+    int targetDatabaseIndex(Request request) {
+        return 0;
     }
 
     /** Adds the request's keys to {@code positions}, or records an error there. */

@@ -163,6 +163,8 @@ class KeysTest {
         assertThat(keys("GEORADIUS", "k", "1", "1", "1", "m", "STORE", "a", "STOREDIST", "b", "STORE", "c"))
                 .containsExactly("k", "a", "b", "c");
         assertThat(keys("COPY", "a", "b", "DB", "0")).containsExactly("a", "b");
+        assertThat(keys("COPY", "a", "b", "DB", "1")).containsExactly("a", "b");
+        assertThat(keys("MOVE", "a", "1")).containsExactly("a");
         assertThat(keys("PFMERGE", "a")).containsExactly("a");
         assertThat(keys("EVAL", "return 1", "0", "x")).isEmpty();
         assertThat(keys("MSET", "a", "1", "b", "2")).containsExactly("a", "b");
@@ -175,10 +177,6 @@ class KeysTest {
         assertThat(keys("SORT", "k", "GET", "w_*"))
                 .containsExactly("ERR sort with a BY or GET pattern is refused: the keys that the pattern refers to may"
                         + " be on other nodes");
-        assertThat(keys("COPY", "a", "b", "DB", "1"))
-                .containsExactly("ERR copy to another database is refused: only database 0 is supported");
-        assertThat(keys("MOVE", "a", "1"))
-                .containsExactly("ERR command 'move' is refused: only database 0 is supported");
     }
 
     @Test

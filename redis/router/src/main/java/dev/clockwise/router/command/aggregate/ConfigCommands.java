@@ -34,17 +34,20 @@ public final class ConfigCommands {
 
     private static final int MAX_LISTED_DIFFERENCES = 3;
 
-    /** Settings that describe the router and override the nodes' values. */
-    private static final Map<String, String> ROUTER_SETTINGS = Map.of("databases", "1", "cluster-enabled", "no");
-
     private ConfigCommands() {}
+
+    /** Returns the settings that describe the router and override the nodes' values. */
+    private static Map<String, String> routerSettings(ClientContext client) {
+        int databases = client.session().loop().adoptedTable().topology().databases();
+        return Map.of("databases", Integer.toString(databases), "cluster-enabled", "no");
+    }
 
     /** Answers a CONFIG GET that names only the router's own settings, and returns whether it did. */
     public static boolean tryAnswerLocally(Command command) {
         Map<String, String> settings = new LinkedHashMap<>();
         for (int i = 2; i < command.request().argumentCount(); i++) {
             String name = command.request().argument(i).toString(StandardCharsets.UTF_8);
-            String value = ROUTER_SETTINGS.get(name.toLowerCase(Locale.ROOT));
+            String value = routerSettings(command.client()).get(name.toLowerCase(Locale.ROOT));
             if (value == null) {
                 return false;
             }
@@ -56,8 +59,9 @@ public final class ConfigCommands {
 
     /** Merges successful CONFIG GET replies, or returns an error if the nodes differ. */
     static ByteBuf mergeGetReplies(RoutePlan plan, ByteBuf[] replies, ClientContext client) {
-        List<Map<String, String>> settingsByNode =
-                Arrays.stream(replies).map(ConfigCommands::parseSettings).toList();
+        List<Map<String, String>> settingsByNode = Arrays.stream(replies)
+                .map(reply -> parseSettings(reply, client))
+                .toList();
         List<String> differences = new ArrayList<>();
         for (String name : settingsByNode.stream()
                 .flatMap(node -> node.keySet().stream())
@@ -118,7 +122,7 @@ public final class ConfigCommands {
     private static ByteBuf verifyUnchanged(
             ClientContext client, Map<String, String> requested, List<Node> nodes, ByteBuf[] replies) {
         for (int i = 0; i < replies.length; i++) {
-            Map<String, String> current = parseSettings(replies[i]);
+            Map<String, String> current = parseSettings(replies[i], client);
             for (Map.Entry<String, String> setting : requested.entrySet()) {
                 String name = setting.getKey();
                 String value = current.get(name);
@@ -141,7 +145,7 @@ public final class ConfigCommands {
                 : value;
     }
 
-    private static Map<String, String> parseSettings(ByteBuf reply) {
+    private static Map<String, String> parseSettings(ByteBuf reply, ClientContext client) {
         // An array in RESP2, and a map in RESP3.
         List<Value> elements = ValueParser.parse(reply) instanceof Value.Values array ? array.values() : List.of();
         Map<String, String> settings = new LinkedHashMap<>();
@@ -151,7 +155,8 @@ public final class ConfigCommands {
                 settings.put(name, elements.get(i + 1) instanceof Value.Text text ? text.toString() : "");
             }
         }
-        settings.replaceAll((name, value) -> ROUTER_SETTINGS.getOrDefault(name.toLowerCase(Locale.ROOT), value));
+        Map<String, String> overrides = routerSettings(client);
+        settings.replaceAll((name, value) -> overrides.getOrDefault(name.toLowerCase(Locale.ROOT), value));
         return settings;
     }
 }

@@ -125,7 +125,9 @@ public final class BlockingCommands {
         Map<Endpoint, List<BlockedCall>> moved = new LinkedHashMap<>();
         for (BlockedCall call : blockedCalls.values()) {
             Node node = call.connection.node();
-            if (!call.unblockRequested && !planner.mayStayBlocked(node, call.keys, call.version)) {
+            if (!call.unblockRequested
+                    && !(planner.table().hasDatabase(call.command.session().database())
+                            && planner.mayStayBlocked(node, call.keys, call.version))) {
                 call.unblockRequested = true;
                 moved.computeIfAbsent(Endpoint.of(node), endpoint -> new ArrayList<>())
                         .add(call);

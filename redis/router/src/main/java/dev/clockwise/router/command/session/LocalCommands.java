@@ -2,7 +2,8 @@ package dev.clockwise.router.command.session;
 
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.ClientSession;
-import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.Databases;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -21,11 +22,11 @@ public final class LocalCommands {
         this.authCommands = authCommands;
     }
 
-    public void serve(RedisClient client, Command command) {
+    public void serve(RedisClient client, Command command, RoutingTable table) {
         switch (command.spec().name()) {
             case "hello" -> authCommands.hello(client, command);
             case "select" -> {
-                RoutePlanner.requireDatabaseZero(command.request());
+                client.selection().select(Databases.parse(table, command.request(), 1));
                 command.reply("OK");
             }
             case "auth" -> authCommands.auth(client, command);
@@ -79,6 +80,7 @@ public final class LocalCommands {
 
         client.switchProtocol(RespWriter.RESP2);
         client.setName("");
+        client.selection().select(0);
         client.setUser(Authenticator.DEFAULT_USER);
         client.session().requests().setLoggedIn(false);
         client.subscriptions().unsubscribeAll(() -> command.reply("RESET"));
@@ -105,7 +107,8 @@ public final class LocalCommands {
     private static String clientListLine(RedisClient client) {
         ClientSession session = client.session();
         return "id=" + session.id() + " addr=" + session.sink().remoteAddress() + " laddr="
-                + session.sink().localAddress() + " name=" + client.name() + " resp=" + client.respVersion()
+                + session.sink().localAddress() + " name=" + client.name() + " db=" + session.database() + " resp="
+                + client.respVersion()
                 + " in-flight="
                 + session.inFlight() + "\n";
     }

@@ -14,6 +14,7 @@ import dev.clockwise.wire.resp.RespWriter;
 public abstract class RedisClient extends ClientContext {
     private final Transaction transaction;
     private final Subscriptions subscriptions;
+    private final DatabaseSelection selection;
     private String user = Authenticator.DEFAULT_USER;
     private String name = "";
 
@@ -21,6 +22,7 @@ public abstract class RedisClient extends ClientContext {
         super(session);
         this.transaction = new Transaction(this, splitTransactions);
         this.subscriptions = new Subscriptions(session, exactSubscribers);
+        this.selection = new DatabaseSelection(session);
     }
 
     public final Transaction transaction() {
@@ -29,6 +31,10 @@ public abstract class RedisClient extends ClientContext {
 
     public final Subscriptions subscriptions() {
         return subscriptions;
+    }
+
+    public final DatabaseSelection selection() {
+        return selection;
     }
 
     /** Returns the user of the last successful login. */

@@ -11,6 +11,7 @@ import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.backend.TransactionConnections;
 import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RefusedException;
@@ -74,6 +75,12 @@ public final class Transaction {
 
     /** The latest topology version under which the watch was valid. */
     private long watchVersion;
+
+    /** The database of the watched keys. */
+    private int watchDatabase;
+
+    /** The highest database that a queued MOVE or COPY names. */
+    private int highestTargetDatabase;
 
     /** Whether the client is between MULTI and EXEC. */
     private boolean open;
@@ -164,6 +171,7 @@ public final class Transaction {
      */
     private boolean isWatchInvalid(RoutePlanner planner, DedicatedConnection connection) {
         return planner.table().version() - watchVersion >= MIN_ROUND_TRIP_VERSIONS
+                || !planner.table().hasDatabase(watchDatabase)
                 || (planner.table().version() > watchVersion && connection.isClosed())
                 || !keys.stream().allMatch(key -> planner.serves(connection.node(), key, KeyPolicy.Use.PINNED));
     }
@@ -203,8 +211,19 @@ public final class Transaction {
         }
     }
 
+    /** Checks that the transaction's databases still exist, and that its watch is in the selected one. */
+    private void requireUsableDatabases(RoutePlanner planner) {
+        int database = client.session().database();
+        Databases.requireServed(planner.table(), Math.max(database, highestTargetDatabase));
+        if (watching && watchDatabase != database) {
+            throw new RefusedException("ERR keys are watched in database " + watchDatabase + ", but database "
+                    + database + " is selected: a transaction uses one database; send SELECT before WATCH");
+        }
+    }
+
     private void watch(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
+        requireUsableDatabases(planner);
         checkWatchConnection();
         Node target = resolveCommonNode(planner, command);
         if (target == null) {
@@ -216,6 +235,7 @@ public final class Transaction {
         watchConnection = connection;
         recordKeys(planner, target, command);
         watching = true;
+        watchDatabase = client.session().database();
         watchVersion = planner.table().version();
         client.session().pauseUntilReplied();
         connection.watch(
@@ -244,6 +264,8 @@ public final class Transaction {
     private void queue(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
         requireAllowed(command.spec(), command.request());
+        highestTargetDatabase = Math.max(
+                highestTargetDatabase, Databases.parseTarget(planner.table(), command.spec(), command.request()));
         Node target = null;
         if (isSplittable(planner)) {
             requireRoutable(planner, command);
@@ -274,9 +296,10 @@ public final class Transaction {
     }
 
     /** Rejects commands that need several nodes, or that would change the state of the node connection. */
-    private static void requireAllowed(CommandSpec spec, Request request) {
-        if (spec.name().equals("select")) {
-            RoutePlanner.requireDatabaseZero(request);
+    private void requireAllowed(CommandSpec spec, Request request) {
+        if (Databases.selectsAnother(spec, request, client.session().database())) {
+            throw new RefusedException(
+                    "ERR SELECT cannot change the database inside a transaction: send it before MULTI");
         }
         boolean allowed = switch (spec.routingMode()) {
             case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
@@ -335,6 +358,7 @@ public final class Transaction {
         checkWatchConnection();
 
         try {
+            requireUsableDatabases(planner);
             if (isSplittable(planner) && !aborted && !keys.isEmpty()) {
                 node = planner.transactionNode(keys);
                 if (node == null) {
@@ -460,6 +484,7 @@ public final class Transaction {
         watching = false;
         aborted = false;
         returnsData = false;
+        highestTargetDatabase = 0;
         keysMoved = false;
         node = null;
         queued = new ArrayList<>();

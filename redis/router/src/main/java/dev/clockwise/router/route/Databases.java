@@ -1,0 +1,58 @@
+package dev.clockwise.router.route;
+
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** Checks database numbers against the topology. An invalid number causes a {@link RefusedException}. */
+public final class Databases {
+    private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]*");
+    private static final int MAX_INTEGER_LENGTH = 18;
+    private static final String RANGE_ERROR = "ERR DB index is out of range";
+
+    private Databases() {}
+
+    /** Parses an argument as a database of the topology. */
+    public static int parse(RoutingTable table, Request request, int argument) {
+        String text = request.length(argument) > MAX_INTEGER_LENGTH
+                ? ""
+                : request.argument(argument).toString(StandardCharsets.US_ASCII);
+        if (!INTEGER.matcher(text).matches()) {
+            throw new RefusedException("ERR value is not an integer or out of range");
+        }
+        long database = Long.parseLong(text);
+        int count = table.topology().databases();
+        if (database < 0 || database >= count) {
+            throw new RefusedException(
+                    count > 1
+                            ? RANGE_ERROR
+                            : RANGE_ERROR + ": the topology has only database 0; raise its 'databases' setting,"
+                                    + " or use /0 and a key prefix");
+        }
+        return (int) database;
+    }
+
+    /** Returns the database that a MOVE or COPY names, or 0 if the request names none. */
+    public static int parseTarget(RoutingTable table, CommandSpec spec, Request request) {
+        int argument = spec.targetDatabaseIndex(request);
+        return argument == 0 ? 0 : parse(table, request, argument);
+    }
+
+    /** Returns whether a request is a SELECT of anything but the given database. */
+    public static boolean selectsAnother(CommandSpec spec, Request request, int database) {
+        return spec.name().equals("select")
+                && request.argumentCount() == 2
+                && !request.argumentEquals(1, Integer.toString(database));
+    }
+
+    /** Checks that a database which was valid earlier is still in the topology. */
+    public static void requireServed(RoutingTable table, int database) {
+        if (!table.hasDatabase(database)) {
+            throw new RefusedException(RANGE_ERROR + ": database " + database
+                    + " is no longer served, because the topology's 'databases' setting was lowered to "
+                    + table.topology().databases() + "; select another database");
+        }
+    }
+}
