@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,9 +50,10 @@ final class AppendWorkload implements AutoCloseable {
         UNKNOWN
     }
 
+    private record Key(int database, String name) {}
+
     /** {@code text} is the token of a write, or the value of a read. */
-    private record Operation(
-            Machine router, String key, Kind kind, String text, Outcome outcome, long start, long end) {}
+    private record Operation(Machine router, Key key, Kind kind, String text, Outcome outcome, long start, long end) {}
 
     /** A plain command, or the commands of a transaction. */
     private record Request(String token, List<String> commands) {}
@@ -67,12 +69,14 @@ final class AppendWorkload implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     private volatile boolean closed;
 
-    AppendWorkload(List<Machine> routers) {
+    AppendWorkload(List<Machine> routers, int databases) {
         for (Machine router : routers) {
             for (int slot = 0; slot < SLOTS; slot++) {
                 for (Kind kind : List.of(Kind.APPEND, Kind.READ)) {
-                    String prefix = "append:" + slot + ":";
-                    threads.add(new Thread(() -> runClient(router, prefix, kind)));
+                    // Two slots use the same key names in different databases.
+                    String prefix = "append:" + (databases > 1 ? slot / 2 : slot) + ":";
+                    int database = slot % databases;
+                    threads.add(new Thread(() -> runClient(router, database, prefix, kind)));
                 }
             }
         }
@@ -83,20 +87,28 @@ final class AppendWorkload implements AutoCloseable {
         return System.nanoTime() - startNanos;
     }
 
-    private void runClient(Machine router, String prefix, Kind kind) {
+    private void runClient(Machine router, int database, String prefix, Kind kind) {
         RandomGenerator random = ThreadLocalRandom.current();
         while (!closed) {
             try (TestClient client = Testbed.connect(router)) {
+                select(client, database);
                 while (!closed) {
                     // Readers also visit the previous keys, whose last writes are older than any permitted staleness.
                     long generation = elapsedNanos() / GENERATION_NANOS - (kind == Kind.READ ? random.nextInt(2) : 0);
-                    call(client, router, prefix + Math.max(0, generation), kind);
+                    call(client, router, new Key(database, prefix + Math.max(0, generation)), kind);
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_PAUSE_MILLIS)));
                 }
             } catch (IOException routerIsDown) {
                 failures.add(router + ": " + routerIsDown);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS));
             }
+        }
+    }
+
+    private void select(TestClient client, int database) throws IOException {
+        String reply = client.call("SELECT " + database);
+        if (!reply.equals("+OK\r\n")) {
+            unexpectedReplies.add("SELECT " + database + " was answered with " + reply.strip());
         }
     }
 
@@ -114,9 +126,9 @@ final class AppendWorkload implements AutoCloseable {
                         : List.of("MULTI", append + prefix, append + ")", "EXEC"));
     }
 
-    private void call(TestClient client, Machine router, String key, Kind kind) throws IOException {
+    private void call(TestClient client, Machine router, Key key, Kind kind) throws IOException {
         boolean pipelined = kind == Kind.APPEND && ThreadLocalRandom.current().nextInt(3) == 0;
-        Queue<Request> unanswered = Stream.generate(() -> newRequest(key, kind))
+        Queue<Request> unanswered = Stream.generate(() -> newRequest(key.name(), kind))
                 .limit(pipelined ? PIPELINE_LENGTH : 1)
                 .collect(Collectors.toCollection(ArrayDeque::new));
         long start = elapsedNanos();
@@ -176,7 +188,8 @@ final class AppendWorkload implements AutoCloseable {
     /** Reads each key once more. Call this after {@link #close}, once the router serves all keys. */
     void readAll(Machine router) throws IOException {
         try (TestClient client = Testbed.connect(router)) {
-            for (String key : operations.stream().map(Operation::key).distinct().toList()) {
+            for (Key key : operations.stream().map(Operation::key).distinct().toList()) {
+                select(client, key.database());
                 call(client, router, key, Kind.READ);
             }
         }
@@ -186,10 +199,13 @@ final class AppendWorkload implements AutoCloseable {
     List<String> check(Backend.Guarantees guarantees, Duration maxStaleness) {
         List<String> violations = new ArrayList<>(unexpectedReplies);
         operations.stream()
-                .collect(Collectors.groupingBy(Operation::key, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(Operation::key, LinkedHashMap::new, Collectors.toList()))
                 .forEach((key, history) -> findMisappliedWrite(history)
-                        .or(() -> guarantees.mayLoseWrites(key) ? Optional.empty() : findStale(history, maxStaleness))
-                        .ifPresent(violation -> violations.add("key " + key + ": " + violation)));
+                        .or(() -> guarantees.mayLoseWrites(key.name())
+                                ? Optional.empty()
+                                : findStale(history, maxStaleness))
+                        .ifPresent(violation -> violations.add(
+                                "key " + key.name() + " in database " + key.database() + ": " + violation)));
         return violations;
     }
 

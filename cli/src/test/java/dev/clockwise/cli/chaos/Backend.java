@@ -180,6 +180,11 @@ abstract class Backend {
                 .toList();
     }
 
+    /** Returns the number of databases for an unreplicated fleet. Release 1.1 supports only one. */
+    final int supportedDatabases() {
+        return testbed.options.release11() ? 1 : 3;
+    }
+
     static Topology topologyOf(List<Node> nodes) {
         return Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.cli.trial.RespCalls;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -16,25 +17,36 @@ final class Canaries {
 
     private Canaries() {}
 
-    static void write(Machine router) throws IOException {
-        assertThat(pipeline(router, key -> "SET " + key + " " + key)).containsOnly("+OK\r\n");
+    static void write(Machine router, int databases) throws IOException {
+        for (int database = 0; database < databases; database++) {
+            String suffix = "@" + database;
+            assertThat(pipeline(router, database, key -> "SET " + key + " " + key + suffix))
+                    .containsOnly("+OK\r\n");
+        }
     }
 
-    static List<String> check(Machine router, Backend.Guarantees guarantees) throws IOException {
-        List<String> replies = pipeline(router, key -> "GET " + key);
-        List<String> lost = IntStream.range(0, KEYS.size())
-                .filter(i -> !RespCalls.flatten(replies.get(i)).equals(List.of(KEYS.get(i))))
-                .filter(i -> !guarantees.mayLoseKey(KEYS.get(i)))
-                .mapToObj(i -> KEYS.get(i) + " is " + replies.get(i).strip())
-                .toList();
+    static List<String> check(Machine router, int databases, Backend.Guarantees guarantees) throws IOException {
+        List<String> lost = new ArrayList<>();
+        for (int database = 0; database < databases; database++) {
+            List<String> replies = pipeline(router, database, key -> "GET " + key);
+            for (int i = 0; i < KEYS.size(); i++) {
+                String expected = KEYS.get(i) + "@" + database;
+                if (!RespCalls.flatten(replies.get(i)).equals(List.of(expected))
+                        && !guarantees.mayLoseKey(KEYS.get(i))) {
+                    lost.add(expected + " is " + replies.get(i).strip());
+                }
+            }
+        }
         return lost.isEmpty()
                 ? List.of()
-                : List.of(lost.size() + " of " + KEYS.size() + " keys were lost although a copy survived the faults; "
-                        + lost.get(0));
+                : List.of(lost.size() + " of " + databases * KEYS.size()
+                        + " keys were lost although a copy survived the faults; " + lost.get(0));
     }
 
-    private static List<String> pipeline(Machine router, UnaryOperator<String> command) throws IOException {
+    private static List<String> pipeline(Machine router, int database, UnaryOperator<String> command)
+            throws IOException {
         try (TestClient client = Testbed.connect(router)) {
+            assertThat(client.call("SELECT " + database)).isEqualTo("+OK\r\n");
             return RespCalls.callAll(client, KEYS.stream().map(command).toList());
         }
     }

@@ -68,7 +68,7 @@ final class Episode {
                 IntStream.range(0, testbed.routers.size()).boxed().toList(),
                 index -> Testbed.connect(testbed.routers.get(index)),
                 Duration.ofMillis(100));
-        AppendWorkload appends = new AppendWorkload(testbed.routers);
+        AppendWorkload appends = new AppendWorkload(testbed.routers, databases());
         failedRequests = appends::failures;
         try (appends;
                 durabilityWorkload) {
@@ -87,7 +87,7 @@ final class Episode {
         testbed.checkForSecrets("an error reply", String.join("\n", appends.failures()));
         history.forEach(entry -> testbed.checkForSecrets("version " + entry.version(), entry.command()));
         violations.addAll(appends.check(guarantees, testbed.backend.maxStaleness()));
-        violations.addAll(Canaries.check(router, guarantees));
+        violations.addAll(Canaries.check(router, databases(), guarantees));
         violations.addAll(new FailoverCheck(testbed, start).check(history));
         boolean mayLoseWrites = Canaries.KEYS.stream().anyMatch(guarantees::mayLoseWrites);
         try {
@@ -100,6 +100,10 @@ final class Episode {
         return appends + ", " + (history.size() - 1) + " versions" + (mayLoseWrites ? ", some loss permitted" : "");
     }
 
+    private int databases() {
+        return initialRevision.topology().databases();
+    }
+
     private void resetData() throws Exception {
         for (Machine spare : testbed.backend.spares(source.current())) {
             testbed.callServer(spare, "FLUSHALL");
@@ -107,7 +111,7 @@ final class Episode {
         try (TestClient client = Testbed.connect(testbed.routers.get(0))) {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
         }
-        Canaries.write(testbed.routers.get(0));
+        Canaries.write(testbed.routers.get(0), databases());
         if (!testbed.options.release11()) {
             testbed.backend.awaitMarks(source.current());
         }

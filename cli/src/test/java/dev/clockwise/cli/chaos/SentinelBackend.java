@@ -44,8 +44,9 @@ final class SentinelBackend extends Backend {
         String address = (testbed.options.usesTls() ? "rediss" : "redis") + "-sentinel://"
                 + sentinels.stream().map(this::endpointOf).collect(Collectors.joining(","));
         return topologyOf(IntStream.range(0, GROUPS)
-                .mapToObj(group -> Node.of("n" + group).withAddress(address + "/n" + group))
-                .toList());
+                        .mapToObj(group -> Node.of("n" + group).withAddress(address + "/n" + group))
+                        .toList())
+                .withDatabases(supportedDatabases());
     }
 
     @Override

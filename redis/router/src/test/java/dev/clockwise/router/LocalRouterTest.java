@@ -18,6 +18,7 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -106,6 +107,24 @@ class LocalRouterTest {
         }
         router.close();
         assertThatThrownBy(() -> new TestClient(router.uri().getPort()).close()).isInstanceOf(ConnectException.class);
+    }
+
+    @Test
+    void clientsUseTheDatabaseInTheirUri() throws Exception {
+        Path file =
+                Files.writeString(writeTopology(SLOTS_PLACEMENT, 2, 1), "databases: 2\n", StandardOpenOption.APPEND);
+        LocalRouter router = fleet.add(LocalRouter.start(file.toString()));
+        try (Jedis queue = new Jedis(router.uri());
+                Jedis cache = new Jedis(router.uri().resolve("/1"));
+                RedisClient lettuce = RedisClient.create(router.uri() + "/1");
+                StatefulRedisConnection<String, String> connection = lettuce.connect()) {
+            queue.set("k", "job");
+            cache.set("k", "page");
+            assertThat(connection.sync().get("k")).isEqualTo("page");
+            cache.flushDB();
+            assertThat(connection.sync().get("k")).isNull();
+            assertThat(queue.get("k")).isEqualTo("job");
+        }
     }
 
     @Test

@@ -257,17 +257,18 @@ class PerClusterSettingsTest {
     @Test
     void deniedCommandsAreRefusedAlsoInTransactions() throws Exception {
         TestClient client = ServedRouter.startOnNewNodes(
-                        fleet, ", deny: [FLUSHALL, keys, Del, SCRIPT FLUSH, client|list, CONFIG]")
+                        fleet, ", deny: [FLUSHALL, keys, Del, SCRIPT FLUSH, client|list, CONFIG, SELECT]")
                 .openClient();
         client.call("SET k v");
-        for (String command :
-                List.of("flushall async", "KEYS *", "DEL k", "script Flush", "CLIENT LIST", "CONFIG GET save")) {
+        for (String command : List.of(
+                "flushall async", "KEYS *", "DEL k", "script Flush", "CLIENT LIST", "CONFIG GET save", "SELECT 1")) {
             assertThat(client.call(command)).startsWith("-NOPERM").contains("deny");
             client.call("MULTI");
             client.call("SET k changed");
             assertThat(client.call(command)).startsWith("-NOPERM");
             assertThat(client.call("EXEC")).startsWith("-EXECABORT");
         }
+        assertThat(client.call("FLUSHDB")).startsWith("-ERR FLUSHDB is refused");
         assertThat(client.call("SCRIPT EXISTS 0")).isEqualTo("*1\r\n:0\r\n");
         assertThat(client.call("GET k")).isEqualTo(TestClient.bulk("v"));
     }

@@ -138,6 +138,10 @@ public final class HealthMonitor {
                 knownProblems.add(
                         new HealthProblem(HealthCause.NODE_DOWN, node, "the node has not passed its health checks"));
             }
+            String databaseProblem = probe.databaseProblemOf(node);
+            if (databaseProblem != null) {
+                knownProblems.add(new HealthProblem(HealthCause.NODE_REFUSES, node, databaseProblem));
+            }
             addSentinelProblems(node, knownProblems);
             loop.staleAddresses(node)
                     .forEach(detail -> knownProblems.add(new HealthProblem(HealthCause.STALE_ADDRESS, node, detail)));

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.cluster.routing.ClusterPlanner;
+import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
@@ -41,6 +42,7 @@ final class WriteProbe {
 
     private final Map<Endpoint, NodeFault> faults = new ConcurrentHashMap<>();
 
+    private final Map<Endpoint, String> databaseProblems = new ConcurrentHashMap<>();
     private volatile Set<Endpoint> partlyConnected = Set.of();
 
     WriteProbe(FleetLoop loop) {
@@ -78,6 +80,12 @@ final class WriteProbe {
      */
     boolean isPartlyConnected(Node node) {
         return partlyConnected.contains(Endpoint.of(node));
+    }
+
+    /** Returns why the node cannot serve all databases of the topology, or null. Thread-safe. */
+    @Nullable
+    String databaseProblemOf(Node node) {
+        return databaseProblems.get(Endpoint.of(node));
     }
 
     void probeAll() {
@@ -119,6 +127,32 @@ final class WriteProbe {
                 reply -> onReply(endpoint, reply.toString(StandardCharsets.UTF_8)),
                 failure ->
                         faults.compute(endpoint, (key, old) -> failure.isTimeout() ? NodeFault.WRITE_TIMEOUT : null)));
+        probeLastDatabase(endpoint, connection);
+    }
+
+    /** Selects the topology's last database, and returns to database 0. */
+    private void probeLastDatabase(Endpoint endpoint, NodeConnection connection) {
+        int count = loop.adoptedTable().topology().databases();
+        if (count == 1) {
+            databaseProblems.remove(endpoint);
+            return;
+        }
+        connection.send(new InternalCall(
+                InternalCall.encode("SELECT", Integer.toString(count - 1)),
+                reply -> {
+                    String text = reply.toString(StandardCharsets.UTF_8).strip();
+                    if (text.startsWith("-ERR DB ") || text.startsWith("-NOPERM ")) {
+                        databaseProblems.put(
+                                endpoint,
+                                "the server refuses SELECT " + (count - 1) + " (" + Failure.sanitize(text.substring(1))
+                                        + "): set databases to at least " + count
+                                        + " in its configuration, and allow +select");
+                    } else {
+                        databaseProblems.remove(endpoint);
+                    }
+                },
+                failure -> {}));
+        connection.send(new InternalCall(InternalCall.encode("SELECT", "0"), reply -> {}, failure -> {}));
     }
 
     /**
@@ -152,5 +186,6 @@ final class WriteProbe {
         connections.keySet().retainAll(nodes);
         named.keySet().retainAll(nodes);
         faults.keySet().retainAll(nodes);
+        databaseProblems.keySet().retainAll(nodes);
     }
 }

@@ -154,8 +154,10 @@ public record NodeAddress(
         boolean bare = path.isEmpty() || path.equals("/") || path.equals("/0");
         if (!bare || uri.getRawQuery() != null || uri.getRawFragment() != null) {
             throw new IllegalArgumentException(describeSubject(node)
-                    + " must end with the port, because the router supports only database 0 and no options (found a"
-                    + (bare ? " query): " : " path): move the keys to database 0, then ")
+                    + " must end with the port, because a node address takes no database and no options (found a"
+                    + (bare
+                            ? " query): "
+                            : " path): set databases in the topology and let clients select theirs, or move the keys to database 0; then  ")
                     + "remove what follows the port; nothing was changed");
         }
     }

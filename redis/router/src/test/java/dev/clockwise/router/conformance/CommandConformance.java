@@ -91,6 +91,16 @@ abstract class CommandConformance {
             "WATCH #k0;INCR #k0;MULTI;INCR #k0;EXEC",
             "WATCH #k0;INCR #k0;UNWATCH;MULTI;INCR #k0;EXEC");
 
+    /** Further parts for a backend with three databases, in which all parts use the same key names. */
+    private static final List<String> DATABASE_PARTS = List.of(
+            "SELECT 0",
+            "SELECT 1",
+            "SELECT 2",
+            "INCR #k0;MOVE #k0 1;SELECT 1;GET #k0",
+            "COPY #k0 #k0 DB 0 REPLACE;SELECT 0;GET #k0",
+            "MULTI;MOVE #k1 2;COPY #k0 #k3 DB 1;EXEC",
+            "SELECT 2;FLUSHDB;DBSIZE");
+
     @RegisterExtension
     final TestFleet fleet = new TestFleet();
 
@@ -98,6 +108,7 @@ abstract class CommandConformance {
     private TestRouter router;
     private TestClient direct;
     private TestClient routed;
+    private int database;
 
     /** Starts the backend's servers and a router in {@link #fleet}. */
     abstract TestRouter startRouter() throws Exception;
@@ -193,8 +204,28 @@ abstract class CommandConformance {
         Property.checkSequence(
                 "pipelined transactions in RESP" + version,
                 3,
-                CommandConformance::shuffledPipelineParts,
+                this::shuffledPipelineParts,
                 parts -> comparePipeline(parts, version));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 99", "SELECT", "SELECT one", "MULTI;SELECT 1;SET k0 other;EXEC"})
+    void flushdbIsRefusedAfterARejectedSelect(String rejected) throws IOException {
+        reset(2);
+        for (String recovery : List.of("SELECT 0", "RESET")) {
+            assertSameReplies("SET k0 job");
+            for (String line : rejected.split(";", -1)) {
+                routed.call(line);
+            }
+            for (String flush : List.of(
+                    "FLUSHDB",
+                    "FLUSHDB ASYNC",
+                    "EVAL redis.call('flushdb') 1 k0",
+                    "SCRIPT LOAD redis.call('FLUSHDB')")) {
+                assertThat(routed.call(flush)).startsWith("-ERR FLUSHDB is refused");
+            }
+            assertSameReplies("GET k0", recovery, "FLUSHDB", "GET k0");
+        }
     }
 
     @Test
@@ -293,10 +324,12 @@ abstract class CommandConformance {
                 lines -> comparison.compare(lines, version));
     }
 
-    /** Selects the protocol version and deletes all keys. */
+    /** Selects the protocol version and deletes all keys. RESP3 runs start in database 1, if there is one. */
     private void reset(int version) throws IOException {
+        database = hasDatabases() && version == 3 ? 1 : 0;
         for (TestClient client : List.of(direct, routed)) {
             client.call("HELLO " + version);
+            assertThat(client.call("SELECT " + database)).isEqualTo("+OK\r\n");
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
         }
     }
@@ -315,6 +348,8 @@ abstract class CommandConformance {
     private void sendFromOtherClient(String line) throws IOException {
         try (TestClient otherDirect = redis.connect();
                 TestClient otherRouted = router.openClient()) {
+            otherDirect.call("SELECT " + database);
+            otherRouted.call("SELECT " + database);
             assertThat(otherRouted.call(line)).as(line).isEqualTo(otherDirect.call(line));
         }
     }
@@ -334,9 +369,16 @@ abstract class CommandConformance {
                 .collect(Collectors.joining());
     }
 
-    private static List<String> randomCommands(CommandFamily family, boolean sameTag, SplittableRandom random) {
+    private boolean hasDatabases() {
+        return router.topology().databases() > 1;
+    }
+
+    private List<String> randomCommands(CommandFamily family, boolean sameTag, SplittableRandom random) {
         List<String> lines = new ArrayList<>();
         while (lines.size() < COMMANDS) {
+            if (hasDatabases() && random.nextInt(25) == 0) {
+                lines.add("SELECT " + random.nextInt(2));
+            }
             String line = family.line(random);
             if (!BEFORE_7 || worksBefore7(line)) {
                 lines.add(sameTag ? KEY.matcher(line).replaceAll("{t}$0") : line);
@@ -351,10 +393,11 @@ abstract class CommandConformance {
     }
 
     /** Returns each part several times. Most use the same keys, so that their order matters. */
-    private static List<String> shuffledPipelineParts(SplittableRandom random) {
+    private List<String> shuffledPipelineParts(SplittableRandom random) {
         List<String> parts = new ArrayList<>();
         for (String tag : List.of("{t}", "{t}", "{t}", "{u}", "{v}")) {
-            PIPELINE_PARTS.forEach(part -> parts.add(random.nextInt(parts.size() + 1), part.replace("#", tag)));
+            Stream.concat(PIPELINE_PARTS.stream(), hasDatabases() ? DATABASE_PARTS.stream() : Stream.empty())
+                    .forEach(part -> parts.add(random.nextInt(parts.size() + 1), part.replace("#", tag)));
         }
         return parts;
     }

@@ -22,7 +22,8 @@ class NearCacheConformanceTest extends CommandConformance {
         while (ports.size() < 3) {
             ports.add(fleet.startServer().port());
         }
-        TestRouter router = fleet.newRouter(TestFleet.nodes(ports))
+        TestRouter router = fleet.newRouter(
+                        TestFleet.ring(TestFleet.nodes(ports)).withDatabases(3))
                 .nearCache(NearCacheOptions.DEFAULT)
                 .start();
         NearCache cache = requireNonNull(router.redisRouter().nearCache());

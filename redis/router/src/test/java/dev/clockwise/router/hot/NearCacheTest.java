@@ -50,7 +50,8 @@ class NearCacheTest {
     void start() throws Exception {
         server = fleet.startServer();
         proxy = fleet.add(FaultProxy.start(server.port()));
-        router = fleet.newRouter(proxy.port())
+        router = fleet.newRouter(
+                        TestFleet.ring(TestFleet.nodes(List.of(proxy.port()))).withDatabases(2))
                 .nearCache(new NearCacheOptions(LEASE, 100_000))
                 .start();
         cache = requireNonNull(router.redisRouter().nearCache());
@@ -86,6 +87,27 @@ class NearCacheTest {
         Matcher line =
                 Pattern.compile("cmdstat_" + command + ":calls=(\\d+)").matcher(direct.call("INFO commandstats"));
         return line.find() ? Long.parseLong(line.group(1)) : 0;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "COPY k k DB 0 REPLACE",
+                "FLUSHALL",
+                "EVAL redis.call('SELECT',0);redis.call('SET',KEYS[1],'new') 1 k"
+            })
+    void anotherDatabaseBypassesTheCacheButItsWritesInvalidateIt(String write) throws IOException {
+        client.call("SELECT 1");
+        client.call("SET k new");
+        TestClient reader = router.openClient();
+        assertThat(awaitCacheHit(reader, "GET k")).isEqualTo(bulk("old"));
+        freezeTracking();
+        assertThat(client.call("GET k")).isEqualTo(bulk("new"));
+        client.call(write);
+        client.call("SELECT 0");
+        assertThat(List.of(reader.call("GET k"), client.call("GET k")))
+                .containsOnly(direct.call("GET k"))
+                .doesNotContain(bulk("old"));
     }
 
     @ParameterizedTest

@@ -41,7 +41,7 @@ class RedisReplicaReadTest {
     private LocalRouter startRouter(Node node, ReadPolicy policy) throws IOException {
         Path file = Files.writeString(
                 fleet.folder().resolve("topology.yaml"),
-                TopologyDocument.write(Topology.of(node), DocumentFormat.YAML));
+                TopologyDocument.write(Topology.of(node).withDatabases(2), DocumentFormat.YAML));
         return fleet.add(LocalRouter.start(file.toString(), policy));
     }
 
@@ -55,6 +55,11 @@ class RedisReplicaReadTest {
         try (LocalRouter router = startRouter(TestFleet.node("a", primary.port()), REPLICA);
                 TestClient client = connect(router)) {
             awaitServedBy(replica.port(), client, "GET k", bulk("1"));
+            client.call("SELECT 1");
+            assertThat(client.call("GET k"))
+                    .as("database 1 is read from the primary")
+                    .isEqualTo("$-1\r\n");
+            client.call("SELECT 0");
 
             replicationLink.setFault(NetworkFault.STALLED);
             client.call("SET k 2");

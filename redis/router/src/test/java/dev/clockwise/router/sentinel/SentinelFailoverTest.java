@@ -111,7 +111,12 @@ class SentinelFailoverTest {
     @Test
     void aPlannedFailoverLosesNoWriteAndFailsNone() throws Exception {
         MonitoredPrimary group = new MonitoredPrimary(fleet, DOWN_AFTER_MILLIS);
-        TestRouter router = fleet.startRouter(List.of(group.node("a")));
+        TestRouter router = fleet.newRouter(
+                        TestFleet.ring(List.of(group.node("a"))).withDatabases(2))
+                .start();
+        TestClient inDatabaseOne = router.openClient();
+        inDatabaseOne.call("SELECT 1");
+        inDatabaseOne.call("SET n 10");
         TestClient blockedClient = router.openClient();
         TestClient client = router.openClient();
         RedisServer oldPrimary = group.primary();
@@ -124,6 +129,7 @@ class SentinelFailoverTest {
         until(() -> group.askSentinel(0, "SENTINEL MASTER shop").matches("(?s).*(wait_promotion|reconf_slaves).*")
                 || !group.primary().equals(oldPrimary));
         client.send("MULTI\r\nINCR n\r\nEXEC\r\n".getBytes(StandardCharsets.UTF_8));
+        inDatabaseOne.send("INCR", "n");
         RedisServer successor = group.awaitSuccessor(oldPrimary);
         writer.awaitMore();
         writer.stop();
@@ -134,6 +140,9 @@ class SentinelFailoverTest {
         assertThat(List.of(client.read(), client.read(), client.read()).get(2))
                 .asString()
                 .isEqualTo("*1\r\n:1\r\n");
+        assertThat(inDatabaseOne.readNumber()).isEqualTo(11);
+        assertThat(successor.call("EVAL redis.call('SELECT',1);return(redis.call('GET','n')) 0"))
+                .isEqualTo(TestClient.bulk("11"));
         assertThat(successor.call("GET n")).isEqualTo("$1\r\n1\r\n");
         assertThat(blockedClient.read())
                 .asString()
