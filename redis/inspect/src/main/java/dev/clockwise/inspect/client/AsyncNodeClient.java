@@ -25,19 +25,26 @@ import org.jspecify.annotations.Nullable;
 public final class AsyncNodeClient implements NodeClient {
     private final NodeClientFactory factory;
     private final Node node;
+    private final int database;
     private final boolean clusterMember;
     private final Supplier<NodeConnection> connector;
     private @Nullable NodeConnection connection;
 
-    AsyncNodeClient(NodeClientFactory factory, Node node, Supplier<NodeConnection> connector) {
+    AsyncNodeClient(NodeClientFactory factory, Node node, int database, Supplier<NodeConnection> connector) {
         this.factory = factory;
         this.node = node;
+        this.database = database;
         this.clusterMember = factory.isClusterMember(node);
         this.connector = connector;
     }
 
     public Node node() {
         return node;
+    }
+
+    /** Returns the database that the connection selects in its handshake. */
+    public int database() {
+        return database;
     }
 
     /** Returns whether the server is a member of a Redis Cluster, where all keys of a command must share a slot. */

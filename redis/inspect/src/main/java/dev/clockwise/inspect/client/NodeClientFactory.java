@@ -233,7 +233,7 @@ public final class NodeClientFactory implements AutoCloseable {
     /** Creates a client for one database that connects on its first command. */
     public AsyncNodeClient newClient(Node node, int database) {
         AsyncNodeClient client = new AsyncNodeClient(
-                this, node, () -> connect(node, RedisProtocol.RESP2).inDatabase(database));
+                this, node, database, () -> connect(node, RedisProtocol.RESP2).inDatabase(database));
         if (client.isClusterMember()) {
             clusterClients.add(client);
         }
@@ -261,7 +261,7 @@ public final class NodeClientFactory implements AutoCloseable {
                 onClosed.run();
             }
         };
-        return new AsyncNodeClient(this, node, () -> {
+        return new AsyncNodeClient(this, node, 0, () -> {
             NodeConnection connection = connect(node, RedisProtocol.RESP3);
             connection.setPushListener(listener);
             return connection;

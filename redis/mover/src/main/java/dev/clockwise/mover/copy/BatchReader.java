@@ -121,8 +121,9 @@ final class BatchReader {
             }
         }
         return server.pipeline(commands).thenApply(replies -> {
-            hasExpiringKeys =
-                    !InfoReply.parse(replies.get(0).toString()).text("db0").contains(",expires=0,");
+            hasExpiringKeys = !InfoReply.parse(replies.get(0).toString())
+                    .text("db" + server.database())
+                    .contains(",expires=0,");
             if (hasExpiringKeys && !withExpiries) {
                 queue.addAll(keys);
                 return List.of();

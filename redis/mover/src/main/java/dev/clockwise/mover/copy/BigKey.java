@@ -24,9 +24,11 @@ import java.util.function.LongSupplier;
  * @param whole whether chunking would lose data, so that the key must be copied with one command that blocks both
  *     servers
  * @param roundTrip the network round-trip time to the servers; zero if unknown
+ * @param database the database that contains the key
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared
-public record BigKey(byte[] key, String type, long elements, long bytes, boolean whole, Duration roundTrip) {
+public record BigKey(
+        byte[] key, String type, long elements, long bytes, boolean whole, Duration roundTrip, int database) {
     /** The element count above which a key is big. */
     public static final int THRESHOLD_ELEMENTS = 2_000;
 
@@ -46,7 +48,7 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
     private static final long NANOS_PER_WHOLE_BYTE = 40;
 
     public BigKey(byte[] key, String type, long elements, long bytes, boolean whole) {
-        this(key, type, elements, bytes, whole, Duration.ZERO);
+        this(key, type, elements, bytes, whole, Duration.ZERO, 0);
     }
 
     /** Creates a big key that is copied whole only if its type cannot be read in chunks. */
@@ -74,7 +76,11 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
     }
 
     public BigKey withRoundTrip(Duration time) {
-        return new BigKey(key, type, elements, bytes, whole, time);
+        return new BigKey(key, type, elements, bytes, whole, time, database);
+    }
+
+    BigKey withDatabase(int index) {
+        return new BigKey(key, type, elements, bytes, whole, roundTrip, index);
     }
 
     /** Returns the shortest of a few runs of {@code ping}, since any one may be delayed. */
@@ -105,15 +111,24 @@ public record BigKey(byte[] key, String type, long elements, long bytes, boolean
 
     /** Lists the first few names for display. */
     public static String names(Collection<BigKey> keys) {
-        return Formatting.list(keys.stream().map(BigKey::name).toList(), 5);
+        return Formatting.list(keys.stream().map(BigKey::label).toList(), 5);
     }
 
     /** Returns an error message if the key is too large to be copied. */
     public Optional<String> sizeError() {
         return whole && bytes > MAX_WHOLE_BYTES
-                ? Optional.of("the key \"" + name() + "\" has " + bytes + " bytes, and this " + type
+                ? Optional.of("the key \"" + name() + "\"" + location() + " has " + bytes + " bytes, and this " + type
                         + " can only be copied whole; the limit is " + MAX_WHOLE_BYTES + ": split or delete it")
                 : Optional.empty();
+    }
+
+    /** Returns the {@link #name}, followed by the database unless that is 0. */
+    public String label() {
+        return name() + location();
+    }
+
+    private String location() {
+        return database == 0 ? "" : " in database " + database;
     }
 
     /** Returns the key name, escaped and truncated for display. */

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the big keys of one source in chunks. A key is stale until it has a valid copy, and a chunked copy is valid
+ * Copies the big keys of one source database in chunks. A key is stale until it has a valid copy, and a chunked copy is valid
  * only if the key did not change while it was read.
  *
  * <p>A hash, set or sorted set that is seen to change is scanned once more while a {@link DirtyMemberTracker} tracks it.
@@ -155,7 +155,8 @@ final class BigKeyCopier {
                         ? new BigKey(
                                 key.bytes(), "hash", EXPIRING_FIELD_COST * big.bigKey.elements(), big.bigKey.bytes())
                         : big.bigKey;
-                parts.add(members.isTracked(key) ? dirtyPart(big.bigKey, members.dirtyCount(key)) : all);
+                BigKey part = members.isTracked(key) ? dirtyPart(big.bigKey, members.dirtyCount(key)) : all;
+                parts.add(part.withDatabase(source.database()));
             }
         });
         return parts;
@@ -287,7 +288,7 @@ final class BigKeyCopier {
             String prepareCommand, Entry big, KeySnapshot snapshot, ChunkReader reader) {
         Key key = snapshot.key();
         CopyTarget target = source.targetOf(key);
-        return target.server()
+        return source.connectionTo(target)
                 .execute(prepareCommand, key)
                 .thenCompose(unused -> source.scheduler()
                         .run(() -> startChunk(big, reader, target))
@@ -335,12 +336,12 @@ final class BigKeyCopier {
      */
     private CompletableFuture<Void> complete(Entry big, KeySnapshot original, ChunkReader reader, CopyTarget target) {
         Key key = original.key();
-        CompletableFuture<Boolean> check =
-                KeySnapshot.readSize(target.server(), key).thenApply(copy -> copy.length() == original.length());
+        CompletableFuture<Boolean> check = KeySnapshot.readSize(source.connectionTo(target), key)
+                .thenApply(copy -> copy.length() == original.length());
         if (big.fieldsExpire()) {
             check = big.witnesses
                     .anyExistsAt(source.server(), key)
-                    .thenCombine(big.witnesses.anyExistsAt(target.server(), key), Boolean::logicalAnd)
+                    .thenCombine(big.witnesses.anyExistsAt(source.connectionTo(target), key), Boolean::logicalAnd)
                     .thenCombine(check, Boolean::logicalOr);
         }
         return source.dirtyTracker()
@@ -366,7 +367,7 @@ final class BigKeyCopier {
                     stale.remove(key);
                     return original.expiry() < 0
                             ? done()
-                            : target.server()
+                            : source.connectionTo(target)
                                     .execute(
                                             "PEXPIREAT",
                                             key,

@@ -2,7 +2,7 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
 import static dev.clockwise.mover.copy.AsyncLoops.done;
-import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
+import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.Node;
@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -63,7 +62,7 @@ public final class Copier implements AutoCloseable {
     private final Throttle throttle;
     private final AbortSignal abortSignal = new AbortSignal();
     private final CopyRateLimiter rateLimiter;
-    private final Map<String, CopySource> sources = new LinkedHashMap<>();
+    private final CopySources sources;
     private final Map<String, CopyTarget> targets = new LinkedHashMap<>();
     private long startNanos;
     private long lastReportNanos;
@@ -123,41 +122,27 @@ public final class Copier implements AutoCloseable {
                 this::onProgress);
         targets.forEach(
                 node -> this.targets.put(MovingKeys.server(node), new CopyTarget(clientFactory, node, abortSignal)));
-        sources.forEach(node -> this.sources.put(MovingKeys.server(node), new CopySource(shared, node)));
+        this.sources = new CopySources(shared, sources);
     }
 
     /** Starts tracking writes and copies each key once, big keys last (rule M4 in docs/design/resharding.md). */
     public CompletableFuture<Void> copy() {
-        return runStep(() -> forEachSource(CopySource::open)
+        return runStep(() -> concurrently(sources.servers(), SourceServer::open)
                 .thenCompose(unused -> {
-                    boolean caches = sources.values().stream().allMatch(CopySource::isCache);
+                    boolean caches = sources.servers().stream().allMatch(SourceServer::isCache);
                     return concurrently(targets.values(), target -> target.watch(clientFactory, caches));
                 })
                 .thenCompose(watching -> {
                     startNanos = clientFactory.nanoTime();
                     lastReportNanos = startNanos;
-                    return runWhileDraining(CopySource::copyAll);
+                    return sources.findNewDatabases().thenCompose(sources::addAndCopy);
                 })
-                .thenCompose(
-                        small -> runWhileDraining(source -> source.bigKeys().copyWithinAttemptLimit()))
+                .thenCompose(small -> sources.findNewDatabases()) // first written during the scan
+                .thenCompose(sources::addAndCopy)
+                .thenCompose(small -> sources.runWhileDraining(
+                        sources.databases(), source -> source.bigKeys().copyWithinAttemptLimit()))
                 .thenRun(rateLimiter::disable)
                 .thenCompose(big -> checkTargets()));
-    }
-
-    /**
-     * Runs a long task on all sources. A source that finishes early keeps its dirty keys within the memory limit until
-     * the others finish.
-     */
-    private CompletableFuture<Void> runWhileDraining(Function<CopySource, CompletableFuture<Void>> work) {
-        Set<CopySource> working = new LinkedHashSet<>(sources.values());
-        return forEachSource(source -> work.apply(source).thenCompose(ignored -> {
-            working.remove(source);
-            return repeatWhile(() -> !working.isEmpty(), () -> {
-                abortSignal.throwIfAborted();
-                return source.copyDirtyIfNearLimit()
-                        .thenCompose(drained -> clientFactory.delay(TARGET_FINAL_COPY_NANOS));
-            });
-        }));
     }
 
     /**
@@ -176,7 +161,10 @@ public final class Copier implements AutoCloseable {
     private CompletableFuture<Void> catchUp(int stalledRounds) {
         return runStep(() -> {
             recheckedStreams = 0;
-            return forEachSource(source -> source.syncDirtyKeys().thenAccept(streams -> recheckedStreams += streams))
+            return sources.runConcurrently(
+                            source -> source.syncDirtyKeys().thenAccept(streams -> recheckedStreams += streams))
+                    .thenCombine(sources.findNewDatabases(), (complete, databases) -> databases)
+                    .thenCompose(sources::addAndCopy)
                     .thenCompose(complete -> catchUpRound(Long.MAX_VALUE, stalledRounds));
         });
     }
@@ -191,14 +179,14 @@ public final class Copier implements AutoCloseable {
                 doublings == 0 ? 0 : Math.min(MAX_BATCH_MICROS, BatchSizer.initialBatchMicros(throttle) << doublings));
         long keys = dirtyCount();
         long start = clientFactory.nanoTime();
-        return forEachSource(CopySource::copyDirty)
+        return sources.runByDatabase(CopySource::copyDirty)
                 .thenCompose(unused -> {
                     if (keys > SINGLE_BATCH_KEYS) {
                         nanosPerKey = (clientFactory.nanoTime() - start) / keys;
                     }
-                    return forEachSource(source -> source.bigKeys().catchUp());
+                    return sources.runByDatabase(source -> source.bigKeys().catchUp());
                 })
-                .thenCompose(big -> forEachSource(source ->
+                .thenCompose(big -> sources.runConcurrently(source ->
                         CompletableFuture.allOf(source.dirtyTracker().sync(), source.markExpiredDirty(false))))
                 .thenCompose(complete -> {
                     long remaining = dirtyCount();
@@ -215,7 +203,7 @@ public final class Copier implements AutoCloseable {
 
     /** Passes the big keys found since the last call to a consumer. May be called while a step is running. */
     public void takeNewBigKeys(Consumer<BigKey> consumer) {
-        sources.values().forEach(source -> source.bigKeys().drainUnreported(consumer));
+        sources.all().forEach(source -> source.bigKeys().drainUnreported(consumer));
     }
 
     /** Returns the big keys that keep changing and would take too long to copy in the hold, as of the last step. */
@@ -230,16 +218,17 @@ public final class Copier implements AutoCloseable {
 
     /** Returns why the changed members of a big collection cannot be copied on their own, if that was tried. */
     public Optional<String> fullCopyReason(BigKey big) {
-        return sources.values().stream()
+        return sources.inDatabase(big.database()).values().stream()
                 .flatMap(source -> source.bigKeys().fullCopyReason(new Key(big.key())).stream())
                 .findFirst();
     }
 
     /** Copies only the given big keys. Retries briefly, because routers need time to pause their writes. */
     public CompletableFuture<Void> copyBig(List<BigKey> paused) {
-        return runStep(() -> forEachSource(source -> {
+        return runStep(() -> sources.runByDatabase(source -> {
             source.setMinBatchMicros(MAX_BATCH_MICROS);
             Set<Key> keys = paused.stream()
+                    .filter(big -> big.database() == source.database())
                     .map(BigKey::key)
                     .filter(source::isMovingOut)
                     .map(Key::new)
@@ -267,12 +256,19 @@ public final class Copier implements AutoCloseable {
     public CompletableFuture<VerificationResult> compare() {
         AtomicLong counted = new AtomicLong();
         AtomicLong sampled = new AtomicLong();
-        List<Key> unexpected = new ArrayList<>();
-        return runStep(() -> concurrently(
-                        targets.entrySet(),
-                        target -> countAtTarget(target.getKey(), target.getValue(), counted, unexpected))
-                .thenCompose(ignored ->
-                        forEachSource(source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)))
+        return runStep(() -> sequentially(sources.databases(), database -> {
+                    List<Key> unexpected = new ArrayList<>();
+                    return concurrently(
+                                    targets.entrySet(),
+                                    target -> countAtTarget(
+                                            target.getKey(),
+                                            target.getValue().connection(database),
+                                            counted,
+                                            unexpected))
+                            .thenCompose(ignored -> concurrently(
+                                    sources.inDatabase(database).values(),
+                                    source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)));
+                })
                 .thenApply(unused -> new VerificationResult(copiedKeyCount(), counted.get(), sampled.get())));
     }
 
@@ -281,12 +277,13 @@ public final class Copier implements AutoCloseable {
      * the sources.
      */
     private CompletableFuture<Void> countAtTarget(
-            String targetServer, CopyTarget target, AtomicLong counted, List<Key> unexpected) {
+            String targetServer, CopyConnection target, AtomicLong counted, List<Key> unexpected) {
         BatchScheduler scheduler = BatchSizer.newScheduler(clientFactory, throttle);
-        KeyScanner scan = new KeyScanner(target.server(), scheduler, throttle);
+        KeyScanner scan = new KeyScanner(target, scheduler, throttle);
+        Map<String, CopySource> byServer = sources.inDatabase(target.database());
         return scheduler.run(() -> scan.startPage(name -> {
             String from = moving.fromServer(name);
-            CopySource source = sources.get(from);
+            CopySource source = byServer.get(from);
             if (source != null
                     && !from.equals(targetServer)
                     && moving.toServer(name).equals(targetServer)) {
@@ -326,11 +323,13 @@ public final class Copier implements AutoCloseable {
     public CompletableFuture<Boolean> finish() {
         return runStep(() -> {
             overrideBatchSize(MAX_BATCH_MICROS);
-            sources.values().forEach(CopySource::resetSample);
-            return forEachSource(
+            sources.all().forEach(CopySource::resetSample);
+            return sources.runConcurrently(
                             source -> CompletableFuture.allOf(source.syncDirtyKeys(), source.markExpiredDirty(true))
                                     .thenCompose(complete -> source.copyDirty())
                                     .thenCompose(small -> source.bigKeys().finishTracked()))
+                    .thenCombine(sources.findNewDatabases(), (copied, databases) -> databases)
+                    .thenCompose(sources::addAndCopy)
                     .thenCompose(unused -> estimateCopyNanos(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
                             ? completedFuture(false)
                             : finishBigAndCompare());
@@ -338,7 +337,7 @@ public final class Copier implements AutoCloseable {
     }
 
     private CompletableFuture<Boolean> finishBigAndCompare() {
-        return forEachSource(source -> source.bigKeys().copyAll().thenCompose(unused -> {
+        return sources.runConcurrently(source -> source.bigKeys().copyAll().thenCompose(unused -> {
                     Set<Key> keys = source.sample().keys();
                     keys.removeIf(source.bigKeys()::isBig);
                     return new CopyVerifier(source).compare(keys);
@@ -357,11 +356,11 @@ public final class Copier implements AutoCloseable {
     }
 
     /**
-     * Returns all moving keys of a source after {@link #finish}, so that they can be deleted without a scan. Empty if
-     * their names did not fit in memory, or if the node is not a source.
+     * Returns all moving keys of a source database after {@link #finish}, so that they can be deleted without a scan. Empty if
+     * their names did not fit in memory, or if that database was not copied.
      */
-    public Optional<List<byte[]>> keysAt(Node source) {
-        return Optional.ofNullable(sources.get(MovingKeys.server(source)))
+    public Optional<List<byte[]>> keysAt(Node source, int database) {
+        return Optional.ofNullable(sources.inDatabase(database).get(MovingKeys.server(source)))
                 .flatMap(found -> found.ledger().all());
     }
 
@@ -375,7 +374,7 @@ public final class Copier implements AutoCloseable {
                     overrideBatchSize(0);
                     List<BigKey> big = pendingBigKeys();
                     dirtyBigKeys = estimateCopyNanos(big) > MAX_BIG_COPY_IN_HOLD_NANOS ? big : List.of();
-                    deferredBigKeys = sources.values().stream()
+                    deferredBigKeys = sources.all().stream()
                             .flatMap(source -> source.bigKeys().deferred().stream())
                             .toList();
                     finalCopyEstimate = Duration.ofNanos((dirtyCount() + recheckedStreams) * nanosPerKey
@@ -385,30 +384,26 @@ public final class Copier implements AutoCloseable {
                 }));
     }
 
-    private CompletableFuture<Void> forEachSource(Function<CopySource, CompletableFuture<?>> work) {
-        return concurrently(sources.values(), work);
-    }
-
     private CompletableFuture<Void> checkTargets() {
         return concurrently(targets.values(), CopyTarget::verifyNoDataLoss);
     }
 
     private void overrideBatchSize(int micros) {
-        sources.values().forEach(source -> source.setMinBatchMicros(micros));
+        sources.all().forEach(source -> source.setMinBatchMicros(micros));
     }
 
     private long copiedKeyCount() {
-        return sources.values().stream()
+        return sources.all().stream()
                 .mapToLong(source -> source.ledger().count())
                 .sum();
     }
 
     private long dirtyCount() {
-        return sources.values().stream().mapToLong(CopySource::dirtyCount).sum();
+        return sources.all().stream().mapToLong(CopySource::dirtyCount).sum();
     }
 
     private List<BigKey> pendingBigKeys() {
-        return sources.values().stream()
+        return sources.all().stream()
                 .flatMap(source -> source.bigKeys().pending().stream())
                 .toList();
     }
@@ -431,10 +426,11 @@ public final class Copier implements AutoCloseable {
     private void updateProgress() {
         lastReportNanos = clientFactory.nanoTime();
         List<BigKey> big = pendingBigKeys();
-        long unread =
-                sources.values().stream().mapToLong(CopySource::unreadKeyCount).sum();
-        double remainingScanRatio = sources.values().stream()
-                .mapToDouble(CopySource::remainingScanRatio)
+        long unread = sources.servers().stream()
+                .mapToLong(SourceServer::unreadKeyCount)
+                .sum();
+        double remainingScanRatio = sources.servers().stream()
+                .mapToDouble(SourceServer::remainingScanRatio)
                 .max()
                 .orElse(0);
         long scanNanos = Math.max(
@@ -445,7 +441,7 @@ public final class Copier implements AutoCloseable {
                         dirtyCount(), big.stream().mapToLong(BigKey::bytes).sum()));
         progress = new CopyProgress(
                 copiedKeyCount(),
-                sources.values().stream().mapToLong(CopySource::bytes).sum(),
+                sources.all().stream().mapToLong(CopySource::bytes).sum(),
                 copiedKeyCount() + unread,
                 dirtyCount() + big.size(),
                 Duration.ofNanos(scanNanos * 3 / 4 + recopyNanos / 2),
@@ -457,7 +453,8 @@ public final class Copier implements AutoCloseable {
     @Override
     public void close() {
         abortSignal.abort(new MoveException("the copy was stopped"));
-        sources.values().forEach(CopySource::close);
+        sources.all().forEach(CopySource::close);
+        sources.servers().forEach(SourceServer::close);
         targets.values().forEach(CopyTarget::close);
     }
 }

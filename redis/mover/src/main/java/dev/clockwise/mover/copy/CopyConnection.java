@@ -15,20 +15,70 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** A server connection that stops sending once the copy is {@linkplain AbortSignal aborted}. */
-record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implements NodeClient {
+/**
+ * One database of a server connection. It stops sending once the copy is {@linkplain AbortSignal aborted}.
+ *
+ * <p>The databases of a copy share a connection, because one may get its first key when the server's fence no longer admits new connections. A failed SELECT aborts the copy. The commands behind it affect only copies, which the next attempt or the cancellation deletes.
+ */
+final class CopyConnection implements NodeClient {
     private static final long KEEPALIVE_INTERVAL_NANOS = 500_000_000;
+
+    private final AsyncNodeClient client;
+    private final AbortSignal abortSignal;
+    private final int database;
+    /** The database that is selected after the commands sent so far. Shared by all databases of the connection. */
+    private final AtomicInteger selected;
+
+    CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) {
+        this(client, abortSignal, client.database(), new AtomicInteger(client.database()));
+    }
+
+    private CopyConnection(AsyncNodeClient client, AbortSignal abortSignal, int database, AtomicInteger selected) {
+        this.client = client;
+        this.abortSignal = abortSignal;
+        this.database = database;
+        this.selected = selected;
+    }
+
+    /** Returns another database of this connection. From then on, both may be used only in the event loop. */
+    CopyConnection inDatabase(int other) {
+        return new CopyConnection(client, abortSignal, other, selected);
+    }
+
+    AsyncNodeClient client() {
+        return client;
+    }
+
+    AbortSignal abortSignal() {
+        return abortSignal;
+    }
+
+    int database() {
+        return database;
+    }
 
     @Override
     public CompletableFuture<Value> send(byte[]... arguments) {
-        abortSignal.throwIfAborted();
+        prepareToSend();
         return client.send(arguments);
     }
 
     CompletableFuture<List<Value>> pipeline(List<byte[][]> commands) {
-        abortSignal.throwIfAborted();
+        prepareToSend();
         return client.pipeline(commands);
+    }
+
+    private void prepareToSend() {
+        abortSignal.throwIfAborted();
+        if (selected.getAndSet(database) != database) {
+            CompletableFuture<?> unused = client.execute("SELECT", database).whenComplete((ok, error) -> {
+                if (error != null) {
+                    abortSignal.abort(error);
+                }
+            });
+        }
     }
 
     @Override
@@ -76,6 +126,6 @@ record CopyConnection(AsyncNodeClient client, AbortSignal abortSignal) implement
 
     @Override
     public String toString() {
-        return AsyncNodeClient.describe(client.node());
+        return (database == 0 ? "" : "database " + database + " of ") + AsyncNodeClient.describe(client.node());
     }
 }

@@ -3,9 +3,7 @@ package dev.clockwise.mover.copy;
 import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
 import static dev.clockwise.mover.copy.AsyncLoops.done;
 import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
-import static dev.clockwise.wire.reply.RespConversions.numberOf;
 
-import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.batch.BatchScheduler;
@@ -15,14 +13,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the moving keys of one source server. A key that is modified during the copy is dirty, and must be copied
+ * Copies the moving keys of one database of a {@link SourceServer}. A key that is modified during the copy is dirty, and must be copied
  * again.
  *
  * <p>Several batches are in flight. They are read on one connection and written in the order of the replies, so an older
@@ -45,7 +42,7 @@ final class CopySource {
             Runnable onProgress) {}
 
     private final Shared shared;
-    private final String address;
+    private final SourceServer sourceServer;
     private final CopyConnection server;
     private final DirtyKeyTracker dirtyTracker;
     private final DirtyMemberTracker dirtyMembers;
@@ -57,27 +54,30 @@ final class CopySource {
     private final KeyLedger ledger;
     private final ExpiryTracker expiries;
     private final BigKeyCopier bigKeys;
-    private final Map<CopyTarget, ClockSkew> clockSkews = new LinkedHashMap<>();
+
     private VerificationSample sample = new VerificationSample(SAMPLE_KEYS);
-    private boolean cache;
 
     /** Whether collections are read element by element. Set once a target has rejected this server's DUMP format. */
     private boolean byElements;
 
     private int minBatchMicros;
 
-    private long totalKeys;
     private long movingKeysFound;
     private long keysBeingRead;
     private long bytes;
 
-    CopySource(Shared shared, Node node) {
+    CopySource(
+            Shared shared,
+            SourceServer sourceServer,
+            CopyConnection server,
+            DirtyKeyTracker dirtyTracker,
+            long ledgerBytes) {
         this.shared = shared;
-        this.address = MovingKeys.server(node);
-        this.server = new CopyConnection(shared.clientFactory().newClient(node), shared.abortSignal());
-        this.dirtyTracker = new DirtyKeyTracker(
-                shared.clientFactory(), node, shared.abortSignal(), this::isMovingOut, shared.memoryPerSet());
-        this.dirtyMembers = new DirtyMemberTracker(shared.clientFactory(), node, shared.memoryPerSet() / 4);
+        this.sourceServer = sourceServer;
+        this.server = server;
+        this.dirtyTracker = dirtyTracker;
+        this.dirtyMembers =
+                new DirtyMemberTracker(shared.clientFactory(), server.client().node(), shared.memoryPerSet() / 4);
         this.scheduler = BatchSizer.newScheduler(shared.clientFactory(), shared.throttle());
         this.copyWindow = new CopyWindow(
                 shared.clientFactory()::nanoTime,
@@ -86,7 +86,7 @@ final class CopySource {
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
         this.reader = new BatchReader(server, dirtyTracker::markClean);
-        this.ledger = new KeyLedger(shared.memoryPerSet());
+        this.ledger = new KeyLedger(ledgerBytes);
         this.expiries = new ExpiryTracker(server, ledger);
         this.bigKeys = new BigKeyCopier(this, dirtyMembers);
     }
@@ -99,13 +99,17 @@ final class CopySource {
         return new BatchSizer(server, shared.throttle());
     }
 
-    /**
-     * Returns whether a key moves away from this server. Returns false for a key that this server does not own, because
-     * the owner has the current value.
-     */
+    int database() {
+        return server.database();
+    }
+
     boolean isMovingOut(byte[] key) {
-        return !shared.moving().toServer(key).equals(address)
-                && shared.moving().fromServer(key).equals(address);
+        return sourceServer.isMovingOut(key);
+    }
+
+    /** Returns the same database on a target. */
+    CopyConnection connectionTo(CopyTarget target) {
+        return target.connection(database());
     }
 
     CopyTarget targetOf(Key key) {
@@ -117,23 +121,7 @@ final class CopySource {
     }
 
     ClockSkew clockSkew(CopyTarget target) {
-        return Objects.requireNonNull(clockSkews.get(target));
-    }
-
-    /** Starts tracking writes, and reads the server's key count, eviction policy and clock. */
-    CompletableFuture<Void> open() {
-        server.keepAlive(shared.clientFactory());
-        return dirtyTracker
-                .start(shared.clientFactory())
-                .thenCompose(unused -> server.execute("DBSIZE")
-                        .thenAcceptBoth(server.info("memory"), (keys, memory) -> {
-                            totalKeys = numberOf(keys);
-                            cache = EvictionScope.of(memory) == EvictionScope.ALL_KEYS;
-                        }))
-                .thenCompose(known -> concurrently(
-                        shared.targets().values(),
-                        target -> ClockSkew.between(server, target.server())
-                                .thenAccept(skew -> clockSkews.put(target, skew))));
+        return sourceServer.clockSkew(target);
     }
 
     /** Copies every moving key once. Dirty keys are deferred unless they approach the memory limit. */
@@ -210,7 +198,7 @@ final class CopySource {
         }
         // Overwriting a big value would block the target, whereas UNLINK frees it in the background.
         return CompletableFuture.allOf(
-                concurrently(shrunk, key -> targetOf(key).server().execute("UNLINK", key)),
+                concurrently(shrunk, key -> connectionTo(targetOf(key)).execute("UNLINK", key)),
                 concurrently(small.entrySet(), batch -> writeSmall(batch.getKey(), batch.getValue(), readByElements)));
     }
 
@@ -237,7 +225,7 @@ final class CopySource {
                 bytes += item.length;
             }
         }
-        return target.write(commands, bytes - before, onDumpRejected);
+        return target.write(database(), commands, bytes - before, onDumpRejected);
     }
 
     /** Reports progress and waits for the rate limiter. */
@@ -282,22 +270,17 @@ final class CopySource {
         sample = new VerificationSample(FINAL_SAMPLE_KEYS);
     }
 
-    /** Returns the estimated number of moving keys that have not been read yet. */
+    /** Returns the number of keys that a running scan has found, but that have not been read yet. */
     long unreadKeyCount() {
-        return scan.hasMore()
-                ? reader.queuedKeys()
-                        + keysBeingRead
-                        + (long) ((double) movingKeysFound * unscanned() / Math.max(1, scan.scannedKeys()))
-                : 0;
+        return scan.hasMore() ? reader.queuedKeys() + keysBeingRead : 0;
     }
 
-    private long unscanned() {
-        return Math.max(0, totalKeys - scan.scannedKeys());
+    long movingKeysFound() {
+        return movingKeysFound;
     }
 
-    /** Returns the ratio of unscanned to scanned keys. */
-    double remainingScanRatio() {
-        return scan.hasMore() ? (double) unscanned() / Math.max(1, scan.scannedKeys()) : 0;
+    KeyScanner scan() {
+        return scan;
     }
 
     /** Returns the number of small keys that need to be copied, excluding unread ones. */
@@ -333,18 +316,12 @@ final class CopySource {
         return sample;
     }
 
-    /** Returns whether the server is a cache: it has a memory limit and an {@code allkeys-*} eviction policy. */
-    boolean isCache() {
-        return cache;
-    }
-
     long bytes() {
         return bytes;
     }
 
     void close() {
-        server.client().close();
-        dirtyTracker.close();
+
         dirtyMembers.close();
     }
 }

@@ -35,11 +35,11 @@ final class CopyTarget {
 
     CopyTarget(NodeClientFactory clientFactory, Node node, AbortSignal abortSignal) {
         this.server = new CopyConnection(clientFactory.newClient(node), abortSignal);
-        this.tracking = DirtyKeyTracker.openTracking(clientFactory, node, abortSignal, key -> {});
+        this.tracking = InvalidationFeed.openTracking(clientFactory, node, abortSignal, key -> {});
     }
 
-    CopyConnection server() {
-        return server;
+    CopyConnection connection(int database) {
+        return server.inDatabase(database);
     }
 
     /** Begins to watch for flushes and evictions. Evictions are allowed only if the keys come from caches. */
@@ -93,11 +93,11 @@ final class CopyTarget {
      * Executes write commands. {@code onDumpRejected} receives each key whose payload this server cannot read, and may
      * throw.
      */
-    CompletableFuture<Void> write(List<byte[][]> commands, long bytes, Consumer<Key> onDumpRejected) {
+    CompletableFuture<Void> write(int database, List<byte[][]> commands, long bytes, Consumer<Key> onDumpRejected) {
         List<byte[][]> split = new ArrayList<>();
         commands.forEach(arguments ->
                 split.addAll(server.splitForCluster(isRedis6 ? withoutStreamCounters(arguments) : arguments)));
-        CompletableFuture<Void> written = server.pipeline(split).thenAccept(replies -> {
+        CompletableFuture<Void> written = connection(database).pipeline(split).thenAccept(replies -> {
             for (int i = 0; i < replies.size(); i++) {
                 if (replies.get(i) instanceof Value.Error error) {
                     onWriteError(split.get(i), error, onDumpRejected);

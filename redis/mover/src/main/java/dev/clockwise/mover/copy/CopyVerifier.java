@@ -70,10 +70,13 @@ final class CopyVerifier {
     private CompletableFuture<Void> compareBatch(CopyTarget target, Deque<Key> remaining, int micros) {
         List<Key> keys = KeySnapshot.take(
                 remaining,
-                target.server().client().isClusterMember() ? CLUSTER_BATCH_KEYS : KeySnapshot.maxKeysFor(micros));
+                source.connectionTo(target).client().isClusterMember()
+                        ? CLUSTER_BATCH_KEYS
+                        : KeySnapshot.maxKeysFor(micros));
         CompletableFuture<List<KeySnapshot>> atSource =
                 source.scheduler().track(KeySnapshot.readValues(source.server(), keys, micros));
-        CompletableFuture<List<KeySnapshot>> atTarget = KeySnapshot.readValues(target.server(), keys, micros);
+        CompletableFuture<List<KeySnapshot>> atTarget =
+                KeySnapshot.readValues(source.connectionTo(target), keys, micros);
         return atSource.thenCompose(originals -> atTarget.thenCompose(copies -> {
             int read = Math.min(originals.size(), copies.size());
             remaining.addAll(keys.subList(read, keys.size()));
@@ -117,7 +120,7 @@ final class CopyVerifier {
     private CompletableFuture<Void> compareDigests(CopyTarget target, BigKey bigKey, long expiry) {
         Key key = new Key(bigKey.key());
         ChunkReader original = ChunkReader.ofElements(source.server(), bigKey, 0);
-        ChunkReader copy = ChunkReader.ofElements(target.server(), bigKey, 0);
+        ChunkReader copy = ChunkReader.ofElements(source.connectionTo(target), bigKey, 0);
         return concurrently(
                         List.of(original, copy),
                         reader -> repeatWhile(
@@ -131,7 +134,7 @@ final class CopyVerifier {
                         return done();
                     }
                     long earliest = Math.min(expiry, Math.min(original.firstExpiry(), copy.firstExpiry()));
-                    return KeySnapshot.readSize(target.server(), key)
+                    return KeySnapshot.readSize(source.connectionTo(target), key)
                             .thenAccept(current -> suspects.add(new Suspect(
                                     target,
                                     key,
@@ -155,11 +158,11 @@ final class CopyVerifier {
                             || (suspect.missing() && suspect.target().evicted() > 0));
                     if (!suspects.isEmpty()) {
                         Suspect first = suspects.get(0);
-                        throw new MoveException(
-                                "the copy differs from " + source.server() + ": the key \"" + first.key() + "\" "
-                                        + first.difference()
-                                        + " at " + first.target().server() + " (differences: " + suspects.size()
-                                        + "); check that no client writes there without a router");
+                        throw new MoveException("the copy differs from " + source.server() + ": the key \""
+                                + first.key() + "\" "
+                                + first.difference()
+                                + " at " + source.connectionTo(first.target()) + " (differences: " + suspects.size()
+                                + "); check that no client writes there without a router");
                     }
                 });
     }

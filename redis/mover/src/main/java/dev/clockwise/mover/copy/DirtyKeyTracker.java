@@ -1,15 +1,7 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.wire.reply.RespConversions.bytesOf;
-import static dev.clockwise.wire.reply.RespConversions.listOf;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.clockwise.Node;
-import dev.clockwise.inspect.client.AsyncNodeClient;
-import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.router.fence.ReservedKeys;
-import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,11 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
- * Tracks the moving keys that were modified on a source after they were read, using CLIENT TRACKING.
+ * Tracks the moving keys of one source database that may have been modified after they were read.
  *
  * <p>Redis sends no invalidation when a stream's consumer groups or idempotency (IDMP) state change, so the tracker
  * also watches the server's call counters for those commands.
@@ -39,81 +29,29 @@ final class DirtyKeyTracker {
             "cmdstat_xdelex");
 
     private final CopyConnection tracking;
-    private final Predicate<byte[]> isMoving;
-    private final long maxMemoryBytes;
+    private final InvalidationFeed feed;
     private final Set<Key> dirty = new LinkedHashSet<>();
 
     /** The moving streams, each mapped to whether it has consumer groups. */
     private final Map<Key, Boolean> streams = new LinkedHashMap<>();
 
     private Map<String, String> counters = new TreeMap<>();
-    private long memoryBytes;
 
-    DirtyKeyTracker(
-            NodeClientFactory clientFactory,
-            Node node,
-            AbortSignal abortSignal,
-            Predicate<byte[]> isMoving,
-            long maxMemoryBytes) {
-
-        this.isMoving = isMoving;
-        this.maxMemoryBytes = maxMemoryBytes;
-        this.tracking = openTracking(clientFactory, node, abortSignal, this::onInvalidate);
-    }
-
-    /**
-     * Opens a connection that receives invalidations. A flush of the server or the loss of the connection aborts the
-     * copy.
-     */
-    static CopyConnection openTracking(
-            NodeClientFactory clientFactory, Node node, AbortSignal abortSignal, Consumer<byte[]> onInvalidate) {
-        Consumer<Value> onPush = push -> {
-            List<Value> parts = listOf(push);
-            if (!parts.get(0).toString().equals("invalidate")) {
-                return;
-            }
-            if (parts.get(1) instanceof Value.Values keys) {
-                keys.values().forEach(key -> onInvalidate.accept(bytesOf(key)));
-            } else {
-                abortSignal.abort(MoveException.retryable(AsyncNodeClient.describe(node) + " was flushed"));
-            }
-        };
-        Runnable onConnectionLost = () -> abortSignal.abort(
-                MoveException.retryable("the tracking connection to " + AsyncNodeClient.describe(node) + " was lost"));
-        return new CopyConnection(clientFactory.newTrackingClient(node, onPush, onConnectionLost), abortSignal);
-    }
-
-    CompletableFuture<?> start(NodeClientFactory clientFactory) {
-        tracking.keepAlive(clientFactory);
-        return tracking.execute("CLIENT", "TRACKING", "ON", "BCAST").thenCompose(unused -> readCounters());
-    }
-
-    private void onInvalidate(byte[] key) {
-        if (!ReservedKeys.contains(key) && isMoving.test(key)) {
-            markDirty(new Key(key));
-        }
+    DirtyKeyTracker(InvalidationFeed feed, CopyConnection tracking) {
+        this.feed = feed;
+        this.tracking = tracking;
     }
 
     void markDirty(Key key) {
-        if (memoryBytes <= maxMemoryBytes && dirty.add(key)) {
-            accountMemory(key);
-        }
-    }
-
-    private void accountMemory(Key key) {
-        memoryBytes += key.memoryBytes();
-        if (memoryBytes > maxMemoryBytes) {
-            tracking.abortSignal()
-                    .abort(new MoveException(
-                            "the names of changed keys and streams at " + tracking + " need more than " + maxMemoryBytes
-                                    + " bytes: give the mover more memory (-Xmx), or move when clients write less"));
+        if (!feed.exceedsMemoryLimit() && dirty.add(key)) {
+            feed.reserveMemory(key);
         }
     }
 
     /** Marks a key as clean. Call this before reading the key, so that a concurrent write marks it dirty again. */
     void markClean(Key key) {
         if (dirty.remove(key)) {
-            memoryBytes -= key.memoryBytes();
+            feed.releaseMemory(key);
         }
     }
 
@@ -121,10 +59,10 @@ final class DirtyKeyTracker {
     void recordType(KeySnapshot snapshot) {
         if (snapshot.type().startsWith(KeySnapshot.STREAM)) {
             if (streams.put(snapshot.key(), snapshot.type().equals(KeySnapshot.STREAM_WITH_GROUPS)) == null) {
-                accountMemory(snapshot.key());
+                feed.reserveMemory(snapshot.key());
             }
         } else if (streams.remove(snapshot.key()) != null) {
-            memoryBytes -= snapshot.key().memoryBytes();
+            feed.releaseMemory(snapshot.key());
         }
     }
 
@@ -135,7 +73,7 @@ final class DirtyKeyTracker {
 
     /** Returns whether dirty keys should be copied before other work, to free memory. */
     boolean isNearMemoryLimit() {
-        return memoryBytes > maxMemoryBytes / 2 && !dirty.isEmpty();
+        return feed.isNearMemoryLimit() && !dirty.isEmpty();
     }
 
     /** Returns a future that completes when the invalidations for all previously acknowledged writes have arrived. */
@@ -162,7 +100,8 @@ final class DirtyKeyTracker {
         });
     }
 
-    private CompletableFuture<Void> readCounters() {
+    /** Reads the call counters. Call this before the first stream is read. */
+    CompletableFuture<Void> readCounters() {
         return tracking.info("commandstats").thenAccept(info -> counters = new TreeMap<>(info.fields()));
     }
 
@@ -176,9 +115,5 @@ final class DirtyKeyTracker {
             }
         });
         return found;
-    }
-
-    void close() {
-        tracking.client().close();
     }
 }

@@ -39,7 +39,7 @@ record KeySnapshot(
 
     /**
      * Reads a batch of keys. The arguments are the time budget in microseconds, the mode (0 for sizes, 1 for values, 2
-     * for elements if that is lossless), and the maximum elements and bytes of a small key.
+     * for elements if that is lossless), the maximum elements of a small key, the selected database, and the maximum bytes of a small key.
      *
      * <p>The reply has one item per key until the budget is spent: the bare value for a small string without expiry,
      * {type, expiry, value} for other small keys, and {type, expiry, elements, bytes, special} for big keys.
@@ -48,12 +48,12 @@ record KeySnapshot(
      * consumer (XNACK) or an unknown non-zero XINFO field, such as the IDMP counters.
      *
      * <p>Each call from Lua costs about a microsecond, so one MGET reads all strings, and expiries are skipped if the
-     * server has none. Extremely distant expiries would overflow in Lua, and are capped at about 70 million years.
+     * database has none. Extremely distant expiries would overflow in Lua, and are capped at about 70 million years.
      */
     private static final byte[] SCRIPT = toArgument("""
             -- clockwise:read
             local call, out = redis.call, {}
-            local work, values, mostElements, mostBytes = 0 + ARGV[1], ARGV[2] ~= '0', 0 + ARGV[3], 0 + ARGV[4]
+            local work, values, mostElements, mostBytes = 0 + ARGV[1], ARGV[2] ~= '0', 0 + ARGV[3], 0 + ARGV[5]
             local lengths = {hash = 'HLEN', set = 'SCARD', zset = 'ZCARD', list = 'LLEN', stream = 'XLEN'}
             local since7 = rawget(redis, 'REDIS_VERSION')
             local function special(key)
@@ -98,7 +98,7 @@ record KeySnapshot(
               return kind:find('^stream') and special(key) == 0 and stream(key)
             end
             local keyspace = #KEYS > 16 and redis.pcall('INFO', 'keyspace')
-            local noneExpires = type(keyspace) == 'string' and keyspace:find('db0:keys=%d+,expires=0,')
+            local noneExpires = type(keyspace) == 'string' and keyspace:find('db' .. ARGV[4] .. ':keys=%d+,expires=0,')
             local plain, places, count = {}, {}, 0
             for i, key in ipairs(KEYS) do
               local expiry = -1
@@ -175,17 +175,25 @@ record KeySnapshot(
                             parts.stream().map(part -> part.join().get(0)).toList());
         }
         return server.execute(
-                        "EVAL", SCRIPT, keys.size(), keys, budgetMicros, mode, BigKey.THRESHOLD_ELEMENTS, maxBytes)
+                        "EVAL",
+                        SCRIPT,
+                        keys.size(),
+                        keys,
+                        budgetMicros,
+                        mode,
+                        BigKey.THRESHOLD_ELEMENTS,
+                        server.database(),
+                        maxBytes)
                 .thenApply(reply -> {
                     List<KeySnapshot> snapshots = new ArrayList<>(keys.size());
                     for (Value item : listOf(reply)) {
-                        snapshots.add(of(keys.get(snapshots.size()), item));
+                        snapshots.add(of(server.database(), keys.get(snapshots.size()), item));
                     }
                     return snapshots;
                 });
     }
 
-    private static KeySnapshot of(Key key, Value item) {
+    private static KeySnapshot of(int database, Key key, Value item) {
         if (item instanceof Value.Text text) {
             return new KeySnapshot(key, STRING, -1, text.bytes(), null, null);
         }
@@ -199,8 +207,8 @@ record KeySnapshot(
         }
         String redisType = type.equals(STREAM_WITH_GROUPS) ? STREAM : type;
         boolean whole = !ChunkReader.canRead(redisType) || (parts.size() > 4 && numberOf(parts.get(4)) == 1);
-        BigKey bigKeyDetails =
-                new BigKey(key.bytes(), redisType, numberOf(parts.get(2)), numberOf(parts.get(3)), whole);
+        BigKey bigKeyDetails = new BigKey(key.bytes(), redisType, numberOf(parts.get(2)), numberOf(parts.get(3)), whole)
+                .withDatabase(database);
         return new KeySnapshot(key, type, expiry, EMPTY, null, bigKeyDetails);
     }
 

@@ -52,6 +52,11 @@ public record Participants(List<Node> sources, List<Node> targets) {
         return new Participants(servers(sources), servers(targets));
     }
 
+    /** Returns all active servers of a topology as sources, and no targets. */
+    public static Participants sourcesOf(Topology topology) {
+        return new Participants(servers(topology.nodes()), List.of());
+    }
+
     /**
      * Returns a copy without the servers that are out of sync in a revision. They may be down, and are resynced later
      * anyway.

@@ -63,7 +63,7 @@ final class BigKeyPauses {
             List<BigKey> keys = slowest(withRoundTrip(copier.dirtyBigKeys(), roundTrip));
             if (pauses == MAX_PAUSES) {
                 throw new MoveException(
-                        "the big key " + keys.get(0).name() + " still changes after " + MAX_PAUSES + " pauses: "
+                        "the big key " + keys.get(0).label() + " still changes after " + MAX_PAUSES + " pauses: "
                                 + (releases > 0
                                         ? "the other keys took too long to catch up; move when clients write less"
                                         : "look for a client that writes it without a router"));
@@ -155,7 +155,7 @@ final class BigKeyPauses {
     private void reportFullCopies(List<BigKey> keys) {
         keys.stream()
                 .flatMap(big -> copier.fullCopyReason(big).stream()
-                        .map(reason -> "the big key " + big.name() + " must be copied in full: " + reason))
+                        .map(reason -> "the big key " + big.label() + " must be copied in full: " + reason))
                 .limit(MAX_LISTED)
                 .forEach(job.stats()::reportNotice);
     }

@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.copy.CutoverRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -11,22 +12,19 @@ import org.jspecify.annotations.Nullable;
  * Detects that a new owner is flushed after a cutover. Unlike a restart, a flush leaves the mover's connection open.
  * Thread-safe.
  *
- * <p>A server counts as flushed if it has run a command that can discard its keys, and has lost the cutover's fence.
- * Neither is enough alone: the command may apply to another database, and a cache may evict its fence.
+ * <p>A server counts as flushed if it has run a command that can discard its keys. If the fleet has one database, the server must also have lost the cutover's fence, because the command may apply to another database. A lost fence alone is not enough, since a cache may evict it.
  */
 final class FlushDetector {
 
-    private static final List<String> FLUSH_COMMANDS = List.of("flushall", "flushdb", "swapdb", "replicaof", "slaveof");
-
     private final List<AsyncNodeClient> owners;
-    private final long fenceVersion;
+    private final CutoverRecord cutover;
     private final List<Long> initialCounts;
     private volatile @Nullable AsyncNodeClient flushedOwner;
 
     /** Records how often each owner has run such commands. Earlier flushes are not detected. */
-    FlushDetector(MoveWaiter waiter, List<AsyncNodeClient> owners, long fenceVersion) {
+    FlushDetector(MoveWaiter waiter, List<AsyncNodeClient> owners, CutoverRecord cutover) {
         this.owners = owners;
-        this.fenceVersion = fenceVersion;
+        this.cutover = cutover;
         this.initialCounts = waiter.awaitAll(owners, FlushDetector::readFlushCount);
     }
 
@@ -40,9 +38,8 @@ final class FlushDetector {
 
     private CompletableFuture<Void> poll(AsyncNodeClient owner, long initialCount) {
         return readFlushCount(owner)
-                .thenCompose(count -> count == initialCount
-                        ? CompletableFuture.completedFuture(true)
-                        : owner.hasFenceSinceRestart(fenceVersion))
+                .thenCompose(count ->
+                        count == initialCount ? CompletableFuture.completedFuture(true) : cutover.isIntact(owner))
                 .thenAccept(intact -> {
                     if (!intact) {
                         flushedOwner = owner;
@@ -63,9 +60,6 @@ final class FlushDetector {
     }
 
     private static CompletableFuture<Long> readFlushCount(AsyncNodeClient owner) {
-        return owner.info("commandstats")
-                .thenApply(info -> FLUSH_COMMANDS.stream()
-                        .mapToLong(command -> info.number("cmdstat_" + command))
-                        .sum());
+        return owner.info("commandstats").thenApply(CutoverRecord::flushCount);
     }
 }

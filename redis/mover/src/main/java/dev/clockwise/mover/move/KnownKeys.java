@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The names of the keys that have moved off each server, if known. They allow cleanup without a scan. */
 @FunctionalInterface
 interface KnownKeys {
-    KnownKeys NONE = server -> Optional.empty();
+    KnownKeys NONE = (server, database) -> Optional.empty();
 
-    Optional<List<byte[]>> movedFrom(Node server);
+    Optional<List<byte[]>> movedFrom(Node server, int database);
 }

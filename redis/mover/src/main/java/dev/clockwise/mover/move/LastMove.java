@@ -3,6 +3,7 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.CutoverRecord;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeAddress;
@@ -123,12 +124,15 @@ public record LastMove(
                 .excludingOutOfSync(current)
                 .sources();
         try (NodeClientFactory clientFactory = NodeClientFactory.open(sources, current.version(), options)) {
-            List<CompletableFuture<Long>> fences = sources.stream()
-                    .map(node -> clientFactory.newClient(node).readFence().exceptionally(unreachable -> -1L))
+            CutoverRecord cutover = new CutoverRecord(before.databases(), holdVersion);
+            List<CompletableFuture<Boolean>> unfinished = sources.stream()
+                    .map(clientFactory::newClient)
+                    .map(source -> source.readFence()
+                            .thenApply(fence -> fence >= startVersion && fence <= holdVersion)
+                            .thenCombine(cutover.awaitsCleanup(source), Boolean::logicalOr)
+                            .exceptionally(unreachable -> false))
                     .toList();
-            return fences.stream()
-                    .map(CompletableFuture::join)
-                    .anyMatch(fence -> fence >= startVersion && fence <= holdVersion);
+            return unfinished.stream().anyMatch(CompletableFuture::join);
         }
     }
 

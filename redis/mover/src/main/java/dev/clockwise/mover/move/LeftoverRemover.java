@@ -6,12 +6,14 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.copy.CopyClaim;
+import dev.clockwise.mover.copy.CutoverRecord;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.InfoReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ final class LeftoverRemover {
     private final MoveWaiter waiter;
     private final Revision lastMoveRevision;
     private final boolean afterCutover;
+    private final CutoverRecord cutover;
     private final Topology current;
     private final MovingKeys leaving;
 
@@ -73,6 +76,7 @@ final class LeftoverRemover {
         this.waiter = job.waiter();
         this.lastMoveRevision = lastMoveRevision;
         this.afterCutover = afterCutover;
+        this.cutover = CutoverRecord.of(lastMoveRevision);
         this.current = afterCutover ? next : lastMoveRevision.topology();
         MovingKeys moving = MovingKeys.of(lastMoveRevision.topology(), next)
                 .withCopies(lastMoveRevision.storedReplicas(), lastMoveRevision.nextStoredReplicas());
@@ -196,9 +200,7 @@ final class LeftoverRemover {
                     .toList();
             boolean ownersHoldSoleCopy = afterCutover && leaving.copiesAfter() == 1;
             FlushDetector flushDetector = new FlushDetector(
-                    waiter,
-                    ownersHoldSoleCopy && !sources.isEmpty() ? reachableOwners() : List.of(),
-                    lastMoveRevision.version());
+                    waiter, ownersHoldSoleCopy && !sources.isEmpty() ? reachableOwners() : List.of(), cutover);
             // Check for data loss first, so that an operator sees it before using --force for another reason.
             if (ownersHoldSoleCopy && !(sources.isEmpty() && skipReasons.isEmpty())) {
                 requireOwnersIntact();
@@ -245,16 +247,15 @@ final class LeftoverRemover {
 
         private boolean needsCleanup(AsyncNodeClient source, LongPredicate fenceNeedsCleanup) {
             long fence = readFence(source);
-            if (!fenceNeedsCleanup.test(fence)) {
-                if (!afterCutover
-                        && fence == Fence.NONE
-                        && waiter.await(source.info("stats")).number("evicted_keys") > 0) {
+            if (!fenceNeedsCleanup.test(fence) && !(afterCutover && waiter.await(cutover.awaitsCleanup(source)))) {
+                if (!afterCutover && fence == Fence.NONE && mayHaveLostOnlyFence(source)) {
                     String remedy = DeletionScope.of(current).covers(source)
                             ? "run clockwise audit --remove"
                             : "run FLUSHALL there if nothing else uses that server";
                     job.stats()
                             .reportNotice(NodeClientFactory.hostAndPort(source.node())
-                                    + " may have evicted its fence, so any copies there are kept: " + remedy);
+                                    + " may have flushed or evicted its fence, so any copies there are kept: "
+                                    + remedy);
                 }
                 return false;
             }
@@ -272,6 +273,12 @@ final class LeftoverRemover {
                     firstUnreachableOwner().filter(unused -> !fenceSetByMove().test(fence));
             failure.ifPresent(this::skip);
             return failure.isEmpty();
+        }
+
+        private boolean mayHaveLostOnlyFence(AsyncNodeClient server) {
+            InfoReply info = waiter.await(server.info("all"));
+            return info.number("evicted_keys") > 0
+                    || (!cutover.isFenceSufficient() && info.number("cmdstat_flushdb") > 0);
         }
 
         private List<AsyncNodeClient> reachableOwners() {
@@ -294,17 +301,14 @@ final class LeftoverRemover {
             skipReasons.add(String.valueOf(failure.getMessage()));
         }
 
-        /**
-         * Verifies that each new owner still has the fence that was set for the cutover. A restart or flush invalidates
-         * that fence, and a rewritten fence has a later version.
-         */
+        /** Verifies that no new owner has been restarted or flushed since the cutover. */
         private void requireOwnersIntact() {
             firstUnreachableOwner().ifPresent(failure -> {
                 job.stats().keepOriginals();
                 throw failure;
             });
             for (AsyncNodeClient owner : servers.targets()) {
-                if (!scope.forced() && !waiter.await(owner.hasFenceSinceRestart(lastMoveRevision.version()))) {
+                if (!scope.forced() && !waiter.await(cutover.isIntact(owner))) {
                     job.stats().keepOriginals();
                     throw new MoveException("node " + owner.node().quotedId()
                             + " seems to have been restarted, flushed or failed over" + FORCE_HINT);
@@ -339,7 +343,9 @@ final class LeftoverRemover {
                     job.stats().keepOriginals();
                 }
             }
-            if (!afterCutover) {
+            if (afterCutover) {
+                waiter.awaitAll(sources, cutover::markCleaned);
+            } else {
                 CopyClaim claim = CopyClaim.of(lastMoveRevision.topology(), lastMoveRevision.version());
                 waiter.awaitAll(sources, claim::revoke);
             }

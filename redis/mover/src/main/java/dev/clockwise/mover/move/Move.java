@@ -2,18 +2,24 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copier;
 import dev.clockwise.mover.copy.CopyProgress;
+import dev.clockwise.mover.copy.CutoverRecord;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.TargetCluster;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.InfoReply;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +49,9 @@ final class Move implements Cutover.Copy {
 
     /** The steps for a target that is a Redis Cluster; null for standalone targets. */
     private final @Nullable ClusterSteps clusterSteps;
+
+    /** Each server's command statistics before the copy. Empty if the {@link CutoverRecord} does not need them. */
+    private final Map<AsyncNodeClient, InfoReply> initialStats = new LinkedHashMap<>();
 
     private boolean hasBigKeys;
     private Duration roundTrip = Duration.ZERO;
@@ -118,6 +127,11 @@ final class Move implements Cutover.Copy {
                 waiter::nanoTime, () -> waiter.awaitAll(servers.all(), client -> client.execute("PING")));
         stats.beginStep(Step.COPY);
         waiter.setPeriodicTask(this::reportAndCheckLiveness);
+        if (!CutoverRecord.of(startRevision).isFenceSufficient()) {
+            Iterator<InfoReply> replies = waiter.awaitAll(servers.all(), server -> server.info("commandstats"))
+                    .iterator();
+            servers.all().forEach(server -> initialStats.put(server, replies.next()));
+        }
         waiter.await(copier.copy());
         stats.beginStep(Step.COMPARE);
         stats.recordVerification(waiter.await(copier.compare()));
@@ -146,7 +160,7 @@ final class Move implements Cutover.Copy {
     @Override
     public boolean complete(Revision holding, Duration timeout) {
         stats.beginStep(Step.LAST_COPY);
-        CompletableFuture<Boolean> lastCopy = copier.finish();
+        CompletableFuture<Boolean> lastCopy = finishCopy(holding);
         if (!waiter.awaitWithin(lastCopy, timeout) || !waiter.await(lastCopy)) {
             release(holding);
             stats.reportNotice("a hold was released because copying the last changes would take too long: retrying");
@@ -159,6 +173,16 @@ final class Move implements Cutover.Copy {
             return false;
         }
         return true;
+    }
+
+    private CompletableFuture<Boolean> finishCopy(Revision holding) {
+        CompletableFuture<Boolean> finished = copier.finish();
+        for (Map.Entry<AsyncNodeClient, InfoReply> server : initialStats.entrySet()) {
+            finished = finished.thenCombine(
+                    CutoverRecord.of(holding).write(server.getKey(), server.getValue()),
+                    (complete, written) -> complete);
+        }
+        return finished;
     }
 
     /** Releases the hold. The copy stays valid, because tracking continues and the move remains in progress. */
@@ -189,7 +213,7 @@ final class Move implements Cutover.Copy {
     private void warmUpHold() {
         barrier.prepareHold(startRevision.version());
         waiter.await(copier.catchUp());
-        waiter.await(copier.finish());
+        waiter.await(finishCopy(startRevision));
     }
 
     /**

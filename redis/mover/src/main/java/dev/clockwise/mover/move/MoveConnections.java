@@ -7,6 +7,7 @@ import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.copy.Databases;
 import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
@@ -147,7 +149,7 @@ final class MoveConnections implements AutoCloseable {
     }
 
     /**
-     * Deletes the keys that a move takes off the given servers. Other keys, including stray ones, are kept.
+     * Deletes the keys that a move takes off the given servers, in all databases. Other keys, including stray ones, are kept.
      *
      * @param revision deletion stops as soon as a newer revision is seen
      * @param onDeleted called in the event loop with the size of each batch; see {@link KeyDeleter#remove}
@@ -158,16 +160,37 @@ final class MoveConnections implements AutoCloseable {
             KnownKeys known,
             Revision revision,
             LongConsumer onDeleted) {
-        job.waiter().awaitAll(subset, client -> {
-            String server = MovingKeys.server(client.node());
-            Predicate<byte[]> shouldDelete =
-                    key -> leaving.leaves(key, server) && job.publisher().isCurrent(revision);
-            Throttle throttle = job.options().throttle();
-            return known.movedFrom(client.node())
-                    .map(keys -> KeyDeleter.remove(clientFactory, client, keys, shouldDelete, throttle, onDeleted))
-                    .orElseGet(() -> KeyDeleter.remove(clientFactory, client, shouldDelete, throttle, onDeleted));
-        });
+        for (int database : databasesInUse(subset, revision.topology().databases())) {
+            job.waiter().awaitAll(subset, serverClient -> {
+                Node node = serverClient.node();
+                AsyncNodeClient client =
+                        database == serverClient.database() ? serverClient : clientFactory.newClient(node, database);
+                String server = MovingKeys.server(node);
+                Predicate<byte[]> shouldDelete =
+                        key -> leaving.leaves(key, server) && job.publisher().isCurrent(revision);
+                Throttle throttle = job.options().throttle();
+                return known.movedFrom(node, database)
+                        .map(keys -> KeyDeleter.remove(clientFactory, client, keys, shouldDelete, throttle, onDeleted))
+                        .orElseGet(() -> KeyDeleter.remove(clientFactory, client, shouldDelete, throttle, onDeleted))
+                        .whenComplete((deleted, error) -> {
+                            if (!client.equals(serverClient)) {
+                                client.close();
+                            }
+                        });
+            });
+        }
         job.publisher().requireCurrent(revision);
+    }
+
+    private Set<Integer> databasesInUse(List<AsyncNodeClient> subset, int count) {
+        if (count == 1) {
+            return Set.of(0);
+        }
+        Set<Integer> databases = new TreeSet<>();
+        job.waiter()
+                .awaitAll(subset, client -> client.info("keyspace"))
+                .forEach(info -> databases.addAll(Databases.inUse(info, count).keySet()));
+        return databases;
     }
 
     /**

@@ -99,6 +99,10 @@ final class MoveRetryLoop {
         if (lastFailure != null) {
             job.stats().reportNotice("restarting the copy: " + lastFailure.getMessage());
         }
+        if (after.databases() < before.databases()) {
+            DatabaseReduction.runAttempt(job, current, after);
+            return new Switched(KnownKeys.NONE);
+        }
         if (moving.isReplicated()) {
             ReplicatedMove.runAttempt(job, current, moving);
             return new Switched(KnownKeys.NONE);

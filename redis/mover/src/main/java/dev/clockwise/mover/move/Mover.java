@@ -6,6 +6,7 @@ import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.move.LeftoverRemover.DeletionScope;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.ClusterChecks;
+import dev.clockwise.mover.preflight.DatabaseChecks;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.Environment;
@@ -59,7 +60,7 @@ public final class Mover implements AutoCloseable {
     /**
      * Moves the keys and deletes them from their old servers, taking over any move in progress. If {@code after} is
      * already the current topology, only finishes the cleanup. If {@code after} {@linkplain ClusterReference refers to} an empty Redis Cluster, all keys move into it and the originals stay. A replicated fleet gets the replication factor of
-     * {@code after}.
+     * {@code after}. A new database count is applied first, and stays even if the rest fails.
      *
      * @param before the expected current topology
      * @throws IllegalArgumentException if a node has no Redis address
@@ -77,6 +78,24 @@ public final class Mover implements AutoCloseable {
     }
 
     private MoveOutcome move(Topology before, Topology after, boolean enableReplication) {
+        Topology recounted = before.withDatabases(after.databases());
+        if (recounted.equals(before)
+                || LastMove.equalIgnoringEpoch(recounted, after)
+                || LastMove.equalIgnoringEpoch(source.current().topology(), after)) {
+            return moveInOneStep(before, after, enableReplication);
+        }
+        MoveOutcome first = moveInOneStep(before, recounted, false);
+        if (first.status() != Status.MOVED) {
+            return first;
+        }
+        options.listener()
+                .onNotice("the topology now has \"databases: " + after.databases()
+                        + "\", and keeps that if the move is cancelled or reversed");
+        return moveInOneStep(recounted, after, enableReplication);
+    }
+
+    /** Changes either the database count or the rest of the topology. */
+    private MoveOutcome moveInOneStep(Topology before, Topology after, boolean enableReplication) {
         MovingKeys owners = MovingKeys.of(before, after);
         return run(job -> {
             Revision current = job.publisher().read();
@@ -96,7 +115,8 @@ public final class Mover implements AutoCloseable {
                         Status.FAILED,
                         job.publisher().describeChange(current) + ": plan the move again; nothing was changed");
             }
-            Optional<PreflightFinding> unsupported = ClusterChecks.checkDirection(current, after);
+            Optional<PreflightFinding> unsupported =
+                    ClusterChecks.checkDirection(current, after).or(() -> DatabaseChecks.checkBackend(current, after));
             if (unsupported.isPresent()) {
                 return outcome(job, Status.FAILED, unsupported.get().text() + "; nothing was changed");
             }
@@ -105,6 +125,20 @@ public final class Mover implements AutoCloseable {
                     .isEmpty()) {
                 Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after))
                         .ifPresent(error -> job.stats().reportNotice("cleanup of the previous move: " + error));
+            }
+            if (after.databases() != before.databases() && job.stats().keepsOriginals()) {
+                // The cleanup can be resumed only until the topology changes.
+                return outcome(
+                        job,
+                        Status.FAILED,
+                        "the previous move has kept its originals: finish it with clockwise move --cancel before you change the database count; nothing was changed");
+            }
+            if (after.databases() > before.databases()) {
+                Revision stable = job.publisher().hasPublishedNothing()
+                        ? current
+                        : job.publisher().lastPublished();
+                job.publisher().publish(stable.then(after));
+                return outcome(job, Status.MOVED, Optional.empty());
             }
             MoveOutcome outcome = finish(job, new MoveRetryLoop(job, moving).run());
             if (moving.isReplicated() && outcome.status() != Status.OVERTAKEN) {

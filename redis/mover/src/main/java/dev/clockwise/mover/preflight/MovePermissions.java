@@ -43,15 +43,17 @@ record MovePermissions(
     private static final String REPLICATION_COMMANDS = TARGET_COMMANDS
             + ", EVALSHA s 0, PERSIST k, HGET k f, HMGET k f, HGETALL k, HLEN k, HSET k f v, HINCRBY k f 1, SADD k m, SCARD k, SSCAN k 0";
 
-    static MovePermissions of(BlockingNodeClient client, boolean isTarget, boolean replicated) {
+    private static final String DATABASE_COMMANDS = ", SELECT 0, SCRIPT LOAD s, SCRIPT EXISTS s";
+
+    static MovePermissions of(BlockingNodeClient client, boolean isTarget, boolean replicated, int databases) {
         try {
             client.call("MULTI");
         } catch (MoveException noTransactions) {
             return new MovePermissions(false, List.of(), List.of(), true, true, true, true);
         }
         Map<String, CompletableFuture<Value>> replies = new LinkedHashMap<>();
-        for (String command :
-                (replicated ? REPLICATION_COMMANDS : isTarget ? TARGET_COMMANDS : COMMON_COMMANDS).split(",\\s", -1)) {
+        String commands = replicated ? REPLICATION_COMMANDS : isTarget ? TARGET_COMMANDS : COMMON_COMMANDS;
+        for (String command : (databases > 1 ? commands + DATABASE_COMMANDS : commands).split(",\\s", -1)) {
             replies.put(command.replaceFirst(" (ID|OFF|[a-z0]).*", ""), queue(client, command));
         }
         CompletableFuture<Value> save = queue(client, "BGSAVE");

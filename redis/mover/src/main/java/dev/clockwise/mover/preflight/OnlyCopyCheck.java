@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.CopyClaim;
+import dev.clockwise.mover.copy.CutoverRecord;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
@@ -107,13 +108,14 @@ final class OnlyCopyCheck {
     }
 
     /**
-     * Returns the last completed move's hold revision, which paused commands for its cutover. Later canceled moves are
-     * ignored.
+     * Returns the last completed move's hold revision, which paused commands for its cutover. Later canceled moves and changes of the database count are ignored.
      */
     private Optional<Revision> lastHold() {
         return IntStream.range(1, history.size())
                 .filter(i -> history.get(i).completes(history.get(i - 1)))
                 .mapToObj(i -> history.get(i - 1))
+                .filter(hold ->
+                        hold.topology().databases() == hold.next().orElseThrow().databases())
                 .reduce((earlier, later) -> later);
     }
 
@@ -130,13 +132,18 @@ final class OnlyCopyCheck {
         List<Node> formerOwners = participantsOf(hold).sources().stream()
                 .filter(node -> targetServers.contains(MovingKeys.server(node)))
                 .toList();
-        return findFailing(formerOwners, client -> client.readFence().thenApply(fence -> fence > hold.version()))
+        return findFailing(
+                        formerOwners,
+                        client -> client.readFence()
+                                .thenCombine(
+                                        CutoverRecord.of(hold).awaitsCleanup(client),
+                                        (fence, awaitsCleanup) -> fence > hold.version() && !awaitsCleanup))
                 .isPresent();
     }
 
-    /** Describes a target of an earlier move that may have lost data, because it lacks the fence of that cutover. */
+    /** Describes a target of an earlier move that may have lost data since that cutover. */
     private Optional<String> lossSince(Revision hold) {
-        return findFailing(participantsOf(hold).targets(), client -> client.hasFenceSinceRestart(hold.version()))
+        return findFailing(participantsOf(hold).targets(), CutoverRecord.of(hold)::isIntact)
                 .map(node -> "node " + node.quotedId() + " may have been restarted or flushed since the last move");
     }
 

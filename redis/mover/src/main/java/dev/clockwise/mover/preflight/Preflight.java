@@ -2,6 +2,7 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.PublishCheck;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
@@ -92,9 +93,19 @@ public record Preflight(
         if (unsupported.isPresent()) {
             return withoutEstimate(List.of(unsupported.get()));
         }
+        List<PreflightFinding> databaseFindings = DatabaseChecks.check(current, after, options);
+        if (!databaseFindings.isEmpty()) {
+            return withoutEstimate(databaseFindings);
+        }
         Optional<String> clusterUri = ClusterReference.uriOf(after);
         if (clusterUri.isEmpty()) {
-            return survey(source, current, after, null, allKeys, options);
+            Preflight surveyed = survey(source, current, after, null, allKeys, options);
+            // After a refusal, further findings may only be symptoms.
+            return surveyed.hasFinding(PreflightFinding.Level.REFUSED)
+                    ? surveyed
+                    : surveyed.withFindings(PublishCheck.problems(current, after, options).stream()
+                            .map(DatabaseChecks::refusal)
+                            .toList());
         }
         try {
             TargetCluster cluster = TargetCluster.read(clusterUri.get(), options);
@@ -132,7 +143,9 @@ public record Preflight(
             BlockingNodeClient.forEachConcurrently(participants.all(), node -> {
                 String server = MovingKeys.server(node);
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
-                    surveys.put(server, ServerSurvey.of(client, current, moving, participants, allKeys, onlyCopies));
+                    surveys.put(
+                            server,
+                            ServerSurvey.of(clientFactory, client, current, moving, participants, allKeys, onlyCopies));
                 } catch (MoveException e) {
                     boolean standalone =
                             cluster == null || participants.sources().contains(node);

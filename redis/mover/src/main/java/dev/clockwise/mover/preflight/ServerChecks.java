@@ -7,6 +7,7 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Databases;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -100,19 +101,8 @@ final class ServerChecks {
         if (!server.text("role").equals("master")) {
             add(REFUSED, "replica", server, " is a replica: set its address to a primary");
         }
-        List<String> databases = server.info().fields().keySet().stream()
-                .filter(field -> field.matches("db[1-9][0-9]*"))
-                .sorted()
-                .map(database -> database + " (" + Formatting.plural(server.number(database), "key") + ")")
-                .toList();
-        if (!databases.isEmpty()) {
-            add(
-                    REFUSED,
-                    "databases",
-                    server,
-                    " uses " + Formatting.list(databases, 16)
-                            + ", and only db0 can move: bring those keys to another server first");
-        }
+        Databases.findKeysBeyond(server.info(), moving.after().topology().databases())
+                .ifPresent(problem -> add(REFUSED, "databases", server, problem));
         if (!server.permissions().unsupported().isEmpty()) {
             add(
                     REFUSED,
@@ -216,7 +206,7 @@ final class ServerChecks {
                                 "some big keys can only be copied whole, which blocks all clients of"
                                         + " both servers: about "
                                         + Formatting.count(largest.copyTime().toMillis()) + " ms for "
-                                        + largest.name())))
+                                        + largest.label())))
                 .stream()
                 .toList();
     }

@@ -6,6 +6,7 @@ import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.Databases;
 import dev.clockwise.mover.copy.EvictionScope;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -13,9 +14,12 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,7 +55,9 @@ record ServerSurvey(
             Pattern.compile("NULL|auth|hello|ping|info|config|client|command|slowlog"
                     + "|cluster|latency|memory|dbsize|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe");
 
+    /** Surveys a server. Connections to its other databases stay open until {@code clientFactory} is closed. */
     static ServerSurvey of(
+            NodeClientFactory clientFactory,
             BlockingNodeClient connection,
             Revision current,
             MovingKeys moving,
@@ -67,8 +73,21 @@ record ServerSurvey(
         CompletableFuture<List<ClientEntry>> clientList = connection.async().clients();
         InfoReply info = connection.await("INFO", connection.async().info("default"));
         ClientSettings settings = ClientSettings.parse(node.id(), name(node), connection.await("CONFIG", config));
-        MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated());
-        KeySample keys = new KeySample(connection, moving, participants, info.number("db0"));
+        int databaseCount = moving.after().topology().databases();
+        MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated(), databaseCount);
+        List<DatabaseSample> samples = new ArrayList<>();
+        Set<PreflightFinding> moduleFindings = new LinkedHashSet<>();
+        Databases.inUse(info, permissions.forbidden().isEmpty() ? databaseCount : 1)
+                .forEach((database, keyCount) -> {
+                    BlockingNodeClient client = database == 0
+                            ? connection
+                            : new BlockingNodeClient(clientFactory, node, database, Long.MAX_VALUE);
+                    samples.add(new DatabaseSample(client, moving, participants, keyCount));
+                    moduleFindings.addAll(ModuleChecks.check(
+                            settings,
+                            commands -> client.await("SCAN", client.async().pipeline(commands))));
+                });
+        KeySample keys = new KeySample(samples);
         List<ClientEntry> clients = List.of();
         if (permissions.forbidden().isEmpty()
                 && (info.number("cluster_enabled") == 0 || connection.async().isClusterMember())) {
@@ -89,9 +108,7 @@ record ServerSurvey(
                 ClusterReadiness.parseAll(clients),
                 directClients(clients),
                 keys,
-                ModuleChecks.check(
-                        settings,
-                        commands -> connection.await("SCAN", connection.async().pipeline(commands))),
+                List.copyOf(moduleFindings),
                 isTarget
                         ? AofReplayCheck.check(
                                 node.id(), name(node), info, line -> connection.call((Object[]) line.split(" ", -1)))

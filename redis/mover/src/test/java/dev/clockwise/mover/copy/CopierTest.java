@@ -61,7 +61,7 @@ class CopierTest extends TwoServers {
         assertThat(KeyDeleter.remove(
                                 nodes,
                                 nodes.newClient(from),
-                                copier.keysAt(from).orElseThrow(),
+                                copier.keysAt(from, 0).orElseThrow(),
                                 key -> true,
                                 Throttle.DEFAULT,
                                 count -> {})
@@ -172,7 +172,7 @@ class CopierTest extends TwoServers {
         lowMemoryCopier.copy().join();
         assertThat(lowMemoryCopier.compare().join().atSource()).isBetween(4_000L, 6_000L);
         assertEqualServers();
-        assertThat(lowMemoryCopier.keysAt(from)).isEmpty();
+        assertThat(lowMemoryCopier.keysAt(from, 0)).isEmpty();
         repeatOnSource(5_000, "INCR k#");
         assertThat(failure(lowMemoryCopier.finish())).hasMessageContaining("more memory");
     }

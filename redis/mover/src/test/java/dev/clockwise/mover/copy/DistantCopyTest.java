@@ -67,7 +67,7 @@ class DistantCopyTest extends TwoServers {
                 () -> KeyDeleter.remove(
                         nodes,
                         nodes.newClient(distantSource),
-                        distantCopier.keysAt(distantSource).orElseThrow(),
+                        distantCopier.keysAt(distantSource, 0).orElseThrow(),
                         key -> true,
                         SMALL_BATCHES,
                         count -> {}));

@@ -43,6 +43,8 @@ abstract class TwoServers {
             return all
             """;
 
+    static final int DATABASES = 4;
+
     final RedisServer source;
     final TestClient atSource;
     final Node from;
@@ -85,7 +87,14 @@ abstract class TwoServers {
 
     final Copier copier(Throttle throttle, long memory) {
         return new Copier(
-                nodes, MovingKeys.of(Topology.of(from), Topology.of(to)), List.of(from), List.of(to), throttle, memory);
+                nodes,
+                MovingKeys.of(
+                        Topology.of(from).withDatabases(DATABASES),
+                        Topology.of(to).withDatabases(DATABASES)),
+                List.of(from),
+                List.of(to),
+                throttle,
+                memory);
     }
 
     /** Runs semicolon-separated commands and asserts that each succeeds. */

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.client.BlockingNodeClient;
-import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.FreePorts;
@@ -387,23 +384,20 @@ class PreflightTest {
         Node old = Node.of("a").withAddress("from:1");
         Node replacement = old.withAddress("to:1");
         MovingKeys moving = MovingKeys.of(Topology.of(old), Topology.of(replacement));
-        try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
-            KeySample emptySample =
-                    new KeySample(new BlockingNodeClient(nodes, old, 0), moving, Participants.of(moving), 0);
-            assertThat(new ServerChecks(
-                                    Revision.of(Topology.of(old)),
-                                    moving,
-                                    List.of(survey(old, from, 0, emptySample)),
-                                    List.of(survey(replacement, to, 0, emptySample)),
-                                    node -> true,
-                                    Optional::empty)
-                            .run().stream()
-                                    .filter(finding -> finding.name().equals("version"))
-                                    .map(finding -> finding.level().name())
-                                    .findFirst()
-                                    .orElse(""))
-                    .isEqualTo(levels);
-        }
+        KeySample emptySample = new KeySample(List.of());
+        assertThat(new ServerChecks(
+                                Revision.of(Topology.of(old)),
+                                moving,
+                                List.of(survey(old, from, 0, emptySample)),
+                                List.of(survey(replacement, to, 0, emptySample)),
+                                node -> true,
+                                Optional::empty)
+                        .run().stream()
+                                .filter(finding -> finding.name().equals("version"))
+                                .map(finding -> finding.level().name())
+                                .findFirst()
+                                .orElse(""))
+                .isEqualTo(levels);
     }
 
     @ParameterizedTest
@@ -418,16 +412,13 @@ class PreflightTest {
         Node a = Node.of("a").withAddress("a:1");
         Node b = Node.of("b").withAddress("b:1");
         MovingKeys moving = MovingKeys.of(Topology.of(a, b), Topology.of(a, b)).withCopies(1, 2);
-        try (NodeClientFactory nodes = NodeClientFactory.open(List.of(), 1, options -> options)) {
-            KeySample emptySample =
-                    new KeySample(new BlockingNodeClient(nodes, a, 0), moving, Participants.of(moving), 0);
-            List<ServerSurvey> all =
-                    List.of(survey(a, one, format, emptySample), survey(b, other, otherFormat, emptySample));
-            assertThat(ReplicaChecks.checkServers(moving, all, all).stream()
-                            .map(finding -> finding.level().name())
-                            .collect(Collectors.joining()))
-                    .isEqualTo(levels);
-        }
+        KeySample emptySample = new KeySample(List.of());
+        List<ServerSurvey> all =
+                List.of(survey(a, one, format, emptySample), survey(b, other, otherFormat, emptySample));
+        assertThat(ReplicaChecks.checkServers(moving, all, all).stream()
+                        .map(finding -> finding.level().name())
+                        .collect(Collectors.joining()))
+                .isEqualTo(levels);
     }
 
     /** Builds a survey. The version is either {@code redisVersion} or {@code redisVersion/valkeyVersion}. */

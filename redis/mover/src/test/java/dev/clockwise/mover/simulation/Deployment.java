@@ -87,7 +87,7 @@ final class Deployment {
 
     /** Returns the server that owns the key in the latest revision. */
     ModelServer owner(String key) {
-        return server(Placement.of(store.latest().topology()).owner(key));
+        return server(Placement.of(store.latest().topology()).owner(Workload.nameOf(key)));
     }
 
     /** Starts a router from the given revision, which may be outdated, as a router's cached topology can be. */
@@ -123,9 +123,10 @@ final class Deployment {
                 .noneMatch(status -> status.state() == NodeState.DOWN);
     }
 
+    /** Starts a move that keeps the database count. */
     void startMove(Topology target) {
         Topology before = store.latest().topology();
-        startMover("mover", mover -> mover.move(before, target));
+        startMover("mover", mover -> mover.move(before, target.withDatabases(before.databases())));
     }
 
     void startCancel() {

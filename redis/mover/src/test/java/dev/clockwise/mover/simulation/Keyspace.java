@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data and data commands of a {@link ModelServer}: strings, lists, and the replication script's hashes. A list is
+ * The data and data commands of one database of a {@link ModelServer}: strings, lists, and the replication script's hashes. A list is
  * stored as its concatenated tokens, such as {@code (7)(12)}, and an empty value means that the key is absent. Keys
  * expire lazily, on access.
  */
@@ -74,7 +74,7 @@ final class Keyspace {
             case "BLPOP" -> pop(key);
             case "DEL", "UNLINK" ->
                 Resp.integer(command.argsFrom(1).stream().filter(this::remove).count());
-            case "FLUSHALL" -> flush();
+
             case "DBSIZE" -> Resp.integer(entries.size());
             // SCAN has no key: its first argument, held in "key", is the cursor.
             case "SCAN" -> scan(entries.navigableKeySet(), key);
@@ -259,10 +259,9 @@ final class Keyspace {
         return Resp.bulkStringArray(List.of(key, first));
     }
 
-    private String flush() {
+    void flush() {
         entries.clear();
         onKeyChanged.accept(null);
-        return Resp.OK;
     }
 
     /** Returns one page of a scan. The cursor is the last name of the previous page. */

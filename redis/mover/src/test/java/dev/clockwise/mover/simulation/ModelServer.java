@@ -1,9 +1,16 @@
 package dev.clockwise.mover.simulation;
 
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.Sha1;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +18,13 @@ import org.jspecify.annotations.Nullable;
  * connection commands and {@link Keyspace} the data commands. An unsupported command fails the run.
  */
 final class ModelServer {
+    static final int DATABASES = 3;
+
     final List<ServerSession> sessions = new ArrayList<>();
+    final List<Keyspace> databases = new ArrayList<>();
+    /** Database 0. */
     final Keyspace keyspace;
+
     final ModelScript script;
 
     /** Closed while the server is paused, which delays new connections. */
@@ -26,6 +38,8 @@ final class ModelServer {
     private final Simulator simulator;
     private final String name;
     private final List<String> fenceHistory = new ArrayList<>();
+    private final Set<String> cachedScripts = new TreeSet<>();
+    private final Map<String, Integer> flushCounts = new TreeMap<>();
     private int startCount = 1;
     private long lastClientId;
     private boolean running = true;
@@ -38,7 +52,10 @@ final class ModelServer {
     ModelServer(Simulator simulator, String name) {
         this.simulator = simulator;
         this.name = name;
-        this.keyspace = new Keyspace(simulator, key -> sessions.forEach(session -> session.onKeyChanged(key)));
+        IntStream.range(0, DATABASES)
+                .forEach(database -> databases.add(new Keyspace(
+                        simulator, key -> sessions.forEach(session -> session.onKeyChanged(database, key)))));
+        this.keyspace = databases.get(0);
         this.script = new ModelScript(keyspace);
     }
 
@@ -56,6 +73,8 @@ final class ModelServer {
         simulator.trace("!", this, "restarts");
         List.copyOf(sessions).forEach(ServerSession::close);
         startCount++;
+        cachedScripts.clear();
+        flushCounts.clear();
         lastClientId = 0;
         if (!fenceHistory.isEmpty()) {
             keyspace.set(Fence.KEY, simulator.oneOf(fenceHistory));
@@ -90,6 +109,8 @@ final class ModelServer {
         simulator.trace("!", this, "starts with", snapshot == null ? "all its data" : snapshot.keySet());
         running = true;
         startCount++;
+        cachedScripts.clear();
+        flushCounts.clear();
         lastClientId = 0;
         scriptLoaded = false;
         script.onRestart();
@@ -103,7 +124,7 @@ final class ModelServer {
     /** Runs FLUSHALL directly on the server, bypassing the routers. */
     void flush() {
         simulator.trace("!", this, "is flushed");
-        keyspace.execute(new Command(List.of("FLUSHALL")));
+        execute(0, new Command(List.of("FLUSHALL")));
         script.onFlush();
         flushedIncarnation = claimedIncarnation.isEmpty() ? flushedIncarnation : claimedIncarnation;
         claimedIncarnation = "";
@@ -117,16 +138,21 @@ final class ModelServer {
 
     /** Executes a command and returns its RESP reply, or null for nil. */
     @Nullable
-    String execute(Command command) {
+    String execute(int database, Command command) {
         return switch (command.name()) {
             case "PING" -> Resp.PONG;
-            case "SCRIPT" -> Resp.error("NOPERM the model keeps no claims in its script cache");
+            case "SCRIPT" -> useScriptCache(command);
+            case "FLUSHALL", "FLUSHDB" -> {
+                flushCounts.merge(command.name().toLowerCase(Locale.ROOT), 1, Integer::sum);
+                (command.is("FLUSHDB") ? List.of(databases.get(database)) : databases).forEach(Keyspace::flush);
+                yield Resp.OK;
+            }
             case "INFO" ->
                 Resp.bulkString("run_id:" + runId() + "\r\nrole:master\r\ntracking_clients:"
                         + sessions.stream()
                                 .filter(session -> session.tracking != ServerSession.Tracking.OFF)
                                 .count()
-                        + (command.args().contains("keyspace") ? "\r\ndb0:keys=" + keyspace.size() : "")
+                        + infoSection(command)
                         + "\r\n");
             case "CONFIG" -> Resp.bulkStringArray(List.of("save", ""));
             case "PUBLISH" -> Resp.integer(0);
@@ -137,8 +163,38 @@ final class ModelServer {
             case "COMMAND", "FUNCTION" -> Resp.error("ERR unknown command");
             case Command.RAISE_FENCE -> Resp.bulkString(raiseFence(command.arg(4), command.arg(5)));
             case Command.NODE_SCRIPT -> runScript(command);
-            default -> keyspace.execute(command);
+            default -> databases.get(database).execute(command);
         };
+    }
+
+    private String infoSection(Command info) {
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < DATABASES && info.args().contains("keyspace"); i++) {
+            lines.append(
+                    databases.get(i).size() == 0
+                            ? ""
+                            : "\r\ndb" + i + ":keys=" + databases.get(i).size());
+        }
+        if (info.args().contains("commandstats")) {
+            flushCounts.forEach((command, calls) -> lines.append("\r\ncmdstat_" + command + ":calls=" + calls));
+        }
+        return lines.toString();
+    }
+
+    private String useScriptCache(Command command) {
+        if (command.arg(1).equals("EXISTS")) {
+            return Resp.array(command.argsFrom(2).stream()
+                    .map(digest -> Resp.integer(cachedScripts.contains(digest) ? 1 : 0))
+                    .toList());
+        }
+        String digest = Sha1.hex(command.arg(2).getBytes(StandardCharsets.ISO_8859_1));
+        cachedScripts.add(digest);
+        return Resp.bulkString(digest);
+    }
+
+    /** Returns the value of a {@linkplain Workload#keys workload key}, or an empty string. */
+    String valueOf(String key) {
+        return databases.get(Workload.databaseOf(key)).valueOf(Workload.nameOf(key));
     }
 
     private String runScript(Command command) {

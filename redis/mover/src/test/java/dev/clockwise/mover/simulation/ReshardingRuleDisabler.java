@@ -45,7 +45,7 @@ final class ReshardingRuleDisabler implements ProtocolInterceptor {
         } else if (disabledRule == ReshardingRule.SWITCH_LAST
                 && connection.process.isMover()
                 && step != Step.CLEAN
-                && command.isWrite()) {
+                && (command.isWrite() || command.is("SELECT"))) {
             sentWrites.computeIfAbsent(connection, unused -> new ArrayList<>()).add(command);
         } else if (disabledRule == ReshardingRule.PING
                 && step == Step.LAST_COPY
@@ -62,7 +62,11 @@ final class ReshardingRuleDisabler implements ProtocolInterceptor {
         String reply = disabledRule == null ? null : interceptCommand(disabledRule, session, command);
         if (reply == null && MASKED_BY_VERIFICATION.contains(disabledRule) && command.is(Command.READ_KEYS)) {
             reply = Resp.array(command.scriptKeys().stream()
-                    .map(key -> deployment.owner(key).keyspace.readForCopy(key, command))
+                    .map(key -> deployment
+                            .owner(key)
+                            .databases
+                            .get(session.database)
+                            .readForCopy(key, command))
                     .toList());
         }
         return reply == null ? session.execute(command) : reply;

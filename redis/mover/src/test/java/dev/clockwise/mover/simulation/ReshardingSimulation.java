@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates resharding without replication for one seed: two moves under the seed's {@link ReshardingScenario}, and
- * then one without faults. Checks all values after each move. The seed determines the entire run.
+ * then one without faults. Checks all values after each move. Two thirds of the seeds use several databases, and finally try to lower their count. The seed determines the entire run.
  */
 final class ReshardingSimulation {
     private static final int MOVES_WITH_FAULTS = 2;
@@ -45,7 +45,7 @@ final class ReshardingSimulation {
     private Topology previousTopology;
 
     private ReshardingSimulation(
-            Simulator simulator, ReshardingScenario scenario, @Nullable ReshardingRule disabledRule) {
+            Simulator simulator, ReshardingScenario scenario, int databases, @Nullable ReshardingRule disabledRule) {
         this.simulator = simulator;
         this.scenario = scenario;
         this.previousTopology = scenario == ReshardingScenario.PARTIAL_FLUSH
@@ -54,7 +54,7 @@ final class ReshardingSimulation {
         this.deployment = new Deployment(
                 simulator,
                 SERVERS,
-                previousTopology,
+                previousTopology.withDatabases(databases),
                 Workload.Consistency.UNREPLICATED,
                 owner -> new ReshardingRuleDisabler(owner, disabledRule));
         this.workload = deployment.workload;
@@ -64,7 +64,10 @@ final class ReshardingSimulation {
     static List<Violation> run(long seed, @Nullable ReshardingRule disabledRule, @Nullable StringBuilder trace) {
         try (Simulator simulator = new Simulator(seed, trace)) {
             simulator.trace("# seed", seed, ReshardingScenario.forSeed(seed));
-            return new ReshardingSimulation(simulator, ReshardingScenario.forSeed(seed), disabledRule).execute();
+            int scenarios = ReshardingScenario.values().length;
+            int databases = (seed / scenarios + seed % scenarios) % 3 == 0 ? 1 : ModelServer.DATABASES;
+            return new ReshardingSimulation(simulator, ReshardingScenario.forSeed(seed), databases, disabledRule)
+                    .execute();
         } catch (RuntimeException e) {
             throw new AssertionError(
                     "the run crashed: replay it with -Dseed=" + seed
@@ -85,7 +88,29 @@ final class ReshardingSimulation {
             }
             checkValues();
         }
+        if (violations.isEmpty() && workload.keys.contains(Workload.LATE_KEY)) {
+            dropLastDatabase();
+        }
         return violations;
+    }
+
+    /** Lowers the count while clients may write to the last database. That may fail, but must not strand a key. */
+    private void dropLastDatabase() {
+        workload.writeAll();
+        awaitClients();
+        Topology before = deployment.store.latest().topology();
+        deployment.startMover("mover", mover -> mover.move(before, before.withDatabases(before.databases() - 1)));
+        awaitMovers();
+        simulator.sleep(20 * Simulator.MILLIS);
+        awaitClients();
+        require(
+                deployment.store.latest().topology().databases() == before.databases()
+                        || deployment
+                                .owner(Workload.LATE_KEY)
+                                .valueOf(Workload.LATE_KEY)
+                                .isEmpty(),
+                ViolationKind.WRONG_VALUE,
+                "a key remains in a dropped database");
     }
 
     private void moveWithFaults(Topology target) {
@@ -143,7 +168,8 @@ final class ReshardingSimulation {
             for (String key : workload.keys) {
                 require(
                         deployment.servers.stream()
-                                .allMatch(server -> server == deployment.owner(key) || !server.keyspace.exists(key)),
+                                .allMatch(server -> server == deployment.owner(key)
+                                        || server.valueOf(key).isEmpty()),
                         ViolationKind.UNEXPECTED_FAILURE,
                         key + " remains on a server that does not own it");
             }
@@ -158,8 +184,8 @@ final class ReshardingSimulation {
         workload.errors.clear();
         workload.readAll();
         awaitClients();
-        workload.keys.forEach(key ->
-                workload.recordStoredValue(key, deployment.owner(key).keyspace.valueOf(key)));
+        workload.keys.forEach(
+                key -> workload.recordStoredValue(key, deployment.owner(key).valueOf(key)));
         if (workload.isIdle()) {
             workload.findViolation()
                     .ifPresent(message -> violations.add(new Violation(ViolationKind.WRONG_VALUE, message)));
@@ -207,7 +233,8 @@ final class ReshardingSimulation {
     }
 
     private boolean movesKeys(MovingKeys moving) {
-        return workload.keys.stream().anyMatch(key -> moving.moves(key.getBytes(ISO_8859_1)));
+        return workload.keys.stream()
+                .anyMatch(key -> moving.moves(Workload.nameOf(key).getBytes(ISO_8859_1)));
     }
 
     /** Returns a topology with random nodes, and occasionally other servers or another placement rule. */

@@ -26,6 +26,7 @@ final class ServerSession {
 
     final SimulatedConnection connection;
     long id;
+    int database;
     String name = "";
     Tracking tracking = Tracking.OFF;
 
@@ -98,7 +99,7 @@ final class ServerSession {
     }
 
     private boolean wouldBlock(Command command) {
-        return command.is("BLPOP") && !server.keyspace.exists(command.arg(1));
+        return command.is("BLPOP") && !server.databases.get(database).exists(command.arg(1));
     }
 
     private void sendReply(Command command, String reply) {
@@ -108,6 +109,7 @@ final class ServerSession {
 
     String execute(Command command) {
         return switch (command.name()) {
+            case "SELECT" -> ok(() -> database = (int) command.longArg(1));
             case "HELLO" -> ok(() -> resp3 = true);
             case "CLIENT SETNAME" -> ok(() -> name = command.arg(2));
             case "CLIENT TRACKING" -> ok(() -> tracking = Tracking.valueOf(command.arg(3)));
@@ -131,7 +133,7 @@ final class ServerSession {
             case "DISCARD" ->
                 transaction == null ? Resp.error("ERR DISCARD without MULTI") : ok(this::resetTransaction);
             case "EXEC" -> exec();
-            default -> Objects.requireNonNullElse(server.execute(command), resp3 ? "_\r\n" : "$-1\r\n");
+            default -> Objects.requireNonNullElse(server.execute(database, command), resp3 ? "_\r\n" : "$-1\r\n");
         };
     }
 
@@ -162,7 +164,7 @@ final class ServerSession {
     }
 
     private String exec() {
-        watchedKeys.forEach(server.keyspace::expireIfDue);
+        watchedKeys.forEach(server.databases.get(database)::expireIfDue);
         List<Command> commands = requireNonNull(transaction, "EXEC without MULTI");
         boolean aborted = watchedKeyChanged;
         resetTransaction();
@@ -200,8 +202,9 @@ final class ServerSession {
      * Handles a change of a key, or a flush if the key is null. As in Redis, a key's invalidation is sent only at the
      * end of the server's event loop iteration.
      */
-    void onKeyChanged(@Nullable String key) {
-        watchedKeyChanged |= key == null ? !watchedKeys.isEmpty() : watchedKeys.contains(key);
+    void onKeyChanged(int changedDatabase, @Nullable String key) {
+        watchedKeyChanged |=
+                changedDatabase == database && (key == null ? !watchedKeys.isEmpty() : watchedKeys.contains(key));
         if ((key == null ? tracking != Tracking.OFF : tracking == Tracking.BCAST)
                 && interceptor.shouldInvalidate(this, key)) {
             String push = ">2\r\n" + Resp.bulkString("invalidate")
@@ -212,7 +215,9 @@ final class ServerSession {
         }
         if (blockedCommand != null) {
             simulator.schedule(0, () -> {
-                if (!closed && blockedCommand != null && server.keyspace.exists(blockedCommand.arg(1))) {
+                if (!closed
+                        && blockedCommand != null
+                        && server.databases.get(database).exists(blockedCommand.arg(1))) {
                     unblock(execute(blockedCommand));
                 }
             });

@@ -31,6 +31,9 @@ final class Workload {
     /** A router that has missed a failover must still return each write acknowledged this long before a read. */
     static final long MAX_STALENESS_NANOS = 5 * Simulator.SECONDS;
 
+    /** The only key of the last database. It is written only by bursts, so that the database fills during a move. */
+    static final String LATE_KEY = "k1@2";
+
     /** Limits concurrency, because the linearizability check would otherwise take too long. */
     private static final int MAX_CLIENTS_PER_ROUTER_AND_KEY = 2;
 
@@ -53,7 +56,9 @@ final class Workload {
     /** Selects the keys for which non-quorum reads currently have no guarantee. */
     Predicate<String> skipReadCheck = key -> false;
 
+    /** The keys, as {@code NAME} in database 0 and {@code NAME@DATABASE} elsewhere. */
     final List<String> keys = new ArrayList<>(List.of("k1", "k2", "k3", "k4", "k5", "list1", "list2"));
+
     final List<String> errors = new ArrayList<>();
 
     /** Whether another client reads each key as soon as a write is acknowledged. Only such a read can use a replica. */
@@ -87,6 +92,20 @@ final class Workload {
             keys.add(Keyspace.BIG_LIST_KEY);
             hotKeys.addAll(Collections.nCopies(3, Keyspace.BIG_LIST_KEY));
         }
+        if (store.latest().topology().databases() > 1) {
+            for (List<String> names : List.of(keys, hotKeys)) {
+                names.addAll(names.stream().map(name -> name + "@1").toList());
+                names.add(LATE_KEY);
+            }
+        }
+    }
+
+    static String nameOf(String key) {
+        return key.split("@", -1)[0];
+    }
+
+    static int databaseOf(String key) {
+        return key.contains("@") ? Integer.parseInt(key.split("@", -1)[1]) : 0;
     }
 
     boolean isIdle() {
@@ -116,7 +135,8 @@ final class Workload {
     }
 
     void writeAll() {
-        keys.forEach(key -> startClient(simulator.oneOf(routers), key, KeyClient::write));
+        keys.forEach(key -> startClient(
+                simulator.oneOf(routers), key, key.equals(LATE_KEY) ? KeyClient::delete : KeyClient::write));
     }
 
     void deleteAll() {
@@ -162,7 +182,8 @@ final class Workload {
     }
 
     void flush(Deployment.RunningRouter router) {
-        startClient(router, "*", KeyClient::flush);
+        boolean oneDatabase = keys.contains(LATE_KEY) && simulator.chance(50);
+        startClient(router, oneDatabase ? "*@" + simulator.nextInt(2) : "*", client -> client.flush(oneDatabase));
     }
 
     /** Records a value read directly from the key's owner as an instantaneous read. */
@@ -220,6 +241,9 @@ final class Workload {
             this.routerVersion = router.fleet().table().version();
             this.key = key;
             this.isList = key.startsWith("list");
+            if (databaseOf(key) > 0) {
+                client.send("SELECT " + databaseOf(key), this::recordIfError);
+            }
         }
 
         void sendRandomRequest() {
@@ -232,7 +256,8 @@ final class Workload {
                     if (isList) {
                         pop();
                     } else {
-                        client.send("SET " + key + " " + token, reply -> recordWriteReply(Kind.SET, token, reply));
+                        client.send(
+                                "SET " + nameOf(key) + " " + token, reply -> recordWriteReply(Kind.SET, token, reply));
                     }
                 }
                 default -> write();
@@ -258,7 +283,7 @@ final class Workload {
         /** After an error, either key may have been written. */
         void setAndGetWith(String otherKey) {
             KeyClient other = new KeyClient(client, runningRouter, otherKey);
-            client.send("MSET " + key + " " + token + " " + otherKey + " " + other.token, reply -> {
+            client.send("MSET " + nameOf(key) + " " + token + " " + otherKey + " " + other.token, reply -> {
                 for (KeyClient keyClient : List.of(this, other)) {
                     if (keyClient.recordIfError(reply)) {
                         recordCall(keyClient.key, new Call(Kind.SET, keyClient.token, startNanos, KeyHistory.UNKNOWN));
@@ -267,7 +292,7 @@ final class Workload {
                     }
                 }
             });
-            client.send("MGET " + key + " " + otherKey, reply -> {
+            client.send("MGET " + nameOf(key) + " " + otherKey, reply -> {
                 for (int i = 0; !recordIfError(reply) && i < 2; i++) {
                     KeyClient keyClient = i == 0 ? this : other;
                     Value value = ((Value.Values) reply).values().get(i);
@@ -279,11 +304,11 @@ final class Workload {
         }
 
         private String appendCommand(String text) {
-            return (isList ? "RPUSH " : "APPEND ") + key + " " + text;
+            return (isList ? "RPUSH " : "APPEND ") + nameOf(key) + " " + text;
         }
 
         private String readCommand() {
-            return isList ? "LRANGE " + key + " 0 9999" : "GET " + key;
+            return isList ? "LRANGE " + nameOf(key) + " 0 9999" : "GET " + nameOf(key);
         }
 
         private void setWithExpiry() {
@@ -291,7 +316,7 @@ final class Workload {
                     (startNanos + simulator.nextLogUniform(5 * Simulator.MILLIS, MAX_TTL_NANOS)) / Simulator.MILLIS;
             long expiryNanos = expiryMillis * Simulator.MILLIS;
             expiringTokens.add(token);
-            client.send("SET " + key + " " + token + " PXAT " + expiryMillis, reply -> {
+            client.send("SET " + nameOf(key) + " " + token + " PXAT " + expiryMillis, reply -> {
                 recordWriteReply(Kind.SET, token, reply);
                 long endNanos = reply instanceof Value.Error || consistency != Consistency.UNREPLICATED
                         ? KeyHistory.UNKNOWN
@@ -301,19 +326,21 @@ final class Workload {
         }
 
         void delete() {
-            client.send("DEL " + key, reply -> recordWriteReply(Kind.DELETE, "", reply));
+            client.send("DEL " + nameOf(key), reply -> recordWriteReply(Kind.DELETE, "", reply));
         }
 
         /** Even after an error, some servers may have been flushed. */
-        void flush() {
-            client.send("FLUSHALL", reply -> {
+        void flush(boolean oneDatabase) {
+            client.send(oneDatabase ? "FLUSHDB" : "FLUSHALL", reply -> {
                 long endNanos = recordIfError(reply) ? KeyHistory.UNKNOWN : simulator.nanoTime();
-                keys.forEach(name -> recordCall(name, new Call(Kind.DELETE, "", startNanos, endNanos)));
+                keys.stream()
+                        .filter(name -> !oneDatabase || databaseOf(name) == databaseOf(key))
+                        .forEach(name -> recordCall(name, new Call(Kind.DELETE, "", startNanos, endNanos)));
             });
         }
 
         void pop() {
-            client.send("BLPOP " + key + " 0.2", reply -> {
+            client.send("BLPOP " + nameOf(key) + " 0.2", reply -> {
                 if (reply instanceof Value.Nothing) {
                     recordSuccess(Kind.READ, "");
                 } else {
@@ -328,7 +355,7 @@ final class Workload {
         }
 
         private void watchedTransaction() {
-            client.send("WATCH " + key, reply -> {
+            client.send("WATCH " + nameOf(key), reply -> {
                 if (!recordIfError(reply)) {
                     read(value -> transaction(token, value));
                 }

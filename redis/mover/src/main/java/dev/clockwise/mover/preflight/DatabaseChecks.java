@@ -1,0 +1,72 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.Databases;
+import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.topology.document.Revision;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+
+/** Checks that the fleet can have the database count of the target topology. */
+public final class DatabaseChecks {
+
+    private DatabaseChecks() {}
+
+    /** Rejects several databases if the fleet is replicated or a Redis Cluster, before or after the move. */
+    public static Optional<PreflightFinding> checkBackend(Revision current, Topology after) {
+        if (after.databases() == 1) {
+            return Optional.empty();
+        }
+        if (after.replicas() > 1 || ClusterReference.isCluster(after)) {
+            return Optional.of(refusal("ring replication and Redis Cluster support one database (was "
+                    + after.databases() + "): add --databases 1"));
+        }
+        return current.storedReplicas() > 1
+                ? Optional.of(
+                        refusal(
+                                "a replicated fleet has one database: run clockwise move --replicas 1 first, and then raise the count"))
+                : Optional.empty();
+    }
+
+    static List<PreflightFinding> check(Revision current, Topology after, UnaryOperator<NodeOptions> options) {
+        Optional<PreflightFinding> unsupported = checkBackend(current, after);
+        if (unsupported.isPresent()) {
+            return List.of(unsupported.get());
+        }
+        return after.databases() < current.topology().databases()
+                ? checkDroppedDatabases(current, after.databases(), options)
+                : List.of();
+    }
+
+    /** Checks all servers, including those that neither lose nor gain keys. */
+    private static List<PreflightFinding> checkDroppedDatabases(
+            Revision current, int count, UnaryOperator<NodeOptions> options) {
+        List<Node> servers = Participants.sourcesOf(current.topology()).all();
+        List<PreflightFinding> findings = new CopyOnWriteArrayList<>();
+        try (NodeClientFactory clientFactory = NodeClientFactory.open(servers, current.version(), options)) {
+            BlockingNodeClient.forEachConcurrently(servers, node -> {
+                try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
+                    client.await("INFO", Databases.requireNoKeysBeyond(client.async(), count));
+                } catch (MoveException e) {
+                    findings.add(refusal(String.valueOf(e.getMessage())));
+                }
+            });
+        }
+        return findings.stream()
+                .sorted(Comparator.comparing(PreflightFinding::text))
+                .toList();
+    }
+
+    static PreflightFinding refusal(String text) {
+        return new PreflightFinding(PreflightFinding.Level.REFUSED, "databases", text);
+    }
+}

@@ -1,0 +1,168 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** The part of a {@link KeySample} that covers one database. */
+final class DatabaseSample {
+
+    private final BlockingNodeClient client;
+    private final MovingKeys moving;
+    private final String server;
+    private final long total;
+
+    /** The source servers. A replicated key is counted only on the first source in its preference list. */
+    private final Set<String> sources;
+
+    /** The number of sampled keys that move, by target server. */
+    private final Map<String, Long> keyCountByTarget = new HashMap<>();
+
+    private final List<BigKey> bigKeys = new ArrayList<>();
+
+    /** The search for big keys in the last page. It shares a round trip with the next command. */
+    private CompletableFuture<List<BigKey>> pendingBigKeys = CompletableFuture.completedFuture(List.of());
+
+    private long conflicting;
+    private double meanSmallKeyBytes;
+
+    /** Creates an empty sample for a database with {@code total} keys. */
+    DatabaseSample(BlockingNodeClient client, MovingKeys moving, Participants participants, long total) {
+        this.sources = participants.sources().stream().map(MovingKeys::server).collect(Collectors.toSet());
+        this.client = client;
+        this.moving = moving;
+        this.server = MovingKeys.server(client.node());
+        this.total = total;
+    }
+
+    long total() {
+        return total;
+    }
+
+    /** Reads the first page, and returns the estimated memory of the database if all its keys are small. */
+    double start() {
+        List<byte[]> first = client.nextKeys();
+        count(first);
+        meanSmallKeyBytes = client.await("MEMORY", sizes(first)).stream()
+                .mapToLong(this::bytesOf)
+                .filter(size -> size <= BigKey.THRESHOLD_BYTES)
+                .average()
+                .orElse(0);
+
+        return meanSmallKeyBytes * total;
+    }
+
+    /** Continues the scan up to about {@code maxKeys} keys. */
+    void finish(long maxKeys) {
+        while (client.hasMoreKeys(maxKeys)) {
+            count(client.nextKeys());
+        }
+        bigKeys.addAll(client.await("EVAL", pendingBigKeys));
+        if (!bigKeys.isEmpty()) {
+            Duration roundTrip = BigKey.measureRoundTrip(System::nanoTime, () -> client.call("PING"));
+            bigKeys.replaceAll(big -> big.withRoundTrip(roundTrip));
+        }
+    }
+
+    private CompletableFuture<List<Value>> sizes(List<byte[]> keys) {
+        return client.async()
+                .pipeline(keys.stream()
+                        .map(key -> RespConversions.command("MEMORY", "USAGE", key))
+                        .toList());
+    }
+
+    private long bytesOf(Value size) {
+        if (size instanceof Value.Error error) {
+            throw client.async().toException("MEMORY", error.text());
+        }
+        return size instanceof Value.Number number ? number.number() : 0;
+    }
+
+    private void count(List<byte[]> keys) {
+        List<byte[]> copied = new ArrayList<>();
+        for (byte[] key : keys) {
+            List<String> targets = targets(key);
+            if (isSource(key)) {
+                targets.forEach(target -> keyCountByTarget.merge(target, 1L, Long::sum));
+                if (!targets.isEmpty() || moving.copiesAfter() > 1) {
+                    copied.add(key);
+                }
+            } else if (targets.contains(server)) {
+                conflicting++;
+            }
+        }
+        bigKeys.addAll(client.await("EVAL", pendingBigKeys));
+        pendingBigKeys = BigKey.findAmong(client.async(), copied);
+    }
+
+    private boolean isSource(byte[] key) {
+        return moving.fromServers(key).stream()
+                .filter(sources::contains)
+                .limit(1)
+                .anyMatch(server::equals);
+    }
+
+    /** Returns the servers that gain a key. */
+    private List<String> targets(byte[] key) {
+        List<String> currentServers = moving.fromServers(key);
+        return moving.toServers(key).stream()
+                .filter(candidate -> !currentServers.contains(candidate))
+                .toList();
+    }
+
+    /** Returns whether all keys were scanned. If not, the counts are estimates. */
+    boolean isComplete() {
+        return client.isScanComplete();
+    }
+
+    /** Returns the sampled big keys that the move copies. */
+    List<BigKey> bigKeysToCopy() {
+        return bigKeys.stream().filter(key -> !targets(key.key()).isEmpty()).toList();
+    }
+
+    /** Returns the sampled big keys that the move copies or that are replicated after it. */
+    List<BigKey> bigKeys() {
+        return bigKeys;
+    }
+
+    /**
+     * Returns the number of keys that would move to this server but already exist on it. The move deletes the existing
+     * values.
+     */
+    long conflictingKeys() {
+        return extrapolate(conflicting);
+    }
+
+    long conflictingBytes() {
+        return Math.round(conflictingKeys() * meanSmallKeyBytes);
+    }
+
+    long keysTo(Node target) {
+        return extrapolate(keyCountByTarget.getOrDefault(MovingKeys.server(target), 0L));
+    }
+
+    long bytesTo(Node target) {
+        String targetServer = MovingKeys.server(target);
+        return Math.round(keysTo(target) * meanSmallKeyBytes)
+                + bigKeys.stream()
+                        .filter(key -> targets(key.key()).contains(targetServer))
+                        .mapToLong(BigKey::bytes)
+                        .sum();
+    }
+
+    private long extrapolate(long seen) {
+        return isComplete() || seen == 0 ? seen : Math.round((double) seen * total / client.scannedKeys());
+    }
+}
