@@ -141,7 +141,7 @@ final class TwemproxyImporter {
             pool.warn(
                     value.location(),
                     "\"redis_db: " + database
-                            + "\" is kept in the addresses, which clockwise up rejects: set \"databases: "
+                            + "\" is kept in the addresses, but clockwise up serves only addresses without a database: set \"databases: "
                             + (database + 1) + "\" and make the clients select database " + database
                             + ", or move the keys to database 0; then remove /" + database + " from each address");
         }
