@@ -1,6 +1,7 @@
 package dev.clockwise.mover.simulation;
 
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fence.Sha1;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ final class ModelServer {
     private int startCount = 1;
     private long lastClientId;
     private boolean running = true;
+    private boolean restartedWithFlushedMark;
 
     /** The incarnation assigned since the last start or flush, or an empty string. */
     private String claimedIncarnation = "";
@@ -71,6 +73,7 @@ final class ModelServer {
     /** Restarts instantly. Client data survives, the fence may revert to an older value, and client IDs are reused. */
     void restart() {
         simulator.trace("!", this, "restarts");
+        restartedWithFlushedMark |= !flushCounts.isEmpty() && !keyspace.exists(ReservedKeys.REPLICATION);
         List.copyOf(sessions).forEach(ServerSession::close);
         startCount++;
         cachedScripts.clear();
@@ -78,6 +81,15 @@ final class ModelServer {
         lastClientId = 0;
         if (!fenceHistory.isEmpty()) {
             keyspace.set(Fence.KEY, simulator.oneOf(fenceHistory));
+        }
+    }
+
+    /** Models {@code clockwise accept}, which a server needs if it restarts before a flushed mark has been restored. */
+    void acceptIfMarkWasFlushed() {
+        if (restartedWithFlushedMark) {
+            restartedWithFlushedMark = false;
+            keyspace.setField(ReservedKeys.REPLICATION, "accepted", runId());
+            simulator.sleep(3 * Simulator.SECONDS); // until a health check has restored the mark
         }
     }
 

@@ -139,6 +139,7 @@ final class ReshardingSimulation {
                 simulator.awaitCondition(deployment::areNodesUp, TIMEOUT_NANOS),
                 ViolationKind.UNEXPECTED_FAILURE,
                 "a router still reports a node as down");
+        deployment.servers.forEach(ModelServer::acceptIfMarkWasFlushed);
     }
 
     /** Runs a move that must succeed without client errors, whatever state earlier faults have left. */
