@@ -144,7 +144,7 @@ final class WriteProbe {
                     if (text.startsWith("-ERR DB ") || text.startsWith("-NOPERM ")) {
                         databaseProblems.put(
                                 endpoint,
-                                "the server refuses SELECT " + (count - 1) + " (" + Failure.sanitize(text.substring(1))
+                                "SELECT " + (count - 1) + " is refused (" + Failure.sanitize(text.substring(1))
                                         + "): set databases to at least " + count
                                         + " in its configuration, and allow +select");
                     } else {
