@@ -52,6 +52,7 @@ final class MoveJson {
                 preflight.bigKeys(),
                 bigKey -> json.key(bigKey.key(), 0, bigKey.key().length)
                         .text("type", bigKey.type())
+                        .number("database", bigKey.database())
                         .number("elements", bigKey.elements())
                         .number("bytes", bigKey.bytes())
                         .number("heldMillis", millis(bigKey.copyTime())));

@@ -46,7 +46,7 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
     /** Creates a display that does not report {@code knownBigKeys} again. */
     MoveProgress(Terminal terminal, List<BigKey> knownBigKeys) {
         this(terminal, false);
-        knownBigKeys.forEach(bigKey -> reportedBigKeys.add(bigKey.name()));
+        knownBigKeys.forEach(bigKey -> reportedBigKeys.add(bigKey.label()));
     }
 
     private MoveProgress(Terminal terminal, boolean replicated) {
@@ -108,10 +108,10 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
     public void onBigKey(BigKey bigKey) {
         Duration time = bigKey.copyTime();
         if ((bigKeyNoteCount < BIG_KEY_NOTE_LIMIT || time.compareTo(longestReportedCopyTime.multipliedBy(2)) > 0)
-                && reportedBigKeys.add(bigKey.name())) {
+                && reportedBigKeys.add(bigKey.label())) {
             bigKeyNoteCount++;
             longestReportedCopyTime = Collections.max(List.of(longestReportedCopyTime, time));
-            onNotice("found big key " + bigKey.name() + " (" + bigKey.type() + ", " + Formatting.bytes(bigKey.bytes())
+            onNotice("found big key " + bigKey.label() + " (" + bigKey.type() + ", " + Formatting.bytes(bigKey.bytes())
                     + "), which the preflight check missed: if it keeps changing, writes to it may pause for about "
                     + MoveText.formatDuration(time));
         }

@@ -167,7 +167,7 @@ final class MoveText {
             bigKeys.stream()
                     .limit(MAX_ROWS)
                     .forEach(bigKey -> table.addRow(
-                            bigKey.name(),
+                            bigKey.label(),
                             bigKey.type() + (bigKey.whole() ? ", copied whole" : ""),
                             bigKey.elements() == 0 ? "-" : Formatting.count(bigKey.elements()),
                             Formatting.bytes(bigKey.bytes()),
