@@ -77,11 +77,12 @@ class AdoptCommandTest {
         assertThat(TopologyDocument.parse(run.text(), "adopted").nodes()).hasSize(3);
     }
 
-@Test
-void adoptionKeepsTheDatabases() throws IOException {
-Path input = Files.writeString(folder.resolve("in.yaml"), Files.readString(Path.of(SESSIONS)) + "databases: 4\n");
-Path output = folder.resolve("adopted.yaml");
-CommandRun.expecting(0, "adopt " + input + " --out " + output);
-assertThat(TopologyDocument.read(output).databases()).isEqualTo(4);
-}
+    @Test
+    void adoptionKeepsTheDatabases() throws IOException {
+        Path input =
+                Files.writeString(folder.resolve("in.yaml"), Files.readString(Path.of(SESSIONS)) + "databases: 4\n");
+        Path output = folder.resolve("adopted.yaml");
+        CommandRun.expecting(0, "adopt " + input + " --out " + output);
+        assertThat(TopologyDocument.read(output).databases()).isEqualTo(4);
+    }
 }

@@ -157,6 +157,7 @@ class DatabasesCommandTest {
                 .doesNotContain("To copy", "cancelled");
         assertThat(operator.run(0, "move --yes --databases 4").text())
                 .contains("drops from 16 to 4", "No key moved.", "--databases 16");
+        assertThat(operator.run(0, "topology history").text()).contains("the dropped databases were empty");
         operator.run(0, "move --yes --replicas 1");
         assertThat(databases()).isEqualTo(4);
         operator.startRouter();

@@ -104,7 +104,7 @@ class UpEmbeddedTest {
                 TestClient node = connect(up, "  node-1")) {
             assertThat(client.call("MSET a 1 b 2 c 3 d 4")).isEqualTo("+OK\r\n");
             assertThat(client.call("SELECT 15") + client.call("EXISTS a b c d")).isEqualTo("+OK\r\n:0\r\n");
-assertThat(client.call("SLOWLOG LEN")).startsWith(redisInstalled ? ":" : "-NOPERM");
+            assertThat(client.call("SLOWLOG LEN")).startsWith(redisInstalled ? ":" : "-NOPERM");
             assertThat(node.call("INFO server"))
                     .contains("executable:" + (redisInstalled ? folder : processTempFolder));
             assertThat(node.call("CONFIG SET dir /")).startsWith("-");

@@ -72,10 +72,15 @@ record HistoryReport(List<Step> steps) implements Report {
         if (!wasMoving) {
             return lines;
         }
+        boolean dropsDatabases =
+                revision.topology().databases() < previous.topology().databases();
         lines.add(
                 0,
                 revision.completes(previous)
-                        ? "the move cut over: the keys are on their new servers"
+                        ? "the move cut over: "
+                                + (dropsDatabases
+                                        ? "the dropped databases were empty"
+                                        : "the keys are on their new servers")
                         : "the move was cancelled");
         return lines;
     }

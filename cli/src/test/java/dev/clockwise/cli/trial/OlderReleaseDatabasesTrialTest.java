@@ -44,20 +44,14 @@ class OlderReleaseDatabasesTrialTest {
             oldRouter.kill();
             run(deployment, Deployment.clockwiseCommand(), raise).awaitSuccess();
 
-            deployment
-                    .startRouter("newer", ports.get(1), store, "")
-                    .process()
-                    .awaitLine("serving");
+            deployment.startRouter("newer", ports.get(1), store, "").process().awaitLine("serving");
             callForAllKeys("SET k%d v", "+OK\r\n");
-            run(deployment, older, "move --yes --force --remove n1 -t " + store)
-                    .awaitLine(".*\"databases\"");
+            run(deployment, older, "move --yes --force --remove n1 -t " + store).awaitLine(".*\"databases\"");
             run(deployment, older, "audit --remove --yes -t " + store).awaitLine(".*\"databases\"");
             run(deployment, older, "move --yes --force --remove n1 -t " + oldFile)
                     .awaitLine(".*only db0 can move");
 
-            deployment
-                    .startMove(store, "--remove", "n1", "--patience", "10")
-                    .awaitSuccess();
+            deployment.startMove(store, "--remove", "n1", "--patience", "10").awaitSuccess();
             run(deployment, older, "audit --remove --yes --trust-file -t " + oldFile)
                     .awaitLine(".*fenced");
             oldRouter.restart();
@@ -68,19 +62,20 @@ class OlderReleaseDatabasesTrialTest {
             }
             callForAllKeys("GET k%d", TestClient.bulk("v"));
 
-// Lowering the count allows a downgrade, although the history still has the field.
-oldRouter.kill();
-try (TestClient client = new TestClient(ports.get(1))) {
-assertThat(client.call("SELECT 1") + client.call("FLUSHDB")).isEqualTo("+OK\r\n+OK\r\n");
-}
-deployment.startMove(store, "--databases", "1", "--patience", "10").awaitSuccess();
-oldRouter.restart();
-oldRouter.awaitLine("serving");
-run(deployment, older, "move --yes --patience 10 --remove n2 -t " + store).awaitSuccess();
-run(deployment, older, "audit --remove --yes -t " + store).awaitSuccess();
-try (TestClient client = new TestClient(ports.get(0))) {
-assertThat(client.call("KEYS k*")).startsWith("*" + KEYS + "\r\n");
-}
+            // Lowering the count allows a downgrade, although the history still has the field.
+            oldRouter.kill();
+            try (TestClient client = new TestClient(ports.get(1))) {
+                assertThat(client.call("SELECT 1") + client.call("FLUSHDB")).isEqualTo("+OK\r\n+OK\r\n");
+            }
+            deployment.startMove(store, "--databases", "1", "--patience", "10").awaitSuccess();
+            oldRouter.restart();
+            oldRouter.awaitLine("serving");
+            run(deployment, older, "move --yes --patience 10 --remove n2 -t " + store)
+                    .awaitSuccess();
+            run(deployment, older, "audit --remove --yes -t " + store).awaitSuccess();
+            try (TestClient client = new TestClient(ports.get(0))) {
+                assertThat(client.call("KEYS k*")).startsWith("*" + KEYS + "\r\n");
+            }
         }
     }
 
