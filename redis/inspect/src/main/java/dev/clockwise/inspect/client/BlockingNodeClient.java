@@ -1,7 +1,5 @@
 package dev.clockwise.inspect.client;
 
-import static org.awaitility.Awaitility.await;
-
 import dev.clockwise.Node;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.NodeOptions;
