@@ -260,6 +260,7 @@ public final class Fleet implements AutoCloseable {
             requireSupportedDatabases(document);
             if (document.version() == accepted.version() + 1) {
                 document.requireReplicationKept(accepted.revision());
+requireDatabasesKept(document, accepted.revision());
             }
             return true;
         } catch (IllegalArgumentException e) {
@@ -395,7 +396,15 @@ public final class Fleet implements AutoCloseable {
         }
     }
 
-    private void requireCompatiblePolicy(Revision revision) {
+    /** Rejects a lower database count that no mover has checked, as after a manual edit. */
+private void requireDatabasesKept(Revision revision, Revision previous) {
+int before = previous.topology().databases();
+int after = revision.topology().databases();
+if (after < before && !revision.completes(previous)) {
+throw new IllegalArgumentException("lowering databases to " + after + " could strand keys: restore \"databases: " + before + "\" in a new version, and then run clockwise move -t " + source.name() + " --databases " + after);
+} }
+
+private void requireCompatiblePolicy(Revision revision) {
         if (options.policy() == FailurePolicy.REROUTE
                 && (cluster != null || ClusterReference.uriIn(revision).isPresent())) {
             throw new IllegalArgumentException(
