@@ -17,6 +17,7 @@ final class SharedConnections {
     /** Whether each slot was requested since the last {@link #closeUnused}. */
     private boolean[] used = new boolean[PROTOCOLS];
 
+    @SuppressWarnings("EnumOrdinal") // an array index that is never stored
     private static int slotOf(RedisProtocol protocol, int database) {
         return database * PROTOCOLS + protocol.ordinal();
     }
