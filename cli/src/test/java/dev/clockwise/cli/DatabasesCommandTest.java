@@ -2,10 +2,12 @@ package dev.clockwise.cli;
 
 import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.Router;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.TestClient;
@@ -95,6 +97,41 @@ class DatabasesCommandTest {
     void invalidCountsAreRefused(String fields, String command, String message) throws IOException {
         writeWithoutServers(fields.replace(", ", "\n"));
         assertThat(operator.run(2, command).err()).contains(message).hasLineCount(1);
+    }
+
+    @Test
+    void rollbackOfTheNodesKeepsTheCount() throws IOException {
+        writeWithoutServers("");
+        operator.run(0, RAISE + " --add c --force");
+        operator.run(0, "topology rollback 1 --yes");
+        assertThat(operator.revision().topology().nodes()).hasSize(2);
+        assertThat(databases()).isEqualTo(16);
+    }
+
+    @Test
+    void unsupportedCombinationIsNeverWritten() {
+        Topology topology = Topology.of(Node.of("a")).withDatabases(2).withReplicas(2);
+        assertThatThrownBy(() -> TopologyDocument.write(topology, DocumentFormat.YAML))
+                .hasMessageContaining("must be 1 with 2 replicas");
+    }
+
+    @Test
+    @Tag("long")
+    void misplacedKeysAndUnfinishedCleanupBlockARaise() throws Exception {
+        operator.startNodes(2, 1);
+        for (String node : List.of("a", "b")) {
+            call(node, 1, "SET k direct");
+        }
+        assertThat(operator.run(2, RAISE).err()).contains("keys that other nodes own", "--force");
+        for (String node : List.of("a", "b")) {
+            call(node, 1, "DEL k");
+        }
+        operator.run(0, "move --yes --remove b");
+        try (TestClient source = fleet.server("b").connect()) { // as if the mover had died after the cutover
+            source.send("SET", Fence.KEY, Fence.encode(operator.revision().version() - 1, "run"));
+            until(() -> fleet.callNode("b", "GET " + Fence.KEY).contains(" run "));
+        }
+        assertThat(operator.run(2, RAISE).err()).contains("has not deleted its originals", "--cancel");
     }
 
     @Test

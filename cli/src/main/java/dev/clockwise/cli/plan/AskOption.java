@@ -82,7 +82,7 @@ public final class AskOption {
     /**
      * Fails if publishing without a move would drop databases, or if a router or server could not serve the result.
      *
-     * @param force whether to accept servers that do not answer
+     * @param force whether to accept servers that do not answer, or that have misplaced keys
      */
     public void requireServable(
             TopologyLocation location, Topology current, Topology next, boolean force, Consumer<String> notes) {
@@ -102,6 +102,9 @@ public final class AskOption {
         PublishCheck.Result result = check.run(allowed, credentials::applyTo);
         if (!result.refusals().isEmpty()) {
             throw new CliException(summarize(result.refusals()) + "; nothing was written");
+        }
+        if (!force && !result.risks().isEmpty()) {
+            throw new CliException(summarize(result.risks()) + ", or add --force; nothing was written");
         }
         if (!force && !result.unchecked().isEmpty()) {
             throw new CliException(summarize(result.unchecked()) + "; try again, or add --force; nothing was written");

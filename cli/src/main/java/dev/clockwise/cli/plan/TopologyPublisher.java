@@ -2,11 +2,14 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentBackup;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.mover.move.LastMove;
+import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.RunningCleanup;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
@@ -121,6 +124,14 @@ public final class TopologyPublisher {
                             + cleanup.node().quotedId() + " from " + cleanup.address()
                             + ") and could delete new writes: stop it with Ctrl-C, or wait for it to finish; nothing was written");
         });
+        if (next.topology().databases() != before.topology().databases()
+                && LastMove.findUnfinished(
+                                source, MoveOptions.of(command).withNodeOptions(credentials::applyTo), last -> true)
+                        .isPresent()) {
+            throw new CliException(
+                    "nothing was written, because the last move has not deleted its originals: first run "
+                            + MoveCommandLine.of(location, credentials, "--cancel"));
+        }
         Runnable write = () -> {
             propose(before.version(), next, command);
             messages.accept(appliedMessage(location, next));

@@ -1,7 +1,9 @@
 package dev.clockwise.cli.topology;
 
+import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.document.Revision;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,7 +34,15 @@ final class RollbackCommand extends ChangeCommand {
 
     @Override
     NamedTopology target(StoredVersions versions) {
-        return new NamedTopology("a copy of version " + version, versions.find(version));
+        Revision earlier = versions.find(version);
+        Topology current = versions.lastRecorded().orElse(earlier).topology();
+        Topology withSameDatabases = earlier.topology().withDatabases(current.databases());
+        // Only a move can lower the count, which must not prevent a rollback of the nodes.
+        boolean keepsCount = earlier.topology().databases() < current.databases()
+                && earlier.topology().replicas() == 1
+                && !withSameDatabases.withEpoch(current.epoch()).equals(current);
+        return new NamedTopology(
+                "a copy of version " + version, keepsCount ? earlier.withTopology(withSameDatabases) : earlier);
     }
 
     @Override

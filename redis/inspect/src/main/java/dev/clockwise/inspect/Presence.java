@@ -53,7 +53,8 @@ public record Presence(
                     + "(?:,store:(\\w+))?(,can:replicate)?)?");
 
     /**
-     * Returns the node's role: a digest of the placement, the database count and the node id. Servers with equal roles own the same keys.
+     * Returns the node's role: a digest of the placement, the database count and the node id. Servers with equal roles
+     * own the same keys.
      */
     public static String roleOf(Topology topology, Node node) {
         return roleOf(layoutOf(topology), node);

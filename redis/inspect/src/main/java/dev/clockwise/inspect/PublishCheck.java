@@ -1,6 +1,7 @@
 package dev.clockwise.inspect;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.BlockingNodeClient;
@@ -8,8 +9,9 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.document.Feature;
-import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +22,8 @@ import java.util.stream.Stream;
 
 /** Checks that the connected routers and the servers can serve a topology, before it is published. Read-only. */
 public final class PublishCheck {
+    private static final int SAMPLE_KEYS = 1_000;
+
     private final List<Feature> newFeatures;
     private final int databases;
     private final boolean addsDatabases;
@@ -30,9 +34,10 @@ public final class PublishCheck {
      * The outcome of a check, as lines for the user.
      *
      * @param refusals what would fail after the publish
+     * @param risks the added databases that have keys on servers which do not own them
      * @param unchecked the servers of the next topology that did not answer
      */
-    public record Result(List<String> refusals, List<String> unchecked) {}
+    public record Result(List<String> refusals, List<String> risks, List<String> unchecked) {}
 
     public PublishCheck(Topology current, Topology next) {
         newFeatures = Feature.introduced(current, next);
@@ -40,14 +45,6 @@ public final class PublishCheck {
         addsDatabases = databases > current.databases();
         this.current = current;
         this.next = next;
-    }
-
-    /** Returns one line for each reason not to publish {@code next}, including servers that could not be checked. */
-    public static List<String> problems(Revision current, Topology next, UnaryOperator<NodeOptions> options) {
-        PublishCheck check = new PublishCheck(current.topology(), next);
-        Result result = check.run(check.nodesToAsk(), options);
-        return Stream.concat(result.refusals().stream(), result.unchecked().stream())
-                .toList();
     }
 
     /** Returns the nodes that a complete check connects to. Most changes need none. */
@@ -70,9 +67,10 @@ public final class PublishCheck {
     /** Queries some or all of {@link #nodesToAsk}. */
     public Result run(List<Node> nodes, UnaryOperator<NodeOptions> options) {
         if (nodes.isEmpty()) {
-            return new Result(List.of(), List.of());
+            return new Result(List.of(), List.of(), List.of());
         }
         Set<String> refusals = new ConcurrentSkipListSet<>();
+        Set<String> risks = new ConcurrentSkipListSet<>();
         Set<String> unchecked = new ConcurrentSkipListSet<>();
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
             BlockingNodeClient.forEachConcurrently(nodes, node -> {
@@ -84,6 +82,9 @@ public final class PublishCheck {
                     if (concernsRouters()) {
                         Presence.parseAll(client.clients()).forEach(router -> checkRouter(router, refusals));
                     }
+                    if (addsDatabases && current.nodes().contains(node)) {
+                        checkAddedDatabases(factory, client, risks);
+                    }
                 } catch (MoveException e) {
                     if (stays) {
                         unchecked.add("could not check a server: " + e.getMessage());
@@ -91,7 +92,7 @@ public final class PublishCheck {
                 }
             });
         }
-        return new Result(List.copyOf(refusals), List.copyOf(unchecked));
+        return new Result(List.copyOf(refusals), List.copyOf(risks), List.copyOf(unchecked));
     }
 
     private boolean concernsRouters() {
@@ -108,6 +109,31 @@ public final class PublishCheck {
         if (addsDatabases && router.rerouteTtlMillis() > 0) {
             refusals.add("router " + router.router()
                     + " uses the reroute policy, which supports only one database: restart it without that policy");
+        }
+    }
+
+    /** Samples the added databases. Keys of other owners suggest an application that uses this server directly. */
+    private void checkAddedDatabases(NodeClientFactory factory, BlockingNodeClient server, Set<String> risks) {
+        Node node = server.node();
+        InfoReply keyspace = server.await("INFO", server.async().info("keyspace"));
+        for (int database :
+                keyspace.keysByDatabase().subMap(current.databases(), databases).keySet()) {
+            Placement placement = RecentPlacements.of(current);
+            try (BlockingNodeClient client = new BlockingNodeClient(factory, node, database, Long.MAX_VALUE)) {
+                long misplaced = 0;
+                while (client.hasMoreKeys(SAMPLE_KEYS)) {
+                    misplaced += client.nextKeys().stream()
+                            .map(key -> NodeClientFactory.hostAndPort(placement.owner(key)))
+                            .filter(owner -> !owner.equalsIgnoreCase(NodeClientFactory.hostAndPort(node)))
+                            .count();
+                }
+                if (misplaced > 0) {
+                    risks.add(
+                            "database " + database + " of " + AsyncNodeClient.describe(node)
+                                    + " has keys that other nodes own (" + misplaced + " of " + client.scannedKeys()
+                                    + " sampled), which routers would not serve and moves could delete or leave behind: copy that database elsewhere and empty it first");
+                }
+            }
         }
     }
 

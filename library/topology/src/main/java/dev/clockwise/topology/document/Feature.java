@@ -8,7 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A field of the topology document that older releases reject. Each has a feature level. A process announces the highest level that it understands in the names of its connections, as in {@code NAME/f1/ID}. Older releases read the level as part of {@code NAME}.
+ * A field of the topology document that older releases reject. Each has a feature level. A process announces the
+ * highest level that it understands in the names of its connections, as in {@code NAME/f1/ID}. Older releases read the
+ * level as part of {@code NAME}.
  *
  * @hidden internal
  */

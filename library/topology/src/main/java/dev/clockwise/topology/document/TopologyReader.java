@@ -213,7 +213,13 @@ final class TopologyReader {
                 .withReplicas(replicas)
                 .withDatabases(databases)
                 .withEpoch(epoch);
-        requireDatabasesSupported(nodeList, seenFields.getOrDefault("databases", root));
+        findDatabaseConflict(topology).ifPresent(conflict -> {
+            throw seenFields
+                    .getOrDefault("databases", root)
+                    .error(conflict
+                            + ": remove the field; if the fleet already has several databases, undo your edit and run"
+                            + " clockwise move -t TOPOLOGY --databases 1");
+        });
         try {
             validate(topology);
         } catch (RefusedNodeException e) {
@@ -236,13 +242,16 @@ final class TopologyReader {
         }
     }
 
-    private void requireDatabasesSupported(List<Node> nodeList, Place location) {
-        if (databases > 1 && (replicas > 1 || nodeList.stream().anyMatch(TopologyReader::isCluster))) {
-            throw location.error(
-                    "databases must be 1 with " + (replicas > 1 ? replicas + " replicas" : "a Redis Cluster") + " (was "
-                            + databases
-                            + "): remove the field; if the fleet already has several databases, undo your edit and run clockwise move -t TOPOLOGY --databases 1");
+    /** Returns why the topology cannot have its number of databases, if it cannot. */
+    static Optional<String> findDatabaseConflict(Topology topology) {
+        boolean replicated = topology.replicas() > 1;
+        if (topology.databases() == 1
+                || !(replicated || topology.nodes().stream().anyMatch(TopologyReader::isCluster))) {
+            return Optional.empty();
         }
+        return Optional.of(
+                "databases must be 1 with " + (replicated ? topology.replicas() + " replicas" : "a Redis Cluster")
+                        + " (was " + topology.databases() + ")");
     }
 
     private static boolean isCluster(Node node) {

@@ -91,6 +91,9 @@ final class TopologyWriter {
         topology.rule()
                 .spaceOfGivenPoints()
                 .ifPresentOrElse(space -> requirePointsWithinLimits(topology, space), () -> requireNoPoints(topology));
+        TopologyReader.findDatabaseConflict(topology).ifPresent(conflict -> {
+            throw new IllegalArgumentException(conflict + ": lower the count first; nothing was written");
+        });
         requireKnownAttributes(topology);
         requireRoundTrip(topology.rule());
         topology.rule().check(topology);

@@ -19,6 +19,7 @@ import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -300,15 +300,13 @@ public final class Audit implements AutoCloseable {
     }
 
     private void scan(Server server, long maxKeysPerServer) {
-        SortedMap<Integer, Long> sizes = server.client
-                .await("INFO", server.client.async().info("keyspace"))
-                .keysByDatabase();
+        InfoReply keyspace = server.client.await("INFO", server.client.async().info("keyspace"));
         int count = revision.topology().databases();
-        server.unserved = sizes.tailMap(count).values().stream()
+        server.unserved = keyspace.keysByDatabase().tailMap(count).values().stream()
                 .mapToLong(Long::longValue)
                 .sum();
-        sizes.putIfAbsent(0, 0L);
-        for (int database : sizes.headMap(count).keySet()) {
+
+        for (int database : keyspace.databasesInUse(count).keySet()) {
             scanDatabase(server, database, maxKeysPerServer - server.scannedKeys());
             if (!clientFor(server, database).isScanComplete()) {
                 return;

@@ -187,7 +187,10 @@ public final class StrayKeyRemoval {
                         client, fallbackTtlMillis == 0 ? batch : excludeShortLived(client, batch, fallbackTtlMillis)));
     }
 
-    /** Switches databases on one connection, because a transaction must watch both its keys and the fence in database 0. A failure ends the removal. */
+    /**
+     * Switches databases on one connection, because a transaction must watch both its keys and the fence in database 0.
+     * A failure ends the removal.
+     */
     private static void runInDatabase(BlockingNodeClient client, int database, Runnable commands) {
         if (database == 0) {
             commands.run();

@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the big keys of one source database in chunks. A key is stale until it has a valid copy, and a chunked copy is valid
- * only if the key did not change while it was read.
+ * Copies the big keys of one source database in chunks. A key is stale until it has a valid copy, and a chunked copy is
+ * valid only if the key did not change while it was read.
  *
- * <p>A hash, set or sorted set that is seen to change is scanned once more while a {@link DirtyMemberTracker} tracks it.
- * Later passes copy only its dirty members. Its copy is valid after a pass during which the key did not change.
+ * <p>A hash, set or sorted set that is seen to change is scanned once more while a {@link DirtyMemberTracker} tracks
+ * it. Later passes copy only its dirty members. Its copy is valid after a pass during which the key did not change.
  *
- * <p>The expiry of a hash field is reported like a write, so such a pass may never happen. The last pass over a hash with
- * expiring fields runs in the hold, where no client can write, and ignores these reports. The key remains dirty, so
- * the pass counts for nothing if the hold is released, or was only the warm-up.
+ * <p>The expiry of a hash field is reported like a write, so such a pass may never happen. The last pass over a hash
+ * with expiring fields runs in the hold, where no client can write, and ignores these reports. The key remains dirty,
+ * so the pass counts for nothing if the hold is released, or was only the warm-up.
  */
 final class BigKeyCopier {
     /** Number of copy attempts after which a key that keeps changing is not retried until its writes are paused. */

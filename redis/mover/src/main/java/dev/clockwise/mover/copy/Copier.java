@@ -356,8 +356,8 @@ public final class Copier implements AutoCloseable {
     }
 
     /**
-     * Returns all moving keys of a source database after {@link #finish}, so that they can be deleted without a scan. Empty if
-     * their names did not fit in memory, or if that database was not copied.
+     * Returns all moving keys of a source database after {@link #finish}, so that they can be deleted without a scan.
+     * Empty if their names did not fit in memory, or if that database was not copied.
      */
     public Optional<List<byte[]>> keysAt(Node source, int database) {
         return Optional.ofNullable(sources.inDatabase(database).get(MovingKeys.server(source)))

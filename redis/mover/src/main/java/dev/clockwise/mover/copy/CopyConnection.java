@@ -20,7 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * One database of a server connection. It stops sending once the copy is {@linkplain AbortSignal aborted}.
  *
- * <p>The databases of a copy share a connection, because one may get its first key when the server's fence no longer admits new connections. A failed SELECT aborts the copy. The commands behind it affect only copies, which the next attempt or the cancellation deletes.
+ * <p>The databases of a copy share a connection, because one may get its first key when the server's fence no longer
+ * admits new connections. A failed SELECT aborts the copy. The commands behind it affect only copies, which the next
+ * attempt or the cancellation deletes.
  */
 final class CopyConnection implements NodeClient {
     private static final long KEEPALIVE_INTERVAL_NANOS = 500_000_000;

@@ -19,11 +19,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the moving keys of one database of a {@link SourceServer}. A key that is modified during the copy is dirty, and must be copied
- * again.
+ * Copies the moving keys of one database of a {@link SourceServer}. A key that is modified during the copy is dirty,
+ * and must be copied again.
  *
- * <p>Several batches are in flight. They are read on one connection and written in the order of the replies, so an older
- * value never overwrites a newer one.
+ * <p>Several batches are in flight. They are read on one connection and written in the order of the replies, so an
+ * older value never overwrites a newer one.
  */
 final class CopySource {
     private static final int SAMPLE_KEYS = 64;
@@ -71,13 +71,14 @@ final class CopySource {
             SourceServer sourceServer,
             CopyConnection server,
             DirtyKeyTracker dirtyTracker,
-            long ledgerBytes) {
+            long ledgerBytes,
+            long dirtyMemberBytes) {
         this.shared = shared;
         this.sourceServer = sourceServer;
         this.server = server;
         this.dirtyTracker = dirtyTracker;
         this.dirtyMembers =
-                new DirtyMemberTracker(shared.clientFactory(), server.client().node(), shared.memoryPerSet() / 4);
+                new DirtyMemberTracker(shared.clientFactory(), server.client().node(), dirtyMemberBytes);
         this.scheduler = BatchSizer.newScheduler(shared.clientFactory(), shared.throttle());
         this.copyWindow = new CopyWindow(
                 shared.clientFactory()::nanoTime,

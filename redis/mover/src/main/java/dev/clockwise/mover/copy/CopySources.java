@@ -20,7 +20,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 
 /**
- * The {@link CopySource} of each source server and database. A database is added on all servers when any of them has keys in it, so empty databases cost nothing. Long tasks run in one database at a time, which keeps each server within the throttle. Only the getters are thread-safe.
+ * The {@link CopySource} of each source server and database. A database is added on all servers when any of them has
+ * keys in it, so empty databases cost nothing. Long tasks run in one database at a time, which keeps each server within
+ * the throttle. Only the getters are thread-safe.
  */
 final class CopySources {
 

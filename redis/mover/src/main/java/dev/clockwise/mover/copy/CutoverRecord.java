@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * What the servers record about a cutover, so that any later process can finish its cleanup safely.
  *
- * <p>With one database, the fence is the whole record, because it is flushed together with the keys. With several, a FLUSHDB removes either without the other. The mover then also loads comments into each server's script cache, which survives flushes and evictions. They contain the server's flush counters, so a flush makes their lookup fail.
+ * <p>With one database, the fence is the whole record, because it is flushed together with the keys. With several, a
+ * FLUSHDB removes either without the other. The mover then also loads comments into each server's script cache, which
+ * survives flushes and evictions. They contain the server's flush counters, so a flush makes their lookup fail.
  *
  * @param databases the fleet's database count
  * @param holdVersion the version that paused commands for the cutover
@@ -41,7 +43,10 @@ public record CutoverRecord(int databases, long holdVersion) {
         return databases == 1;
     }
 
-    /** Writes the record during the hold. Fails if the server has been flushed, or has run SWAPDB, since {@code initialStats}. */
+    /**
+     * Writes the record during the hold. Fails if the server has been flushed, or has run SWAPDB, since
+     * {@code initialStats}.
+     */
     public CompletableFuture<?> write(AsyncNodeClient server, InfoReply initialStats) {
         return CompletableFuture.allOf(
                 server.info("commandstats").thenAccept(stats -> {

@@ -16,7 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Receives the names of a source's modified keys, using CLIENT TRACKING. An invalidation does not say which database has changed, so it marks the name as dirty in each database's {@link DirtyKeyTracker}. The trackers share one memory limit. Confined to the event loop.
+ * Receives the names of a source's modified keys, using CLIENT TRACKING. An invalidation does not say which database
+ * has changed, so it marks the name as dirty in each database's {@link DirtyKeyTracker}. The trackers share one memory
+ * limit. Confined to the event loop.
  */
 final class InvalidationFeed {
 

@@ -39,7 +39,8 @@ record KeySnapshot(
 
     /**
      * Reads a batch of keys. The arguments are the time budget in microseconds, the mode (0 for sizes, 1 for values, 2
-     * for elements if that is lossless), the maximum elements of a small key, the selected database, and the maximum bytes of a small key.
+     * for elements if that is lossless), the maximum elements of a small key, the selected database, and the maximum
+     * bytes of a small key.
      *
      * <p>The reply has one item per key until the budget is spent: the bare value for a small string without expiry,
      * {type, expiry, value} for other small keys, and {type, expiry, elements, bytes, special} for big keys.

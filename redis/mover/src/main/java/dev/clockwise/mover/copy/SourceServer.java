@@ -13,7 +13,10 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 
-/** A source server, with the connections that its databases share. A {@link CopySource} copies each database. Confined to the event loop. */
+/**
+ * A source server, with the connections that its databases share. A {@link CopySource} copies each database. Confined
+ * to the event loop.
+ */
 final class SourceServer {
 
     /** The part of the memory that is divided by the databases' initial sizes. The rest is divided evenly. */
@@ -65,17 +68,21 @@ final class SourceServer {
 
     /** Reads the key count of each database in use. Fails if the move would leave keys behind in another database. */
     CompletableFuture<SortedMap<Integer, Long>> readKeyCounts() {
-        return Databases.requireNoKeysBeyond(connection.client(), databaseCount)
-                .thenApply(info -> Databases.inUse(info, databaseCount));
+        return UnservedKeys.requireNone(connection.client(), databaseCount)
+                .thenApply(info -> info.databasesInUse(databaseCount));
     }
 
     /** Starts tracking the writes to a database. Earlier writes are found by its scan. */
     CopySource addDatabase(int database) {
         double bySize = (initialKeyCounts.getOrDefault(database, 0L) + 1.0) / (initialKeyCount() + databaseCount);
         double share = MEMORY_SHARE_BY_SIZE * bySize + (1 - MEMORY_SHARE_BY_SIZE) / databaseCount;
-        CopySource source =
-                new CopySource(shared, this, connection.inDatabase(database), invalidations.newTracker(), (long)
-                        (share * shared.memoryPerSet()));
+        CopySource source = new CopySource(
+                shared,
+                this,
+                connection.inDatabase(database),
+                invalidations.newTracker(),
+                (long) (share * shared.memoryPerSet()),
+                shared.memoryPerSet() / 4 / Math.max(initialKeyCounts.size(), databases.size() + 1));
         databases.add(source);
         return source;
     }

@@ -2,13 +2,14 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Databases;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.copy.UnservedKeys;
 import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
 
 /**
- * One attempt to lower the database count. No key moves, but it needs a cutover: only while the routers hold all commands is it certain that the dropped databases stay empty.
+ * One attempt to lower the database count. No key moves, but it needs a cutover: only while the routers hold all
+ * commands is it certain that the dropped databases stay empty.
  */
 final class DatabaseReduction implements Cutover.Copy {
 
@@ -57,6 +58,6 @@ final class DatabaseReduction implements Cutover.Copy {
     }
 
     private void requireDroppedDatabasesEmpty() {
-        job.waiter().awaitAll(servers.all(), server -> Databases.requireNoKeysBeyond(server, count));
+        job.waiter().awaitAll(servers.all(), server -> UnservedKeys.requireNone(server, count));
     }
 }

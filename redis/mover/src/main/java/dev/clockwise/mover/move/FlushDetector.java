@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Detects that a new owner is flushed after a cutover. Unlike a restart, a flush leaves the mover's connection open.
  * Thread-safe.
  *
- * <p>A server counts as flushed if it has run a command that can discard its keys. If the fleet has one database, the server must also have lost the cutover's fence, because the command may apply to another database. A lost fence alone is not enough, since a cache may evict it.
+ * <p>A server counts as flushed if it has run a command that can discard its keys. If the fleet has one database, the
+ * server must also have lost the cutover's fence, because the command may apply to another database. A lost fence alone
+ * is not enough, since a cache may evict it.
  */
 final class FlushDetector {
 

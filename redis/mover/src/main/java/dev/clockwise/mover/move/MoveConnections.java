@@ -7,7 +7,6 @@ import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
-import dev.clockwise.mover.copy.Databases;
 import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
@@ -149,7 +148,8 @@ final class MoveConnections implements AutoCloseable {
     }
 
     /**
-     * Deletes the keys that a move takes off the given servers, in all databases. Other keys, including stray ones, are kept.
+     * Deletes the keys that a move takes off the given servers, in all databases. Other keys, including stray ones, are
+     * kept.
      *
      * @param revision deletion stops as soon as a newer revision is seen
      * @param onDeleted called in the event loop with the size of each batch; see {@link KeyDeleter#remove}
@@ -189,7 +189,7 @@ final class MoveConnections implements AutoCloseable {
         Set<Integer> databases = new TreeSet<>();
         job.waiter()
                 .awaitAll(subset, client -> client.info("keyspace"))
-                .forEach(info -> databases.addAll(Databases.inUse(info, count).keySet()));
+                .forEach(info -> databases.addAll(info.databasesInUse(count).keySet()));
         return databases;
     }
 

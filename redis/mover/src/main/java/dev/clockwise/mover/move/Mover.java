@@ -131,7 +131,7 @@ public final class Mover implements AutoCloseable {
                 return outcome(
                         job,
                         Status.FAILED,
-                        "the previous move has kept its originals: finish it with clockwise move --cancel before you change the database count; nothing was changed");
+                        "the previous move has kept its originals: resolve that before you change the database count; nothing was changed");
             }
             if (after.databases() > before.databases()) {
                 Revision stable = job.publisher().hasPublishedNothing()

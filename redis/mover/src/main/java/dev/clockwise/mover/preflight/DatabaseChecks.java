@@ -2,11 +2,12 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.PublishCheck;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.Databases;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.copy.UnservedKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
@@ -15,9 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Checks that the fleet can have the database count of the target topology. */
 public final class DatabaseChecks {
+
+    static final String NAME = "databases";
 
     private DatabaseChecks() {}
 
@@ -55,7 +59,7 @@ public final class DatabaseChecks {
         try (NodeClientFactory clientFactory = NodeClientFactory.open(servers, current.version(), options)) {
             BlockingNodeClient.forEachConcurrently(servers, node -> {
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
-                    client.await("INFO", Databases.requireNoKeysBeyond(client.async(), count));
+                    client.await("INFO", UnservedKeys.requireNone(client.async(), count));
                 } catch (MoveException e) {
                     findings.add(refusal(String.valueOf(e.getMessage())));
                 }
@@ -66,7 +70,19 @@ public final class DatabaseChecks {
                 .toList();
     }
 
-    static PreflightFinding refusal(String text) {
-        return new PreflightFinding(PreflightFinding.Level.REFUSED, "databases", text);
+    static List<PreflightFinding> checkRoutersAndServers(
+            Topology before, Topology after, UnaryOperator<NodeOptions> options) {
+        PublishCheck check = new PublishCheck(before, after);
+        PublishCheck.Result result = check.run(check.nodesToAsk(), options);
+        return Stream.concat(
+                        Stream.concat(result.refusals().stream(), result.unchecked().stream())
+                                .map(DatabaseChecks::refusal),
+                        result.risks().stream()
+                                .map(text -> new PreflightFinding(PreflightFinding.Level.RISK, NAME, text)))
+                .toList();
+    }
+
+    private static PreflightFinding refusal(String text) {
+        return new PreflightFinding(PreflightFinding.Level.REFUSED, NAME, text);
     }
 }

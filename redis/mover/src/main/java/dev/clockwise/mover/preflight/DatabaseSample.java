@@ -47,6 +47,10 @@ final class DatabaseSample {
         this.total = total;
     }
 
+    int database() {
+        return client.async().database();
+    }
+
     long total() {
         return total;
     }

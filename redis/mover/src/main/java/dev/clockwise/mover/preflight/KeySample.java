@@ -7,7 +7,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * A sample of a server's keys, used to estimate the size of a move. A full scan would take about as long as the move,
- * so the sample is extended only if small keys do not account for the server's memory, which suggests big keys. The getters combine those of each {@link DatabaseSample}.
+ * so the sample is extended only if small keys do not account for the server's memory, which suggests big keys. The
+ * getters combine those of each {@link DatabaseSample}.
  */
 record KeySample(List<DatabaseSample> databases) {
 
@@ -47,6 +48,14 @@ record KeySample(List<DatabaseSample> databases) {
 
     long conflictingKeys() {
         return sum(DatabaseSample::conflictingKeys);
+    }
+
+    int highestConflictingDatabase() {
+        return databases.stream()
+                .filter(database -> database.conflictingKeys() > 0)
+                .mapToInt(DatabaseSample::database)
+                .max()
+                .orElse(0);
     }
 
     long conflictingBytes() {

@@ -72,8 +72,21 @@ final class OnlyCopyCheck {
         return needsFullScan;
     }
 
-    /** Returns the reason, if any, why the keys might be the only copies. */
-    Optional<String> risk() {
+    /**
+     * Returns the reason, if any, why the keys might be the only copies. {@code database} is the highest one that has
+     * such keys.
+     */
+    Optional<String> risk(int database) {
+        if (database > 0
+                && history.stream()
+                        .noneMatch(revision -> revision.next()
+                                .filter(next -> database < next.databases()
+                                        && next.databases()
+                                                == revision.topology().databases())
+                                .isPresent())) {
+            return Optional.of("no earlier move has covered database " + database
+                    + ": look for an application that uses it without a router");
+        }
         if (ownersChangedWithoutMove()) {
             return Optional.of("the last topology change did not move any data" + ROLLBACK_HINT);
         }
@@ -108,7 +121,8 @@ final class OnlyCopyCheck {
     }
 
     /**
-     * Returns the last completed move's hold revision, which paused commands for its cutover. Later canceled moves and changes of the database count are ignored.
+     * Returns the last completed move's hold revision, which paused commands for its cutover. Later canceled moves and
+     * changes of the database count are ignored.
      */
     private Optional<Revision> lastHold() {
         return IntStream.range(1, history.size())

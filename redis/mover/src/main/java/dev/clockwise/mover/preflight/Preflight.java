@@ -2,7 +2,6 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.PublishCheck;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
@@ -103,9 +102,7 @@ public record Preflight(
             // After a refusal, further findings may only be symptoms.
             return surveyed.hasFinding(PreflightFinding.Level.REFUSED)
                     ? surveyed
-                    : surveyed.withFindings(PublishCheck.problems(current, after, options).stream()
-                            .map(DatabaseChecks::refusal)
-                            .toList());
+                    : surveyed.withFindings(DatabaseChecks.checkRoutersAndServers(current.topology(), after, options));
         }
         try {
             TargetCluster cluster = TargetCluster.read(clusterUri.get(), options);
@@ -292,10 +289,14 @@ public record Preflight(
                         .toList());
     }
 
-    /** Returns a finding about a server's existing data that blocks a move, and that an earlier preflight did not have. */
+    /**
+     * Returns a finding about a server's existing data or databases that blocks a move, and that an earlier preflight
+     * did not have.
+     */
     public Optional<PreflightFinding> unexpectedDataSince(Preflight earlier) {
         return findings.stream()
                 .filter(finding -> isWrongAddress(finding)
+                        || finding.name().equals(DatabaseChecks.NAME)
                         || (finding.name().equals("not-empty") && finding.level() != PreflightFinding.Level.WARNING))
                 .filter(finding -> earlier.findings.stream()
                         .noneMatch(known -> known.name().equals(finding.name()) && known.level() == finding.level()))

@@ -7,7 +7,7 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Databases;
+import dev.clockwise.mover.copy.UnservedKeys;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +35,7 @@ final class ServerChecks {
     private final List<ServerSurvey> sources;
     private final List<ServerSurvey> targets;
     private final Predicate<Node> wasInFleet;
-    private final Supplier<Optional<String>> dataLossRisk;
+    private final IntFunction<Optional<String>> dataLossRisk;
     private final List<PreflightFinding> findings = new ArrayList<>();
 
     /** Creates the checks. {@code wasInFleet} returns whether a recent topology includes a node's server. */
@@ -45,7 +45,7 @@ final class ServerChecks {
             List<ServerSurvey> sources,
             List<ServerSurvey> targets,
             Predicate<Node> wasInFleet,
-            Supplier<Optional<String>> dataLossRisk) {
+            IntFunction<Optional<String>> dataLossRisk) {
         this.current = current;
         this.moving = moving;
         this.sources = sources;
@@ -101,8 +101,8 @@ final class ServerChecks {
         if (!server.text("role").equals("master")) {
             add(REFUSED, "replica", server, " is a replica: set its address to a primary");
         }
-        Databases.findKeysBeyond(server.info(), moving.after().topology().databases())
-                .ifPresent(problem -> add(REFUSED, "databases", server, problem));
+        UnservedKeys.describe(server.info(), moving.after().topology().databases())
+                .ifPresent(problem -> add(REFUSED, DatabaseChecks.NAME, server, problem));
         if (!server.permissions().unsupported().isEmpty()) {
             add(
                     REFUSED,
@@ -293,7 +293,7 @@ final class ServerChecks {
         } else if (conflicting > 0) {
             String leftOver = ": they are left over from an earlier change, and no router serves them";
             findings.add(dataLossRisk
-                    .get()
+                    .apply(target.keys().highestConflictingDatabase())
                     .map(reason -> deletes + ", which may be the only copies, because " + reason)
                     .map(text -> PreflightFinding.ofNode(RISK, "not-empty", id, "", text))
                     .orElse(PreflightFinding.ofNode(WARNING, "not-empty", id, deletes, leftOver)));

@@ -6,7 +6,6 @@ import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.Databases;
 import dev.clockwise.mover.copy.EvictionScope;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -77,7 +76,7 @@ record ServerSurvey(
         MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated(), databaseCount);
         List<DatabaseSample> samples = new ArrayList<>();
         Set<PreflightFinding> moduleFindings = new LinkedHashSet<>();
-        Databases.inUse(info, permissions.forbidden().isEmpty() ? databaseCount : 1)
+        info.databasesInUse(permissions.forbidden().isEmpty() ? databaseCount : 1)
                 .forEach((database, keyCount) -> {
                     BlockingNodeClient client = database == 0
                             ? connection

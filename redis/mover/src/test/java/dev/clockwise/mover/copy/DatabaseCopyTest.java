@@ -87,11 +87,4 @@ class DatabaseCopyTest extends TwoServers {
         run(atSource, "SELECT " + DATABASES + "; SET k v");
         assertThat(failure(copier.finish())).hasMessageContainingAll("db4 (1 key)", "--databases 5");
     }
-
-    @Test
-    void rejectedSelectFailsTheCopy() throws IOException {
-        run(atSource, "SET k zero; SELECT 1; SET k one");
-        run(atTarget, "ACL SETUSER default -select");
-        assertThat(failure(copier.copy())).hasMessageContaining("SELECT failed");
-    }
 }

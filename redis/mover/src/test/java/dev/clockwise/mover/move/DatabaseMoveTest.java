@@ -150,6 +150,27 @@ class DatabaseMoveTest extends MoveFixture {
     }
 
     @Test
+    void unshardedKeysInAnAddedDatabaseAreARisk() {
+        assertOutcome(Status.MOVED, move(three));
+        callIn(5, a, "MSET " + String.join(" direct ", KEYS) + " direct");
+        assertThat(findings(three.withDatabases(6), PreflightFinding.Level.RISK))
+                .singleElement()
+                .asString()
+                .contains("database 5 of node \"a\"", "other nodes own");
+        publish(three.withDatabases(6), "forced");
+        assertThat(findings(two.withDatabases(6), PreflightFinding.Level.RISK))
+                .anyMatch(text -> text.contains("no earlier move has covered database 5"));
+    }
+
+    @Test
+    void copiesBehindARejectedSelectAreDeleted() {
+        faults.put(Step.COPY, mover -> call(c, "ACL SETUSER default -select"));
+        assertThat(move(three).problem()).contains("SELECT failed");
+        call(c, "ACL SETUSER default +select");
+        assertServesBothDatabases(two);
+    }
+
+    @Test
     void serverWithTooFewDatabasesIsRefused() {
         assertThat(findings(three.withDatabases(17), PreflightFinding.Level.REFUSED))
                 .isNotEmpty()

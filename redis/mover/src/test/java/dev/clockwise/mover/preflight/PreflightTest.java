@@ -391,7 +391,7 @@ class PreflightTest {
                                 List.of(survey(old, from, 0, emptySample)),
                                 List.of(survey(replacement, to, 0, emptySample)),
                                 node -> true,
-                                Optional::empty)
+                                database -> Optional.empty())
                         .run().stream()
                                 .filter(finding -> finding.name().equals("version"))
                                 .map(finding -> finding.level().name())

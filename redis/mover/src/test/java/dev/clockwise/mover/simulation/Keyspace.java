@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data and data commands of one database of a {@link ModelServer}: strings, lists, and the replication script's hashes. A list is
- * stored as its concatenated tokens, such as {@code (7)(12)}, and an empty value means that the key is absent. Keys
- * expire lazily, on access.
+ * The data and data commands of one database of a {@link ModelServer}: strings, lists, and the replication script's
+ * hashes. A list is stored as its concatenated tokens, such as {@code (7)(12)}, and an empty value means that the key
+ * is absent. Keys expire lazily, on access.
  */
 final class Keyspace {
     /** This list reports a large size, so it is copied in chunks and its writes are paused. */

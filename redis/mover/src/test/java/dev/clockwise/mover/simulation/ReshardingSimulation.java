@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates resharding without replication for one seed: two moves under the seed's {@link ReshardingScenario}, and
- * then one without faults. Checks all values after each move. Two thirds of the seeds use several databases, and finally try to lower their count. The seed determines the entire run.
+ * then one without faults. Checks all values after each move. Two thirds of the seeds use several databases, and
+ * finally try to lower their count. The seed determines the entire run.
  */
 final class ReshardingSimulation {
     private static final int MOVES_WITH_FAULTS = 2;
@@ -99,6 +100,7 @@ final class ReshardingSimulation {
         workload.writeAll();
         awaitClients();
         Topology before = deployment.store.latest().topology();
+        deployment.moveOutcomes.clear();
         deployment.startMover("mover", mover -> mover.move(before, before.withDatabases(before.databases() - 1)));
         awaitMovers();
         simulator.sleep(20 * Simulator.MILLIS);
@@ -111,6 +113,12 @@ final class ReshardingSimulation {
                                 .isEmpty(),
                 ViolationKind.WRONG_VALUE,
                 "a key remains in a dropped database");
+        MoveOutcome outcome = deployment.moveOutcomes.get(0);
+        require(
+                outcome.status() == MoveOutcome.Status.MOVED
+                        || String.valueOf(outcome.problem()).contains("uses db2 (1 key)"),
+                ViolationKind.UNEXPECTED_FAILURE,
+                outcome.status() + ": " + outcome.problem());
     }
 
     private void moveWithFaults(Topology target) {

@@ -191,7 +191,7 @@ public final class RedisCommands {
         if (clientPolicy.compatibility().denies(spec)) {
             return "NOPERM command '" + spec.name() + "' is in this listener's deny list: it was not executed";
         }
-        if (client.selection().isUnsafeFlush(spec, request)) {
+        if (client.selection().isUnsafeFlush(spec)) {
             return client.selection().unsafeFlushError();
         }
         // RediSearch declares an index name as a key. Only its suggestion dictionaries are ordinary keys.

@@ -1,7 +1,6 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.Topology;
 import dev.clockwise.router.connection.Dialer;
 import dev.clockwise.router.connection.InDoubtConnections;
 import dev.clockwise.router.connection.NodeConnection;
@@ -86,7 +85,7 @@ public final class Fleet implements AutoCloseable {
         Revision initial = source.current();
         requireServable(initial);
         requireCompatiblePolicy(initial);
-        requireSupportedDatabases(initial);
+        DatabaseCount.requireSupported(initial, options.policy(), source.name());
 
         resolver = new ClusterResolver(initial, clusterOpener);
         state = new FleetState(
@@ -257,10 +256,10 @@ public final class Fleet implements AutoCloseable {
                 requireServable(document);
             }
             requireCompatiblePolicy(document);
-            requireSupportedDatabases(document);
+            DatabaseCount.requireSupported(document, options.policy(), source.name());
             if (document.version() == accepted.version() + 1) {
                 document.requireReplicationKept(accepted.revision());
-requireDatabasesKept(document, accepted.revision());
+                DatabaseCount.requireKept(document, accepted.revision(), source.name());
             }
             return true;
         } catch (IllegalArgumentException e) {
@@ -376,35 +375,7 @@ requireDatabasesKept(document, accepted.revision());
                 .forEach(topology -> topology.nodes().forEach(NodeAddress::of));
     }
 
-    private void requireSupportedDatabases(Revision revision) {
-        int databases = Math.max(
-                revision.topology().databases(),
-                revision.next().map(Topology::databases).orElse(1));
-        String feature;
-        if (options.policy() == FailurePolicy.REROUTE) {
-            feature = "\"policy: reroute\"";
-        } else if (revision.replication().isPresent()) {
-            feature = "ring replication";
-        } else if (ClusterReference.uriIn(revision).isPresent()) {
-            feature = "Redis Cluster";
-        } else {
-            return;
-        }
-        if (databases > 1) {
-            throw new IllegalArgumentException(feature + " supports one database, but the topology has " + databases
-                    + ": run clockwise move -t " + source.name() + " --databases 1");
-        }
-    }
-
-    /** Rejects a lower database count that no mover has checked, as after a manual edit. */
-private void requireDatabasesKept(Revision revision, Revision previous) {
-int before = previous.topology().databases();
-int after = revision.topology().databases();
-if (after < before && !revision.completes(previous)) {
-throw new IllegalArgumentException("lowering databases to " + after + " could strand keys: restore \"databases: " + before + "\" in a new version, and then run clockwise move -t " + source.name() + " --databases " + after);
-} }
-
-private void requireCompatiblePolicy(Revision revision) {
+    private void requireCompatiblePolicy(Revision revision) {
         if (options.policy() == FailurePolicy.REROUTE
                 && (cluster != null || ClusterReference.uriIn(revision).isPresent())) {
             throw new IllegalArgumentException(

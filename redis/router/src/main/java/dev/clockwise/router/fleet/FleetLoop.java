@@ -167,7 +167,8 @@ public final class FleetLoop {
 
     private void updateConnections() {
         List.copyOf(sharedByEndpoint.values())
-                .forEach(shared -> shared.closeIf(connection -> !table.hasDatabase(connection.database())));
+                .forEach(shared ->
+                        shared.closeOutsideDatabaseZero(connection -> !table.hasDatabase(connection.database())));
         List<NodeConnection> before = allShared();
         policies.onTopologyChange(this);
         pendingTables.removeIf(next -> !next.isNewerThan(table));
@@ -247,7 +248,7 @@ public final class FleetLoop {
         existing.stream()
                 .filter(connection -> connection.pendingCount() == 0 && (connection.isReady() || connection.isDown()))
                 .limit(Math.max(0, existing.size() + 1 - MAX_DATABASE_CONNECTIONS))
-                .forEach(idle -> sharedWith(idle.node()).closeIf(idle::equals));
+                .forEach(idle -> sharedWith(idle.node()).closeOutsideDatabaseZero(idle::equals));
         scheduleSweep();
         return NodeConnection.shared(node, protocol, dialer, versionsIn(database), new DatabaseObserver(database))
                 .inDatabase(database)
@@ -511,7 +512,9 @@ public final class FleetLoop {
     private final class SharedConnectionObserver implements NodeObserver {
         @Override
         public void onConnected(Node node) {
-            sharedWith(node).closeIf(NodeConnection::isDown); // so that no other database waits for its reconnect delay
+            sharedWith(node)
+                    .closeOutsideDatabaseZero(
+                            NodeConnection::isDown); // so that no other database waits for its reconnect delay
             state.onConnected(node, FleetLoop.this, isControlLoop);
             watchers.forEach(watcher -> watcher.onConnected(node));
         }

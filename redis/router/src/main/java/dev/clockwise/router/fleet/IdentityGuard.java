@@ -130,7 +130,8 @@ public final class IdentityGuard {
             }
             Verdict verdict = decide(table.revision(), node, identity);
             if (mustReject(verdict, false)) {
-                connection.drop(verdict.problemAndRemedy());
+                loop.disconnect(
+                        node, verdict.problemAndRemedy(), other -> other.runId().equals(runId));
             } else {
                 record(table.revision(), verdict);
                 CompletableFuture<?> unusedUpdate =

@@ -47,7 +47,7 @@ final class SharedConnections {
     }
 
     /** Closes and removes the matching connections, except those to database 0. Pending replies still arrive. */
-    void closeIf(Predicate<NodeConnection> filter) {
+    void closeOutsideDatabaseZero(Predicate<NodeConnection> filter) {
         for (int slot = PROTOCOLS; slot < slots.length; slot++) {
             NodeConnection connection = slots[slot];
             if (connection != null && filter.test(connection)) {
@@ -59,7 +59,7 @@ final class SharedConnections {
 
     /** Closes the idle connections that were not requested since the previous call, except those to database 0. */
     void closeUnused() {
-        closeIf(connection ->
+        closeOutsideDatabaseZero(connection ->
                 !used[slotOf(connection.protocol(), connection.database())] && connection.pendingCount() == 0);
         Arrays.fill(used, false);
     }

@@ -157,7 +157,7 @@ public record NodeAddress(
                     + " must end with the port, because a node address takes no database and no options (found a"
                     + (bare
                             ? " query): "
-                            : " path): set databases in the topology and let clients select theirs, or move the keys to database 0; then  ")
+                            : " path): set databases in the topology and let clients select theirs, or move the keys to database 0; then ")
                     + "remove what follows the port; nothing was changed");
         }
     }

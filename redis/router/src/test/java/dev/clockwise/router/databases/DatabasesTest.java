@@ -163,6 +163,15 @@ class DatabasesTest extends OnTwoServers {
     }
 
     @Test
+    void loweringTheCountWithoutAMoveIsRejected() throws Exception {
+        start(2);
+        clientIn(1).call("SET k one");
+        router.publish(router.revision().then(topologyWith(1)));
+        eventually(() -> assertThat(router.fleet().refusal()).contains("could strand keys", "--databases 1"));
+        assertThat(clientIn(1).call("GET k")).isEqualTo(bulk("one"));
+    }
+
+    @Test
     void heldAndBlockedCommandsKeepTheirDatabaseOnTheNewOwner() throws Exception {
         start(3);
         String key = keyOf("a");

@@ -62,6 +62,13 @@ public record InfoReply(Map<String, String> fields) {
         return keys;
     }
 
+    /** Returns the key count of database 0, and of each other nonempty database below {@code count}. */
+    public SortedMap<Integer, Long> databasesInUse(int count) {
+        SortedMap<Integer, Long> keys = keysByDatabase().headMap(count);
+        keys.putIfAbsent(0, 0L);
+        return keys;
+    }
+
     /** Returns the first unsigned integer in a field, or 0 if there is none. For {@code db0}, that is the key count. */
     public long number(String field) {
         return firstNumber(text(field));

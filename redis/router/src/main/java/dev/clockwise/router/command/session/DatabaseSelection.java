@@ -2,16 +2,12 @@ package dev.clockwise.router.command.session;
 
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.resp.Request;
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 
 /**
  * Applies the outcome of a client's SELECT. Some clients ignore a rejection, and would then flush another application's
  * database instead of their own. Confined to the session's event loop.
  */
 public final class DatabaseSelection {
-    private static final Pattern SCRIPTED_FLUSH = Pattern.compile("(?i)['\"]flushdb['\"]");
 
     private final ClientSession session;
     private boolean rejected;
@@ -30,21 +26,9 @@ public final class DatabaseSelection {
         rejected |= spec.name().equals("select");
     }
 
-    /** Returns whether a request would run FLUSHDB although the client's last SELECT was rejected. */
-    public boolean isUnsafeFlush(CommandSpec spec, Request request) {
-        return rejected
-                && switch (spec.name()) {
-                    case "flushdb" -> true;
-                    case "eval" -> containsFlush(request, 1);
-                    case "script|load" -> containsFlush(request, 2);
-                    default -> false;
-                };
-    }
-
-    private static boolean containsFlush(Request request, int argument) {
-        return SCRIPTED_FLUSH
-                .matcher(request.argument(argument).toString(StandardCharsets.ISO_8859_1))
-                .find();
+    /** Returns whether a command is FLUSHDB and the client's last SELECT was rejected. */
+    public boolean isUnsafeFlush(CommandSpec spec) {
+        return rejected && spec.name().equals("flushdb");
     }
 
     public String unsafeFlushError() {

@@ -10,32 +10,28 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Compares the keyspace section of a server's {@code INFO} reply with a topology's database count. */
-public final class Databases {
+/** Finds a server's keys in the databases beyond a topology's count. */
+public final class UnservedKeys {
 
     private static final int MAX_LISTED = 16;
 
-    private Databases() {}
-
-    /** Returns the key count of database 0, and of each other nonempty database below {@code count}. */
-    public static SortedMap<Integer, Long> inUse(InfoReply info, int count) {
-        SortedMap<Integer, Long> keys = info.keysByDatabase().headMap(count);
-        keys.putIfAbsent(0, 0L);
-        return keys;
-    }
+    private UnservedKeys() {}
 
     /** Reads a server's keyspace section. The future fails if a database from {@code count} on has keys. */
-    public static CompletableFuture<InfoReply> requireNoKeysBeyond(AsyncNodeClient server, int count) {
+    public static CompletableFuture<InfoReply> requireNone(AsyncNodeClient server, int count) {
         return server.info("keyspace").thenApply(info -> {
-            findKeysBeyond(info, count).ifPresent(problem -> {
+            describe(info, count).ifPresent(problem -> {
                 throw new MoveException(AsyncNodeClient.describe(server.node()) + problem);
             });
             return info;
         });
     }
 
-    /** Describes the keys that a topology with {@code count} databases does not cover. The text follows the server's name. */
-    public static Optional<String> findKeysBeyond(InfoReply info, int count) {
+    /**
+     * Describes the keys that a topology with {@code count} databases does not cover. The text follows the server's
+     * name.
+     */
+    public static Optional<String> describe(InfoReply info, int count) {
         SortedMap<Integer, Long> beyond = info.keysByDatabase().tailMap(count);
         if (beyond.isEmpty()) {
             return Optional.empty();
@@ -46,7 +42,7 @@ public final class Databases {
         return Optional.of(" uses " + Formatting.list(names, MAX_LISTED) + ", which \"databases: " + count
                 + "\" would leave behind: relocate or delete those keys"
                 + (beyond.lastKey() < Topology.MAX_DATABASES
-                        ? ", or use --databases " + (beyond.lastKey() + 1)
+                        ? "; or, if they are sharded like database 0, use --databases " + (beyond.lastKey() + 1)
                                 + " or more (not with replication or a cluster)"
                         : ""));
     }
