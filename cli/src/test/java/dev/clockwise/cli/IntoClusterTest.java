@@ -158,6 +158,19 @@ class IntoClusterTest {
 
     @Test
     @Tag("long")
+    void otherDatabasesAreDroppedOnlyIfTheyAreEmpty() throws Exception {
+        run(0, "move -t " + file + " --databases 2 --yes");
+        await().until(() -> client.call("MOVE k0 1").equals(":1\r\n"));
+        assertThat(move(2, " --yes --force")).contains("db1 (1 key)");
+        client.call("SELECT 1");
+        client.call("MOVE k0 0");
+        assertThat(move(0, " --yes")).contains("now has 1 database");
+        assertThat(clusterKeyCount()).isEqualTo(100);
+        assertThat(client.call("SET k0 other")).startsWith("-ERR DB index");
+    }
+
+    @Test
+    @Tag("long")
     void badTargetsAreRefusedAndNothingChanges() throws Exception {
         String document = Files.readString(file);
         LocalRedis firstPrimary = cluster.primaries().get(0);

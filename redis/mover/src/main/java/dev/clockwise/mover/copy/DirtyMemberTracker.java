@@ -101,7 +101,8 @@ final class DirtyMemberTracker {
                 } else {
                     arguments.stream()
                             .filter(this::isTracked)
-                            .forEach(key -> abandon(key, "a client used it in " + command.toUpperCase(Locale.ROOT)));
+                            .forEach(key ->
+                                    abandon(key, "a client used its name in " + command.toUpperCase(Locale.ROOT)));
                 }
             }
         }

@@ -53,7 +53,8 @@ final class InvalidationFeed {
             if (parts.get(1) instanceof Value.Values keys) {
                 keys.values().forEach(key -> onInvalidate.accept(bytesOf(key)));
             } else {
-                abortSignal.abort(MoveException.retryable(AsyncNodeClient.describe(node) + " was flushed"));
+                abortSignal.abort(MoveException.retryable(
+                        AsyncNodeClient.describe(node) + " was flushed (FLUSHALL, or FLUSHDB in any database)"));
             }
         };
         Runnable onConnectionLost = () -> abortSignal.abort(

@@ -60,7 +60,7 @@ final class Cleanup {
             return "a step after the cutover failed: " + MoveException.of(error).getMessage();
         }
         return (job.stats().keepsOriginals()
-                        ? "the remaining originals are kept, because they may be the only copies: "
+                        ? "any remaining originals are kept, because they may be the only copies: "
                         : "keys may be left at servers that do not own them: ")
                 + MoveException.of(error).getMessage();
     }

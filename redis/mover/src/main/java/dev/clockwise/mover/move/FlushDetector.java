@@ -18,13 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class FlushDetector {
 
+    /** The shortest time between polls, per owner, while keys are being deleted. */
+    private static final long POLL_INTERVAL_NANOS = 2_000_000;
+
+    private final MoveWaiter waiter;
     private final List<AsyncNodeClient> owners;
     private final CutoverRecord cutover;
     private final List<Long> initialCounts;
+    private volatile long lastPollNanos;
     private volatile @Nullable AsyncNodeClient flushedOwner;
 
     /** Records how often each owner has run such commands. Earlier flushes are not detected. */
     FlushDetector(MoveWaiter waiter, List<AsyncNodeClient> owners, CutoverRecord cutover) {
+        this.waiter = waiter;
+        this.lastPollNanos = waiter.nanoTime();
         this.owners = owners;
         this.cutover = cutover;
         this.initialCounts = waiter.awaitAll(owners, FlushDetector::readFlushCount);
@@ -53,8 +60,16 @@ final class FlushDetector {
         return flushedOwner != null;
     }
 
-    /** Throws if an earlier poll has detected a flush. */
-    void failIfDetected() {
+    /** Throws if an earlier poll has detected a flush, and starts another poll if one is due. Does not block. */
+    void checkBeforeBatch() {
+        failIfDetected();
+        if (waiter.nanoTime() - lastPollNanos >= owners.size() * POLL_INTERVAL_NANOS) {
+            lastPollNanos = waiter.nanoTime();
+            CompletableFuture<?> unused = poll();
+        }
+    }
+
+    private void failIfDetected() {
         AsyncNodeClient owner = flushedOwner;
         if (owner != null) {
             throw new MoveException("node " + owner.node().quotedId() + " was flushed after the cutover");

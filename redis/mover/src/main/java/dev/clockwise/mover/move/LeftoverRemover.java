@@ -327,16 +327,16 @@ final class LeftoverRemover {
                 job.stats().addRemoved(deleted.getAndSet(0));
                 publisher.requireCurrent(stable);
                 servers.keepAlive();
-                CompletableFuture<?> unused = flushDetector.poll(); // the next batch checks the result
+                CompletableFuture<?> unused = flushDetector.poll(); // covers the waits between batches
             });
+            Runnable requireNoFlush = () -> waiter.await(flushDetector.poll());
             try {
-                waiter.await(flushDetector.poll());
-                servers.deleteLeavingKeys(sources, leaving, known, stable, batch -> {
+                servers.deleteLeavingKeys(sources, leaving, known, stable, requireNoFlush, batch -> {
                     deleted.addAndGet(batch);
                     owners.forEach(LeftoverRemover::requireConnected);
-                    flushDetector.failIfDetected();
+                    flushDetector.checkBeforeBatch();
                 });
-                waiter.await(flushDetector.poll());
+                requireNoFlush.run();
             } finally {
                 job.stats().addRemoved(deleted.getAndSet(0));
                 if (flushDetector.hasDetectedFlush()) {

@@ -202,6 +202,7 @@ final class Move implements Cutover.Copy {
                 MovingKeys.of(moving.after(), moving.before()),
                 KnownKeys.NONE,
                 startRevision,
+                () -> {},
                 deleted::addAndGet);
         if (deleted.get() > 0 && stats.attempts() == 1) {
             stats.reportNotice(Formatting.plural(deleted.get(), "stale value was", "stale values were")

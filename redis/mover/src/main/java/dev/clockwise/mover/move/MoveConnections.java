@@ -152,6 +152,7 @@ final class MoveConnections implements AutoCloseable {
      * kept.
      *
      * @param revision deletion stops as soon as a newer revision is seen
+     * @param beforeDatabase runs in the mover's thread before each database; may throw to abort
      * @param onDeleted called in the event loop with the size of each batch; see {@link KeyDeleter#remove}
      */
     void deleteLeavingKeys(
@@ -159,8 +160,10 @@ final class MoveConnections implements AutoCloseable {
             MovingKeys leaving,
             KnownKeys known,
             Revision revision,
+            Runnable beforeDatabase,
             LongConsumer onDeleted) {
         for (int database : databasesInUse(subset, revision.topology().databases())) {
+            beforeDatabase.run();
             job.waiter().awaitAll(subset, serverClient -> {
                 Node node = serverClient.node();
                 AsyncNodeClient client =

@@ -94,6 +94,11 @@ final class MoveRetryLoop {
         }
         if (lastFailure != null && (!lastFailure.isRetryable() || attemptsExhausted)) {
             abortOwnMove(current).ifPresent(job.stats()::reportNotice);
+            if (lastFailure.isRetryable()) {
+                job.stats()
+                        .reportNotice(
+                                "giving up after " + MAX_ATTEMPTS + " attempts: remove the cause, and move again");
+            }
             return new Failed(lastFailure);
         }
         if (lastFailure != null) {

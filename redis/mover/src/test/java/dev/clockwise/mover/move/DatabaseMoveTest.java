@@ -1,5 +1,6 @@
 package dev.clockwise.mover.move;
 
+import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
@@ -9,6 +10,7 @@ import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.testing.TestFleet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +108,17 @@ class DatabaseMoveTest extends MoveFixture {
         assertThat(move(three.withDatabases(2)).problem()).contains("kept its originals");
         assertOutcome(Status.CANCELLED, run(source, Mover::cancelByForce));
         assertServes(three);
+    }
+
+    @Test
+    void flushDuringTheCleanupOfOneDatabaseSparesTheNext() {
+        faults.put(Step.REMOVE, mover -> call(a, "CLIENT PAUSE 60000 WRITE"));
+        CompletableFuture<MoveOutcome> outcome = CompletableFuture.supplyAsync(() -> move(three));
+        until(() -> call(a, "INFO clients").contains("blocked_clients:1"));
+        callIn(1, c, "FLUSHDB");
+        call(a, "CLIENT UNPAUSE");
+        assertThat(outcome.join().originalsKept()).isTrue();
+        assertThat(callIn(1, a, "DBSIZE")).isEqualTo(":" + keysOf(two, a).size() + "\r\n");
     }
 
     @Test

@@ -237,7 +237,7 @@ class MoveCleanupTest extends MoveFixture {
         MoveOutcome outcome = move(twoNodes.plus(c.withAddress("127.0.0.1:" + address.port())));
         assertThat(outcome.status()).isEqualTo(Status.MOVED);
         assertThat(outcome.removed()).isZero();
-        assertThat(outcome.problem()).contains("node \"c\"", "the remaining originals are kept");
+        assertThat(outcome.problem()).contains("node \"c\"", "any remaining originals are kept");
         assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
         assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
     }

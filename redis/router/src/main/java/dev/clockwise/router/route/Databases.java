@@ -28,8 +28,8 @@ public final class Databases {
             throw new RefusedException(
                     count > 1
                             ? RANGE_ERROR
-                            : RANGE_ERROR + ": the topology has only database 0; raise its 'databases' setting,"
-                                    + " or use /0 and a key prefix");
+                            : RANGE_ERROR + ": the topology has only database 0; raise its 'databases' setting"
+                                    + " (not with replication, reroute or a cluster), or use /0 and a key prefix");
         }
         return (int) database;
     }
