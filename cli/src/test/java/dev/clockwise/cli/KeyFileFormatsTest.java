@@ -157,7 +157,7 @@ class KeyFileFormatsTest {
     @Test
     void commandsWithUnknownKeyPositionsAreNamed() {
         CommandRun run =
-                run(OWNER, LOG + MONITOR_PREFIX + "\"JSON.GET\" \"k\"\n" + MONITOR_PREFIX + "\"MOVE\" \"k\" \"1\"\n");
+                run(OWNER, LOG + MONITOR_PREFIX + "\"JSON.GET\" \"k\"\n" + MONITOR_PREFIX + "\"BF.ADD\" \"k\" \"1\"\n");
         assertThat(run.text()).isEqualTo(run(OWNER, KEYS).text());
         assertThat(run.err()).contains("skipped 2 commands", "json.get").hasLineCount(1);
     }

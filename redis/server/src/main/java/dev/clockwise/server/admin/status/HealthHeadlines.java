@@ -320,6 +320,7 @@ public final class HealthHeadlines {
         return switch (worst.detail().split(" ", 2)[0]) {
             case "OOM" -> "Raise its maxmemory, or add a node.";
             case "BUSY" -> "Wait for the script, or send SCRIPT KILL.";
+            case "SELECT" -> "A new databases setting needs a restart, so save the server's data first.";
             case "LOADING" -> "Wait until it has loaded its data.";
             case "NOREPLICAS" -> "Repair its replicas, or lower min-replicas-to-write.";
             default ->
