@@ -17,6 +17,7 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -165,9 +166,13 @@ class DatabasesTest extends OnTwoServers {
     @Test
     void loweringTheCountWithoutAMoveIsRejected() throws Exception {
         start(2);
-        clientIn(1).call("SET k one");
-        router.publish(router.revision().then(topologyWith(1)));
+        TestClient client = clientIn(1);
+        client.call("SET k one");
+        Revision lowered = router.revision().then(topologyWith(1));
+        router.publish(lowered);
         eventually(() -> assertThat(router.fleet().refusal()).contains("could strand keys", "--databases 1"));
+        assertThat(client.call("GET k")).isEqualTo(bulk("one"));
+        router.serve(lowered.then(topologyWith(2)));
         assertThat(clientIn(1).call("GET k")).isEqualTo(bulk("one"));
     }
 
