@@ -70,7 +70,7 @@ class ModelScriptTest {
                 }
                 if (i > CALLS / 2 && simulator.nextInt(200) == 0) {
                     client.call("FLUSHALL");
-                    keyspace.execute(new Command(List.of("FLUSHALL")));
+                    keyspace.flush();
                     model.onFlush();
                 }
                 incarnation = model.incarnation().isEmpty() ? incarnation : model.incarnation();
