@@ -61,7 +61,7 @@ class BadInputTest {
                     compare --nodes a,b --keys missing  | clockwise compare: key file missing does not exist: specify a file with one key per line
                     compare --nodes a,b=10000           | clockwise compare: a ring may have at most 1048576 points (1600160 were requested, about 54405440 bytes): lower points or weights, or raise maxPoints; nothing was built
                     compare --nodes a,b extra           | clockwise compare: Unmatched argument at index 3: 'extra' (see clockwise compare --help)
-                    plan --nodes a                      | clockwise plan: no change to plan: specify BEFORE and AFTER, or a topology with --add, --remove, --weight, --zone or --address, or -t with --placement
+                    plan --nodes a                      | clockwise plan: no change to plan: specify BEFORE and AFTER, or a topology with --add, --remove, --weight, --zone or --address, or -t with --placement or --databases
                     plan one                            | clockwise plan: specify either two documents, BEFORE and AFTER, or one topology (-t or --nodes) with --add, --remove, --weight, --zone or --address
                     plan --nodes a --add a              | clockwise plan: --add: node "a" is already in the topology; to modify it, use --weight, --zone or --address
                     plan --nodes a --remove b           | clockwise plan: --remove: node "b" is not in the topology

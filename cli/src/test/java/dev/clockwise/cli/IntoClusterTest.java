@@ -164,7 +164,7 @@ class IntoClusterTest {
         assertThat(move(2, " --yes --force")).contains("db1 (1 key)");
         client.call("SELECT 1");
         client.call("MOVE k0 0");
-        assertThat(move(0, " --yes")).contains("now has 1 database");
+        assertThat(move(0, " --yes --force")).contains("now has 1 database");
         assertThat(clusterKeyCount()).isEqualTo(100);
         assertThat(client.call("SET k0 other")).startsWith("-ERR DB index");
     }
