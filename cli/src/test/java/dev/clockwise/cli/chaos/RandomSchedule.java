@@ -26,8 +26,11 @@ final class RandomSchedule {
         if (!testbed.options.release11() && random.nextInt(5) == 0) {
             SlowReader.checkHarmless(episode, router());
         }
-        if (random.nextInt(3) == 0) {
+        boolean hasDatabases = episode.initialRevision().topology().databases() > 1;
+        if (random.nextInt(3) < (hasDatabases ? 2 : 1)) {
             active.add(episode.inject(new Move(moveOptions, random.nextInt(3) == 0)));
+            // Let the faults begin during the copy of any database, the cutover or the cleanup.
+            Thread.sleep(hasDatabases ? random.nextInt(14_000) : 0);
         }
         if (random.nextBoolean()) {
             active.add(episode.inject(new SlowReader(router(), random.nextInt(4) > 0)));
