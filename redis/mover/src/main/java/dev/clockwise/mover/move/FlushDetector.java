@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FlushDetector {
 
-    /** The shortest time between polls, per owner, while keys are being deleted. */
-    private static final long POLL_INTERVAL_NANOS = 2_000_000;
+    /** Multiplied by the number of owners, so that the total rate of polls does not grow with the fleet. */
+    private static final long POLL_INTERVAL_PER_OWNER_NANOS = 2_000_000;
 
     private final MoveWaiter waiter;
     private final List<AsyncNodeClient> owners;
@@ -63,7 +63,7 @@ final class FlushDetector {
     /** Throws if an earlier poll has detected a flush, and starts another poll if one is due. Does not block. */
     void checkBeforeBatch() {
         failIfDetected();
-        if (waiter.nanoTime() - lastPollNanos >= owners.size() * POLL_INTERVAL_NANOS) {
+        if (waiter.nanoTime() - lastPollNanos >= owners.size() * POLL_INTERVAL_PER_OWNER_NANOS) {
             lastPollNanos = waiter.nanoTime();
             CompletableFuture<?> unused = poll();
         }

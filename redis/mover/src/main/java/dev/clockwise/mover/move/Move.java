@@ -175,6 +175,7 @@ final class Move implements Cutover.Copy {
         return true;
     }
 
+    /** Runs the final copy, and writes the {@link CutoverRecord} concurrently to keep the hold short. */
     private CompletableFuture<Boolean> finishCopy(Revision holding) {
         CompletableFuture<Boolean> finished = copier.finish();
         for (Map.Entry<AsyncNodeClient, InfoReply> server : initialStats.entrySet()) {

@@ -78,20 +78,20 @@ public final class Mover implements AutoCloseable {
     }
 
     private MoveOutcome move(Topology before, Topology after, boolean enableReplication) {
-        Topology recounted = before.withDatabases(after.databases());
-        if (recounted.equals(before)
-                || LastMove.equalIgnoringEpoch(recounted, after)
+        Topology withNewCount = before.withDatabases(after.databases());
+        if (withNewCount.equals(before)
+                || LastMove.equalIgnoringEpoch(withNewCount, after)
                 || LastMove.equalIgnoringEpoch(source.current().topology(), after)) {
             return moveInOneStep(before, after, enableReplication);
         }
-        MoveOutcome first = moveInOneStep(before, recounted, false);
+        MoveOutcome first = moveInOneStep(before, withNewCount, false);
         if (first.status() != Status.MOVED) {
             return first;
         }
         options.listener()
                 .onNotice("the topology now has \"databases: " + after.databases()
                         + "\", and keeps that if the move is cancelled or reversed");
-        return moveInOneStep(recounted, after, enableReplication);
+        return moveInOneStep(withNewCount, after, enableReplication);
     }
 
     /** Changes either the database count or the rest of the topology. */

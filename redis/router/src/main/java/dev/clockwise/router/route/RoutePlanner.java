@@ -306,7 +306,7 @@ public class RoutePlanner {
         if (error != null) {
             throw new RefusedException(error);
         }
-        Databases.parseTarget(table, spec, request);
+        Databases.parseTarget(table, spec, request); // rejects a MOVE or COPY to a database beyond the count
     }
 
     /** Returns the route of each key, hashing each key once. */

@@ -17,6 +17,9 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
@@ -25,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -243,6 +247,18 @@ class DatabasesTest extends OnTwoServers {
         assertThatThrownBy(embedded.send("FLUSHDB")::join).hasMessageContaining("FLUSHDB is refused");
         assertThat(embedded.send("SELECT", "0").join()).hasToString("OK");
         assertThat(embedded.get("k").join()).contains("zero");
+    }
+
+    @Test
+    void replicationRefusesSeveralDatabases() throws Exception {
+        Topology topology = topologyWith(2);
+        List<Member> members = List.of(Member.inSync("a", "first", 1), Member.inSync("b", "second", 1));
+        fleet.writeTopology(Revision.of(topology)
+                .thenCopying(topologyWith(1).withReplicas(2))
+                .withReplication(
+                        Optional.of(Replication.of(topology, 1, members).movingTo(members))));
+        TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        assertThatThrownBy(() -> Router.connect(source)).hasMessageContainingAll("ring replication", "--databases 1");
     }
 
     @Test
