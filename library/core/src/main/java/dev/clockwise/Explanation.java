@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param keyHash the hash that mapped the key to a position
  * @param key the key, or null if a position was explained
  * @param digest the full digest of the key's {@linkplain PositionHash#hashedPart hashed part}, or null if a position
- *     was explained or the placement does not use positions
- * @param position the key's position, or null if the placement does not
+ *     was explained, the key is unsharded or the placement does not use positions
+ * @param position the key's position, or null if the key is unsharded or the placement does not
  *     {@linkplain Placement#hasPositions() use positions}
  * @param rule a description of how the first candidate is chosen
  * @param walk the candidates considered, in order, until the list was complete

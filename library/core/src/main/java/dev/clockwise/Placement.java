@@ -1,10 +1,12 @@
 package dev.clockwise;
 
 import dev.clockwise.hash.DirectBytes;
+import dev.clockwise.hash.HashedPart;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.hash.Utf8;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Ownership;
+import dev.clockwise.placement.PartialPlacement;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
@@ -41,7 +43,7 @@ public interface Placement {
      * @throws IllegalArgumentException if the rule cannot place the nodes or a size limit would be exceeded
      */
     static Placement of(Topology topology) {
-        return topology.rule().place(topology);
+        return PartialPlacement.build(topology, topology.rule()::place);
     }
 
     /**
@@ -98,6 +100,36 @@ public interface Placement {
     /** Returns the memory footprint, as computed before this placement was built. */
     Footprint footprint();
 
+    /** Returns whether the rule places a key. If not, the key belongs to the {@linkplain Sharding unsharded node}. */
+    default boolean isSharded(byte[] bytes, int offset, int length) {
+        return true;
+    }
+
+    /**
+     * Returns the placement of this topology without its {@link Sharding}. Positions, and the shares of {@link Balance}
+     * and {@link Movement} unless they are counted, describe only the sharded keys, and so are the same for both.
+     */
+    default Placement fullySharded() {
+        return this;
+    }
+
+    /** Returns the preference list of the {@linkplain Sharding unsharded keys}, or an empty list if all are sharded. */
+    default PreferenceList unshardedOwners(int copies) {
+        return PreferenceList.of(new Node[0], copies);
+    }
+
+    /**
+     * Returns the bytes that determine a key's owner: its tag prefix, its hash tag or the whole key, or none if it is
+     * {@linkplain Sharding unsharded}. Keys with the same affinity stay together through any change of nodes.
+     */
+    default byte[] affinity(byte[] key) {
+        if (!isSharded(key, 0, key.length)) {
+            return new byte[0];
+        }
+        HashedPart part = hasPositions() ? keyHash().hashedPart(key, 0, key.length) : new HashedPart(0, key.length);
+        return Arrays.copyOfRange(key, part.offset(), part.offset() + part.length());
+    }
+
     /** Returns the owner of the key in the given byte range. */
     Node owner(byte[] bytes, int offset, int length);
 
@@ -137,7 +169,7 @@ public interface Placement {
     }
 
     /**
-     * Returns whether a key's hash position alone determines its owner. This is false only for placements that
+     * Returns whether a sharded key's hash position alone determines its owner. This is false only for placements that
      * {@linkplain dev.clockwise.placement.KeyedRule hash the key once per node}, whose position-based methods throw.
      */
     default boolean hasPositions() {
@@ -304,6 +336,6 @@ public interface Placement {
      * placement.
      */
     default Placement changedTo(Topology topology) {
-        return topology.rule().patch(this, topology);
+        return PartialPlacement.build(topology, next -> next.rule().patch(this, next));
     }
 }

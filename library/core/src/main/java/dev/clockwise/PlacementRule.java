@@ -76,7 +76,7 @@ public interface PlacementRule {
     }
 
     /**
-     * Builds the placement of {@code topology}.
+     * Builds the placement of {@code topology}. Unlike {@link Placement#of}, ignores its {@link Sharding}.
      *
      * @throws IllegalArgumentException if this rule cannot place the nodes or a size limit would be exceeded
      */

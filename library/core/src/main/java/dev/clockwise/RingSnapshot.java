@@ -36,7 +36,11 @@ final class RingSnapshot<T> {
         this.placement = placement;
         keyHash = placement.keyHash();
         members = Collections.unmodifiableMap(values);
-        table = keyHash.space().isNarrow() && placement.ownership() instanceof Partition cells ? cells : null;
+        table = keyHash.space().isNarrow()
+                        && placement.topology().sharding().isEmpty()
+                        && placement.ownership() instanceof Partition cells
+                ? cells
+                : null;
         activeValues = placement.ownership().nodes().stream()
                 .map(node -> values.get(node.id()))
                 .toArray();

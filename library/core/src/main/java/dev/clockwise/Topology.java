@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable set of nodes, the rule that places keys on them, and an epoch that increases with each change.
@@ -26,13 +28,21 @@ public final class Topology {
 
     private final long epoch;
     private final PlacementRule rule;
+    private final @Nullable Sharding sharding;
     private final int replicas;
     private final int databases;
     private final List<Node> nodes;
 
-    private Topology(long epoch, PlacementRule rule, int replicas, int databases, List<Node> nodes) {
+    private Topology(
+            long epoch,
+            PlacementRule rule,
+            @Nullable Sharding sharding,
+            int replicas,
+            int databases,
+            List<Node> nodes) {
         this.epoch = epoch;
         this.rule = rule;
+        this.sharding = sharding;
         this.replicas = replicas;
         this.databases = databases;
         this.nodes = nodes;
@@ -68,7 +78,7 @@ public final class Topology {
                         + " was given twice): rename or drop one");
             }
         }
-        return new Topology(1, rule, 1, 1, List.copyOf(sorted));
+        return new Topology(1, rule, null, 1, 1, List.copyOf(sorted));
     }
 
     /**
@@ -85,7 +95,7 @@ public final class Topology {
         List<Node> updated = new ArrayList<>(nodes.size() + 1);
         updated.addAll(nodes);
         updated.add(-binarySearch(node.id()) - 1, node);
-        return withNextEpoch(new Topology(epoch, rule, replicas, databases, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, List.copyOf(updated)));
     }
 
     /** Returns a copy with a node of weight 1 added; see {@link #plus(Node)}. */
@@ -101,7 +111,7 @@ public final class Topology {
     public Topology minus(String id) {
         List<Node> updated = new ArrayList<>(nodes);
         updated.remove(requireIndex(id));
-        return withNextEpoch(new Topology(epoch, rule, replicas, databases, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, List.copyOf(updated)));
     }
 
     /**
@@ -112,7 +122,7 @@ public final class Topology {
     public Topology with(Node node) {
         List<Node> updated = new ArrayList<>(nodes);
         updated.set(requireIndex(node.id()), node);
-        return withNextEpoch(new Topology(epoch, rule, replicas, databases, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, List.copyOf(updated)));
     }
 
     /**
@@ -121,12 +131,12 @@ public final class Topology {
      * @throws IllegalArgumentException if two nodes have the same id
      */
     public Topology withRuleAndNodes(PlacementRule rule, Collection<Node> nodes) {
-        return new Topology(epoch, rule, replicas, databases, of(rule, nodes).nodes);
+        return new Topology(epoch, rule, sharding, replicas, databases, of(rule, nodes).nodes);
     }
 
     /** Returns a copy with the given rule and the epoch incremented. */
     public Topology withRule(PlacementRule rule) {
-        return withNextEpoch(new Topology(epoch, rule, replicas, databases, nodes));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, nodes));
     }
 
     /**
@@ -141,7 +151,7 @@ public final class Topology {
             throw new IllegalArgumentException(
                     "replicas must be from 1 to " + MAX_REPLICAS + " (was " + replicas + ")");
         }
-        return new Topology(nextEpoch(), rule, replicas, databases, nodes);
+        return new Topology(nextEpoch(), rule, sharding, replicas, databases, nodes);
     }
 
     /**
@@ -156,7 +166,12 @@ public final class Topology {
             throw new IllegalArgumentException(
                     "databases must be from 1 to " + MAX_DATABASES + " (was " + databases + ")");
         }
-        return new Topology(epoch, rule, replicas, databases, nodes);
+        return new Topology(epoch, rule, sharding, replicas, databases, nodes);
+    }
+
+    /** Returns a copy that shards only certain keys, or all keys if {@code sharding} is null. The epoch is unchanged. */
+    public Topology withSharding(@Nullable Sharding sharding) {
+        return new Topology(epoch, rule, sharding, replicas, databases, nodes);
     }
 
     /**
@@ -168,11 +183,11 @@ public final class Topology {
         if (epoch < 0) {
             throw new IllegalArgumentException("epoch must be 0 or more (was " + epoch + ")");
         }
-        return new Topology(epoch, rule, replicas, databases, nodes);
+        return new Topology(epoch, rule, sharding, replicas, databases, nodes);
     }
 
     private Topology withNextEpoch(Topology changed) {
-        return new Topology(nextEpoch(), changed.rule, replicas, databases, changed.nodes);
+        return new Topology(nextEpoch(), changed.rule, sharding, replicas, databases, changed.nodes);
     }
 
     /**
@@ -198,6 +213,11 @@ public final class Topology {
         return rule;
     }
 
+    /** Returns which keys are sharded, or empty if all are. */
+    public Optional<Sharding> sharding() {
+        return Optional.ofNullable(sharding);
+    }
+
     /** Returns the replication factor: the number of copies of each key, including the owner's. */
     public int replicas() {
         return replicas;
@@ -220,7 +240,7 @@ public final class Topology {
     }
 
     /**
-     * Returns a fingerprint of everything that affects placement: the rule, the replication factor, and each active
+     * Returns a fingerprint of everything that affects placement: the rule, the sharding, the replication factor, and each active
      * node's id, weight, zone, explicit points and attributes. All routers must agree on it. O(nodes).
      */
     public Fingerprint placementFingerprint() {
@@ -248,6 +268,10 @@ public final class Topology {
     private Fingerprint.Builder ruleFields(String kind, List<String> options) {
         Fingerprint.Builder fields = new Fingerprint.Builder(kind).add(rule.type());
         options.forEach(fields::add);
+        if (sharding != null) {
+            sharding.prefixes().forEach(prefix -> fields.add("shard-prefix=" + prefix));
+            fields.add("unsharded-node=" + sharding.unshardedNode());
+        }
         return fields.add("replicas=" + replicas);
     }
 
@@ -299,7 +323,7 @@ public final class Topology {
         return -from - 1;
     }
 
-    /** Returns whether {@code other} has the same epoch, rule, replication factor, database count and nodes. */
+    /** Returns whether {@code other} has the same epoch, rule, sharding, replication factor, database count and nodes. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Topology topology
@@ -307,6 +331,7 @@ public final class Topology {
                 && replicas == topology.replicas
                 && databases == topology.databases
                 && rule.equals(topology.rule)
+                && Objects.equals(sharding, topology.sharding)
                 && nodes.equals(topology.nodes);
     }
 

@@ -39,7 +39,7 @@ public final class PositionHash {
     private final @Nullable HashTag tag;
 
     /** The tag prefixes, or null if there are none, so that lookups can skip them with a single check. */
-    private final @Nullable TagPrefixes tagPrefixes;
+    private final @Nullable KeyPrefixes tagPrefixes;
 
     private final String prefix;
     private final boolean signed;
@@ -75,7 +75,7 @@ public final class PositionHash {
             DigestCut cut,
             Space space,
             @Nullable HashTag tag,
-            @Nullable TagPrefixes tagPrefixes,
+            @Nullable KeyPrefixes tagPrefixes,
             String prefix,
             boolean signed) {
         this.function = function;
@@ -134,7 +134,13 @@ public final class PositionHash {
      */
     public PositionHash withTagPrefixes(Collection<String> prefixes) {
         return new PositionHash(
-                function, cut, space, tag, prefixes.isEmpty() ? null : TagPrefixes.of(prefixes), prefix, signed);
+                function,
+                cut,
+                space,
+                tag,
+                prefixes.isEmpty() ? null : KeyPrefixes.of("tag", prefixes, "bull:"),
+                prefix,
+                signed);
     }
 
     /** Returns a copy that maps into the given space. */
@@ -183,7 +189,7 @@ public final class PositionHash {
 
     /** Returns the {@linkplain #withTagPrefixes tag prefixes}, sorted. */
     public List<String> tagPrefixes() {
-        return tagPrefixes == null ? List.of() : tagPrefixes.texts;
+        return tagPrefixes == null ? List.of() : tagPrefixes.texts();
     }
 
     /** Returns the length of the longest tag prefix that the key starts with, or 0 if none matches. */

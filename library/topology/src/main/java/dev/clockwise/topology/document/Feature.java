@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * A field of the topology document that older releases reject. Each has a feature level. A process announces the
- * highest level that it understands in the names of its connections, as in {@code NAME/f1/ID}. Older releases read the
+ * highest level that it understands in the names of its connections, as in {@code NAME/f2/ID}. Older releases read the
  * level as part of {@code NAME}.
  *
  * @hidden internal
@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
 }) // Error Prone does not know @hidden; the predicates are stateless
 public enum Feature {
     /** Several Redis databases. */
-    DATABASES(1, "databases", topology -> topology.databases() > 1);
+    DATABASES(1, "databases", topology -> topology.databases() > 1),
+
+    /** Sharding by key prefix. */
+    SHARD_PREFIXES(2, ShardingFormat.PREFIXES, topology -> topology.sharding().isPresent());
 
     private static final Pattern ANNOUNCED_LEVEL = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
 

@@ -29,7 +29,10 @@ final class OptionReader {
     OptionReader(PlacementFormat<?> format, Mapping options) {
         this.description = "a placement of " + format.typeField() + " " + format.type();
         this.options = options;
-        options.allow(description, format.options());
+        options.allow(
+                description,
+                Stream.concat(format.options().stream(), Stream.of(ShardingFormat.PREFIXES, ShardingFormat.NODE))
+                        .toList());
     }
 
     /** Returns the given option names followed by the key hash options. */

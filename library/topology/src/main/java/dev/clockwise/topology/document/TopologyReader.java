@@ -3,6 +3,7 @@ package dev.clockwise.topology.document;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.RefusedNodeException;
+import dev.clockwise.Sharding;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.DialectRule;
@@ -51,6 +52,7 @@ final class TopologyReader {
 
     private PlacementRule rule = RingRule.NATIVE;
     private PlacementFormat<?> format = PlacementFormats.of(rule);
+    private @Nullable Sharding sharding;
     private int pointCount;
     private long epoch = 1;
     private int replicas = 1;
@@ -160,6 +162,7 @@ final class TopologyReader {
     private void readPlacement(Mapping placement) {
         format = PlacementFormats.of(placement);
         rule = format.read(new OptionReader(format, placement));
+        sharding = ShardingFormat.read(placement);
     }
 
     /** Rejects unsupported format versions. */
@@ -212,6 +215,7 @@ final class TopologyReader {
         Topology topology = Topology.of(rule, nodeList)
                 .withReplicas(replicas)
                 .withDatabases(databases)
+                .withSharding(sharding)
                 .withEpoch(epoch);
         findDatabaseConflict(topology).ifPresent(conflict -> {
             throw seenFields
@@ -237,6 +241,7 @@ final class TopologyReader {
      */
     private void validate(Topology topology) {
         rule.check(topology);
+        ShardingFormat.validate(topology);
         if (rule instanceof DialectRule dialect) {
             dialect.requireNumbers(topology);
         }
@@ -254,7 +259,7 @@ final class TopologyReader {
                         + " (was " + topology.databases() + ")");
     }
 
-    private static boolean isCluster(Node node) {
+    static boolean isCluster(Node node) {
         return String.valueOf(node.address()).matches("(?is)cluster://.*");
     }
 

@@ -73,6 +73,7 @@ final class TopologyWriter {
     /** Formats the placement on one line, or with one option per line if that would be too long. */
     private String formatPlacement(Topology topology) {
         MappingWriter options = PlacementFormats.write(topology.rule(), format);
+        topology.sharding().ifPresent(sharding -> ShardingFormat.write(sharding, options));
         String line = options.onOneLine();
         if (line.length() <= MAX_LINE_LENGTH) {
             return line;
@@ -94,6 +95,7 @@ final class TopologyWriter {
         TopologyReader.findDatabaseConflict(topology).ifPresent(conflict -> {
             throw new IllegalArgumentException(conflict + ": lower the count first; nothing was written");
         });
+        ShardingFormat.validate(topology);
         requireKnownAttributes(topology);
         requireRoundTrip(topology.rule());
         topology.rule().check(topology);

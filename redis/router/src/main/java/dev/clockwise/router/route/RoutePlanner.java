@@ -1,7 +1,6 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.hash.HashedPart;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
@@ -38,6 +37,9 @@ public class RoutePlanner {
     public static final String NO_OWNER_ERROR =
             "NODEDOWN no node has a weight above 0, so no key has an owner: set a positive weight for at"
                     + " least one node";
+
+    /** Represents the unsharded keys: no prefix matches the empty key. */
+    public static final byte[] UNSHARDED_KEY = {};
 
     private final FleetLoop loop;
     private final RoutingTable table;
@@ -317,6 +319,9 @@ public class RoutePlanner {
         findKeys(spec, request);
         if (keys.size() == 0 && spec.isScript()) {
             holdDuringCutover();
+            if (table.topology().sharding().isPresent()) {
+                return List.of(new Route.To(requireOwner(ownerOf(table, UNSHARDED_KEY)), null));
+            }
         }
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
@@ -397,18 +402,10 @@ public class RoutePlanner {
     }
 
     private boolean haveSameTag(Request request) {
-        byte[] first = hashedPart(copyArgument(request, keys.argumentIndex(0)));
+        byte[] first = table.placement().affinity(copyArgument(request, keys.argumentIndex(0)));
         return IntStream.range(1, keys.size())
-                .allMatch(i -> Arrays.equals(first, hashedPart(copyArgument(request, keys.argumentIndex(i)))));
-    }
-
-    /** Returns the hash tag of a key, or the whole key if it has none. */
-    protected final byte[] hashedPart(byte[] key) {
-        if (!table.placement().hasPositions()) {
-            return key;
-        }
-        HashedPart part = table.placement().keyHash().hashedPart(key, 0, key.length);
-        return Arrays.copyOfRange(key, part.offset(), part.offset() + part.length());
+                .allMatch(i ->
+                        Arrays.equals(first, table.placement().affinity(copyArgument(request, keys.argumentIndex(i)))));
     }
 
     /** Returns whether the keys of the current request are in one {@link #group}. */

@@ -63,7 +63,8 @@ public final class ReplicaPlanner extends RoutePlanner {
                 Node primary = routes.get(i).node();
                 byte[] key = keys.get(i);
                 Node node = nodeByTag.computeIfAbsent(
-                        ByteBuffer.wrap(hashedPart(key)), tag -> selector.apply(primary, List.of(key)));
+                        ByteBuffer.wrap(table().placement().affinity(key)),
+                        tag -> selector.apply(primary, List.of(key)));
                 routes.set(i, new Route.To(node, null));
             }
         } else if (!routes.isEmpty()) {
