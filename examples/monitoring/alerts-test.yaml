@@ -176,6 +176,20 @@ tests:
               description: "The router is serving an earlier topology. The field refused in /topology gives the reason."
   - interval: 1m
     input_series:
+      - { series: 'clockwise_rejection_warning{cluster="cache",reason="cross-node"}', values: 0x9 1x4 0x4 }
+      - { series: 'clockwise_rejection_warning{cluster="cache",reason="denied"}', values: 0x19 }
+    alert_rule_test:
+      - { alertname: ClockwiseCommandsRejected, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseCommandsRejected
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: cache, reason: cross-node }
+            exp_annotations:
+              summary: "A router of cache has rejected commands (cross-node)."
+              description: "Run clockwise status, or read the router's log, for an example and the remedy."
+      - { alertname: ClockwiseCommandsRejected, eval_time: 16m, exp_alerts: [] }
+  - interval: 1m
+    input_series:
       - { series: 'clockwise_hot_keys{cluster="cache"}', values: 0x9 2x9 }
     alert_rule_test:
       - { alertname: ClockwiseHotKey, eval_time: 9m, exp_alerts: [] }

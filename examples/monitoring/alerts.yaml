@@ -103,6 +103,13 @@ groups:
         annotations:
           summary: "A router has rejected the topology document of {{ $labels.cluster }}."
           description: "The router is serving an earlier topology. The field refused in /topology gives the reason."
+      - alert: ClockwiseCommandsRejected
+        expr: max by (cluster, reason) (clockwise_rejection_warning) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A router of {{ $labels.cluster }} has rejected commands ({{ $labels.reason }})."
+          description: "Run clockwise status, or read the router's log, for an example and the remedy."
       - alert: ClockwiseHotKey
         expr: max by (cluster) (clockwise_hot_keys) > 0
         for: 5m

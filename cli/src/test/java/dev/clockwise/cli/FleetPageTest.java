@@ -11,6 +11,7 @@ import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RunningPeer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,6 +164,21 @@ class FleetPageTest extends InBrowser {
         CommandRun run = CommandRun.of(words);
         assertThat(run.code()).as(run.text() + run.err()).isZero();
         return run;
+    }
+
+    @Test
+    void rejectedCommandsAreListedWithTheirKeysAsText() throws Exception {
+        fleet.writeTopology(Revision.of(TestFleet.ring(fleet.startNodes(2))));
+        TestClient client = fleet.add(new TestClient(serve("topology: topology.yaml, hotKeys: { names: shown }")));
+        client.call("RENAME <i>old</i> new");
+        client.call("SELECT 1");
+        client.call("CLUSTER SLOTS");
+        open("fleet");
+        await(".state h1", "The router has rejected commands.");
+        assertThat(texts(".rejections b")).containsExactly("rename", "select");
+        assertThat(text(".rejections")).contains("<i>old</i>", "Remedy: raise its 'databases'");
+        assertLayout();
+        saveScreenshot("rejections");
     }
 
     @Test

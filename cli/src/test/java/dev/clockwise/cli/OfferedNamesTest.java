@@ -186,6 +186,7 @@ class OfferedNamesTest {
             }
             collectFieldNames("json /hot ", JsonMapper.shared().readTree(get(admin, "/hot")));
             collectJsonNames("hot --admin " + admin.url());
+            client.call("GET"); // adds a rejection
             // A router that cannot be queried always results in advice.
             collectJsonNames("status --admin " + admin.url() + ",http://127.0.0.1:"
                     + FreePorts.take(1).get(0));

@@ -112,6 +112,29 @@ class StatusCommandTest {
     }
 
     @Test
+    void rejectionAtOneOfTwoRoutersIsAWarning() throws Exception {
+        ServedRouter quiet = ServedRouter.startOnNewNodes(fleet, "");
+        ServedRouter rejecting = ServedRouter.start(fleet, fleet.topologyFile(), "");
+        String status = "status --admin " + quiet.admin().url() + ","
+                + rejecting.admin().url();
+        TestClient client = rejecting.openClient();
+        client.call("CLUSTER SLOTS");
+        await().untilAsserted(
+                        () -> assertThat(CommandRun.expecting(0, status).text()).doesNotContain("rejected"));
+
+        client.call("RENAME secret1 secret2");
+        assertThat(CommandRun.expecting(1, status).text())
+                .startsWith("WARNING: The router has rejected commands.")
+                .contains("rejected: rename (cross-node), 1 in total", "CROSSNODE keys", "  remedy: ", "\nHEALTHY")
+                .doesNotContain("secret");
+        JsonNode report = CommandRun.expecting(1, status + " --json").json();
+        assertThat(report.get("healthy").asBoolean()).isFalse();
+        assertThat(report.at("/advice/0/text").asString()).contains("'rename' (cross-node)");
+        assertThat(report.at("/routers/1/status/clusters/0/rejections").findValuesAsString("reason"))
+                .containsExactly("cross-node", "probe");
+    }
+
+    @Test
     void worstClusterIsPrintedFirst() throws Exception {
         String admin = fleet.add(new ServedPage(fleet.folder())).url();
         await().untilAsserted(() -> assertThat(

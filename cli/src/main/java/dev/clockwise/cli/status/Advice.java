@@ -16,7 +16,8 @@ import java.util.Map;
 record Advice(String cluster, String title, String text, String command) {
 
     /** The kinds of headlines that are not derived from health problems. Their texts are taken from a router. */
-    private static final List<String> NOTICE_KINDS = List.of("suspect", "errors", "hot", "move", "split-without-tag");
+    private static final List<String> NOTICE_KINDS =
+            List.of("rejections", "suspect", "errors", "hot", "move", "split-without-tag");
 
     /** Returns the advice for all fleets. {@code failedUrls} are the routers that could not be queried. */
     static List<Advice> of(List<FleetReport> reports, List<String> failedUrls) {

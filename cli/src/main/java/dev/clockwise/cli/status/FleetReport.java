@@ -1,6 +1,7 @@
 package dev.clockwise.cli.status;
 
 import static dev.clockwise.cli.load.JsonFields.items;
+import static dev.clockwise.cli.load.JsonFields.object;
 import static dev.clockwise.cli.load.JsonFields.text;
 
 import dev.clockwise.server.admin.status.RouterView;
@@ -13,6 +14,12 @@ record FleetReport(Mapping fields, RouterView view) {
 
     static FleetReport parse(String adminUrl, Mapping fields) {
         return new FleetReport(fields, RouterViewParser.parse(adminUrl, fields));
+    }
+
+    /** Returns the health state, or {@code warning} if the fleet is healthy but rejects its applications' commands. */
+    String state() {
+        String health = text(object(fields, "health"), "state");
+        return health.equals("healthy") && !headlines("rejections").isEmpty() ? "warning" : health;
     }
 
     List<Mapping> headlines(String kind) {

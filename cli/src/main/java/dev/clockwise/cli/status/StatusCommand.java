@@ -1,8 +1,6 @@
 package dev.clockwise.cli.status;
 
 import static dev.clockwise.cli.load.JsonFields.items;
-import static dev.clockwise.cli.load.JsonFields.object;
-import static dev.clockwise.cli.load.JsonFields.text;
 
 import dev.clockwise.cli.load.AdminOption;
 import dev.clockwise.cli.terminal.CliException;
@@ -34,8 +32,8 @@ import picocli.CommandLine.Option;
             "  clockwise status --watch",
             "  clockwise status --admin https://router-1:7070,https://router-2:7070",
             "",
-            "Exit codes: 0 if healthy; 1 if a router reports a problem; 2 if a router could not be"
-                    + " queried. See docs/guides/monitoring.md."
+            "Exit codes: 0 if healthy; 1 if a router reports a problem or has rejected commands; 2 if a router"
+                    + " could not be queried. See docs/guides/monitoring.md."
         })
 public final class StatusCommand implements Callable<Integer> {
 
@@ -61,7 +59,7 @@ public final class StatusCommand implements Callable<Integer> {
 
         int exitCode() {
             boolean healthy =
-                    clusters.stream().allMatch(cluster -> stateOf(cluster).equals("healthy"));
+                    clusters.stream().allMatch(cluster -> cluster.state().equals("healthy"));
             return error != null ? ExitCodes.ERROR : healthy ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
         }
     }
@@ -112,10 +110,6 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private static String stateOf(FleetReport cluster) {
-        return text(object(cluster.fields(), "health"), "state");
-    }
-
     private static List<Advice> adviceFor(List<RouterStatus> routers) {
         return Advice.of(
                 routers.stream().flatMap(router -> router.clusters().stream()).toList(),
@@ -128,10 +122,10 @@ public final class StatusCommand implements Callable<Integer> {
     /** Prints the least healthy fleets first. */
     private void printText(List<RouterStatus> routers) {
         StatusText text = new StatusText(terminal);
-        for (String state : List.of("unavailable", "degraded", "healthy")) {
+        for (String state : List.of("unavailable", "degraded", "warning", "healthy")) {
             routers.forEach(router -> router.clusters().stream()
-                    .filter(cluster -> stateOf(cluster).equals(state))
-                    .forEach(cluster -> text.print(router.adminUrl(), cluster.fields())));
+                    .filter(cluster -> cluster.state().equals(state))
+                    .forEach(cluster -> text.print(router.adminUrl(), cluster)));
         }
         text.printAdvice(adviceFor(routers));
     }

@@ -22,6 +22,7 @@ final class StatusText {
 
     private static final String NONE = "-";
     private static final int MAX_PROBLEMS = 20;
+    private static final int MAX_REJECTIONS = 5;
 
     private final Terminal terminal;
     private final Set<String> clusterNames = new HashSet<>();
@@ -30,15 +31,16 @@ final class StatusText {
         this.terminal = terminal;
     }
 
-    void print(String adminUrl, Mapping cluster) {
+    void print(String adminUrl, FleetReport report) {
+        Mapping cluster = report.fields();
         if (!clusterNames.isEmpty()) {
             terminal.println();
         }
         clusterNames.add(text(cluster, "cluster"));
         Mapping health = object(cluster, "health");
         List<Mapping> headlines = items(cluster, "headlines");
-        String title = text(health, "state").toUpperCase(Locale.ROOT) + ": " + text(headlines.get(0), "title");
-        terminal.println(items(health, "problems").isEmpty() ? Styled.bold(title) : Styled.boldWarning(title));
+        String title = report.state().toUpperCase(Locale.ROOT) + ": " + text(headlines.get(0), "title");
+        terminal.println(report.state().equals("healthy") ? Styled.bold(title) : Styled.boldWarning(title));
         terminal.println(text(cluster, "cluster") + " (" + text(cluster, "backend") + ", version "
                 + text(cluster, "version") + ") at " + adminUrl + ": " + percent(health, "readableShare")
                 + " readable, "
@@ -46,6 +48,12 @@ final class StatusText {
         terminal.println();
         printNodes(items(cluster, "nodes"));
         printProblems(items(health, "problems"));
+        if (cluster.find("rejections") != null) { // routers of earlier releases do not send this field
+            items(cluster, "rejections").stream()
+                    .filter(rejection -> !text(rejection, "severity").equals("routine"))
+                    .limit(MAX_REJECTIONS)
+                    .forEach(this::printRejection);
+        }
         terminal.println();
         List<String> routers = items(cluster, "routers").stream()
                 .map(StatusText::describeRouter)
@@ -101,6 +109,14 @@ final class StatusText {
                                     : "")
                     .print(terminal);
         }
+    }
+
+    private void printRejection(Mapping rejection) {
+        terminal.println();
+        terminal.println("rejected: " + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
+                + count(rejection, "count") + " in total, last " + count(rejection, "secondsAgo") + " s ago");
+        terminal.println("  example from " + text(rejection, "client") + ": " + text(rejection, "example"));
+        terminal.println("  remedy: " + text(rejection, "remedy"));
     }
 
     /** Prints the advice below the reports, if there are any. Names its fleet if the reports have several names. */

@@ -6,6 +6,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
+import dev.clockwise.router.command.aggregate.ReplyMerger;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.node.Environment;
@@ -13,6 +15,7 @@ import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.command.CommandKind;
+import dev.clockwise.wire.resp.RespWriter;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
@@ -40,6 +43,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.resharding",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.cluster",
+                        "dev.clockwise.router.rejection",
                         "dev.clockwise.router.client",
                         "dev.clockwise.router.route",
                         "dev.clockwise.router.catalog",
@@ -155,6 +159,17 @@ class ArchitectureTest extends ModuleArchitecture {
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(ThreadLocalRandom.class, Bootstrap.class)
+                .check(classes);
+    }
+
+    /** {@link ReplyMerger} only extends the error of a part, or marks a malformed part. */
+    @Test
+    void errorRepliesAreRouterErrorsSoThatTheyAreCounted() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(RouterError.class, ReplyMerger.class)
+                .should()
+                .callMethod(RespWriter.class, "error", String.class)
                 .check(classes);
     }
 

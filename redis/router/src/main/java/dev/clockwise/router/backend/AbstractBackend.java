@@ -10,6 +10,7 @@ import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.RoutePlan;
@@ -203,7 +204,7 @@ public abstract class AbstractBackend implements Backend {
                 if (!joined.isCancelled() && tryRetry(command, part.node(), failure)) {
                     joined.cancel();
                 } else {
-                    joined.put(index, command.session().encodeError(failure.error()));
+                    joined.put(index, RouterError.of(failure.error()));
                 }
                 command.request().release();
             }

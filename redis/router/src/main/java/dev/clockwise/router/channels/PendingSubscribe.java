@@ -76,7 +76,7 @@ final class PendingSubscribe {
         }
         finished = true;
         retainedTopics.forEach(topic -> topic.removePending(this));
-        pending.completeWithError(error);
+        pending.completeWithCallError(error);
         if (nodeLost && !subscriptions.isClosed()) {
             subscriptions.disconnect();
         }

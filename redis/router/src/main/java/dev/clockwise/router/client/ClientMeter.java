@@ -1,13 +1,47 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.rejection.RejectionMeter;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Counts how often the limits of a router have affected its clients. Thread-safe. */
 public final class ClientMeter {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ClientMeter.class);
+
     final LongAdder throttles = new LongAdder();
     final LongAdder evictions = new LongAdder();
-    final LongAdder lostReplies = new LongAdder();
+    private final LongAdder lostReplies = new LongAdder();
+    private final RejectionMeter rejections = new RejectionMeter();
+
+    void recordRejection(ClientSession session, @Nullable String command, String error) {
+        // The request limits are much lower before a login, as in Redis.
+        boolean needsLogin =
+                error.startsWith("ERR Protocol error") && !session.requests().isLoggedIn();
+        rejections.record(
+                command == null ? "unknown" : command,
+                needsLogin ? "ERR Protocol error before login" : error,
+                session.sink().remoteAddress(),
+                session.loop().nanoTime());
+    }
+
+    void recordLostReplies(ClientSession session, int count, String cause) {
+        if (count > 0) {
+            lostReplies.add(count);
+            LOG.warn(
+                    "client {} at {} lost the replies to {} of its commands: {}",
+                    session.id(),
+                    session.sink().remoteAddress(),
+                    count,
+                    cause);
+        }
+    }
+
+    public RejectionMeter rejections() {
+        return rejections;
+    }
 
     /** Returns how often clients were paused by their rate limit. */
     public long throttleCount() {

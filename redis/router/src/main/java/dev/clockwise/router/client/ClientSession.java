@@ -5,6 +5,7 @@ import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.wire.Limits;
@@ -220,8 +221,8 @@ public final class ClientSession {
      *
      * @param returnsData whether the size of the reply depends on stored data
      */
-    public PendingReply reserveReply(boolean returnsData) {
-        PendingReply pending = new PendingReply(this, returnsData);
+    public PendingReply reserveReply(@Nullable String command, boolean returnsData) {
+        PendingReply pending = new PendingReply(this, command, returnsData);
         pipelined = pipelined || unanswered() > 0;
         replies.add(pending);
         return pending;
@@ -273,7 +274,7 @@ public final class ClientSession {
             return reply;
         }
         reply.release();
-        return encodeError(loop.memory().replyTooLargeError());
+        return RouterError.of(loop.memory().replyTooLargeError());
     }
 
     /** If a request and all later ones are reads, drops their replies and queues them for execution again. */
@@ -301,7 +302,7 @@ public final class ClientSession {
             flow.onReply(bytes);
         }
         if (MemoryBudget.isReplyTooLargeError(reply)) {
-            recordLostReplies(1, "the router replied TOOLARGE; request less at a time, or raise -Xmx");
+            meter.recordLostReplies(this, 1, "the router replied TOOLARGE; request less at a time, or raise -Xmx");
         }
         replies.complete(pending, reply);
         onRepliesCompleted();
@@ -322,19 +323,7 @@ public final class ClientSession {
 
     /** Logs and counts the replies that the client loses if the caller now aborts its connection. */
     public void recordUndeliveredReplies() {
-        recordLostReplies(inFlight() + sink.pendingReplies(), "it was disconnected");
-    }
-
-    private void recordLostReplies(int count, String cause) {
-        if (count > 0) {
-            meter.lostReplies.add(count);
-            LOG.warn(
-                    "client {} at {} lost the replies to {} of its commands: {}",
-                    id,
-                    sink.remoteAddress(),
-                    count,
-                    cause);
-        }
+        meter.recordLostReplies(this, inFlight() + sink.pendingReplies(), "it was disconnected");
     }
 
     /** Reserves memory, or disconnects the client if there is not enough. Returns whether the session is still open. */
@@ -365,12 +354,14 @@ public final class ClientSession {
                 reason);
         boolean sendError = !closed && sink.pendingBytes() <= usedBytes / 2;
         meter.evictions.add(closed ? 0 : 1);
-        recordLostReplies(inFlight() + (sendError ? 0 : sink.pendingReplies()), "it was disconnected");
+        meter.recordLostReplies(this, inFlight() + (sendError ? 0 : sink.pendingReplies()), "it was disconnected");
         Failure.Kind kind = inFlight() == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
         close();
         if (sendError) {
-            sink.writeReply(encodeError(kind.code() + " this client " + reason
-                    + ": closing the connection; use shorter pipelines, or raise -Xmx"));
+            RouterError error = RouterError.of(kind.code() + " this client " + reason
+                    + ": closing the connection; use shorter pipelines, or raise -Xmx");
+            meter.recordRejection(this, null, error.text());
+            sink.writeReply(error);
             sink.close();
         } else {
             sink.abort();
@@ -411,7 +402,7 @@ public final class ClientSession {
     /** Sends an error after the pending replies, and then closes the session. */
     public void closeWithError(String error) {
         closingWithError = true;
-        reserveReply(false).completeWithError("ERR " + error);
+        reserveReply(null, false).completeWithError("ERR " + error);
         closeGracefully();
     }
 
@@ -443,9 +434,8 @@ public final class ClientSession {
         memory.update();
     }
 
-    /** Encodes an error reply. */
-    public ByteBuf encodeError(String text) {
-        return protocol.encode(out -> out.error(text));
+    ClientMeter meter() {
+        return meter;
     }
 
     /** Returns the client's protocol version. */

@@ -3,6 +3,8 @@ package dev.clockwise.router.client;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +25,9 @@ public final class JoinedReply {
     private long bufferedBytes;
     /** The error that replaces the reply if a task passed to {@link #waitFor} has failed. */
     private @Nullable String error;
+
+    /** The router's error for a part, if any. */
+    private @Nullable String partError;
 
     /**
      * Creates a reply of {@code count} parts.
@@ -48,7 +53,7 @@ public final class JoinedReply {
 
             @Override
             protected void onFailure(Failure failure) {
-                put(index, pending.session().encodeError(failure.error()));
+                put(index, RouterError.of(failure.error()));
             }
         };
     }
@@ -73,6 +78,9 @@ public final class JoinedReply {
         }
         ClientSession session = pending.session();
         ByteBuf admitted = session.admitReply(pending, reply);
+        if (admitted instanceof RouterError rejection) {
+            partError = rejection.text();
+        }
         if (admitted != null) {
             // Compact the part, so that even the largest reply leaves enough memory for the merged copy.
             ByteBuf compacted =
@@ -111,10 +119,19 @@ public final class JoinedReply {
                 : session.loop().memory().replyTooLargeError();
         releaseReservation();
         try {
-            pending.complete(() -> replyError == null ? merger.apply(replies) : session.encodeError(replyError));
+            pending.complete(() -> replyError == null ? merge() : RouterError.ofCall(replyError));
         } finally {
             release();
         }
+    }
+
+    private ByteBuf merge() {
+        ByteBuf merged = merger.apply(replies);
+        // An array has the error among its elements. Other replies, such as that of INFO, omit the failed part.
+        if (partError != null && (RedisProtocol.isError(merged) || merged.getByte(merged.readerIndex()) == '*')) {
+            pending.recordRejection(partError);
+        }
+        return merged;
     }
 
     private void releaseReservation() {

@@ -1,5 +1,6 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.connection.RouterError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.function.Supplier;
@@ -14,6 +15,11 @@ public final class PendingReply {
             "ERR unexpected reply from a node: the command may have been executed";
 
     private final ClientSession session;
+
+    /** The command, or null if it is unknown. */
+    private final @Nullable String command;
+
+    private boolean rejected;
     /** The completed reply, while it is waiting for earlier replies. */
     @Nullable
     ByteBuf reply;
@@ -39,7 +45,8 @@ public final class PendingReply {
     /** Whether the size of the reply depends on stored data. */
     final boolean returnsData;
 
-    PendingReply(ClientSession session, boolean returnsData) {
+    PendingReply(ClientSession session, @Nullable String command, boolean returnsData) {
+        this.command = command;
         this.session = session;
         this.returnsData = returnsData;
     }
@@ -113,6 +120,9 @@ public final class PendingReply {
         int length = bytes.readableBytes();
         ByteBuf admitted = session.admitReply(this, bytes);
         if (admitted != null) {
+            if (admitted instanceof RouterError error) {
+                recordRejection(error.text());
+            }
             session.complete(this, admitted, length);
         }
     }
@@ -132,11 +142,27 @@ public final class PendingReply {
         complete(bytes);
     }
 
-    /** Completes the reply with an error. */
+    /** Completes the reply with an error of the router. */
     public void completeWithError(String text) {
         removeGate();
         if (!session.isClosed()) {
-            complete(session.encodeError(text));
+            complete(RouterError.of(text));
+        }
+    }
+
+    /** Completes the reply with an error that may be a server's; see {@link RouterError#ofCall}. */
+    public void completeWithCallError(String text) {
+        removeGate();
+        if (!session.isClosed()) {
+            complete(RouterError.ofCall(text));
+        }
+    }
+
+    /** Counts this command as rejected, at most once. */
+    void recordRejection(String error) {
+        if (!rejected) {
+            rejected = true;
+            session.meter().recordRejection(session, command, error);
         }
     }
 

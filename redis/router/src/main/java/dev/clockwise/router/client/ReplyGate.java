@@ -1,5 +1,6 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ public final class ReplyGate {
             return reply;
         }
         reply.release();
-        return pending.session().encodeError(error);
+        return RouterError.of(error);
     }
 
     /** Discards the held reply. */

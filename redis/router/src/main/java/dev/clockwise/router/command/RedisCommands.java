@@ -112,7 +112,8 @@ public final class RedisCommands {
                         || (spec != null && requiresEmptyPipeline(client, backend, spec, routingMode, request)))) {
             return false;
         }
-        PendingReply pending = session.reserveReply(spec != null && returnsData(client, spec, routingMode, request));
+        PendingReply pending = session.reserveReply(
+                spec == null ? null : spec.name(), spec != null && returnsData(client, spec, routingMode, request));
         client.lastGeneration = table.generation();
         String error = spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
         if (spec == null || !error.isEmpty()) {

@@ -259,7 +259,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                     protocol.encode(
                             out -> out.push(2).bulkString(RedisProtocol.DROPPED).bulkString(head)));
         } else {
-            listener.onReply(this, protocol.encode(out -> out.error(memory.replyTooLargeError())));
+            listener.onReply(this, RouterError.of(memory.replyTooLargeError()));
         }
     }
 

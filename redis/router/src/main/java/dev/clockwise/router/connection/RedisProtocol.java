@@ -37,7 +37,12 @@ public enum RedisProtocol {
     /** Encodes values into a new buffer, which the caller must release. */
     public ByteBuf encode(Consumer<RespWriter> values) {
         ByteBuf out = ByteBufAllocator.DEFAULT.ioBuffer(128);
-        values.accept(new RespWriter(out, version()));
+        try {
+            values.accept(new RespWriter(out, version()));
+        } catch (RuntimeException e) {
+            out.release();
+            throw e;
+        }
         return out;
     }
 

@@ -129,7 +129,7 @@ final class TransactionGuard {
     }
 
     private static ByteBuf abortReply(String cause) {
-        return RedisProtocol.RESP2.encode(out -> out.error(RedisProtocol.discardedError(cause)));
+        return RouterError.ofCall(RedisProtocol.discardedError(cause));
     }
 
     private static boolean endsTransaction(@Nullable String execError) {

@@ -61,6 +61,7 @@ final class StatusEndpoint implements AdminEndpoint {
                 .objects("headlines", Headline.of(fleet), headline -> FleetEndpoint.writeHeadline(json, headline))
                 .objects("nodes", fleet.rows(), row -> writeNode(json, fleet, row));
         FleetEndpoint.writeRouters(json, fleet);
+        FleetEndpoint.writeRejections(json, fleet.cluster());
         FleetEndpoint.writeMoveAndResyncs(json, fleet);
     }
 

@@ -1,4 +1,4 @@
-// The panels of the fleet view: a move or a plan, a key's nodes, hot keys, routers and history.
+// The panels of the fleet view: a move or a plan, a key's nodes, hot keys, rejections, routers and history.
 import { html, nothing } from './lit-html.js';
 import { badge, count, escapeInvisible, percent, plural } from './parts.js';
 
@@ -110,6 +110,15 @@ function hotKey({ key, keyBase64, digest, node, commandsPerSecond, partOfNode, r
 export const hotKeys = ({ detect, keys }, style) => panel('hot', 'Hot keys *', keys.length
   ? html`<ul>${keys.map(key => hotKey(key, style))}</ul>`
   : html`<p class="hint">${detect ? 'No key is hot.' : 'Detection is turned off.'}</p>`);
+
+/** Lists the rejections that raise a warning. The headline and the node table already show outages. */
+export function rejections({ rejections: recent }) {
+  const warnings = recent.filter(({ severity }) => severity === 'warning');
+  return warnings.length ? panel('rejections', 'Rejected commands', html`<ul>${warnings.map(each => html`
+    <li><p><b>${each.command}</b> <small>${each.reason} · ${count(each.count)} in total · last ${each.secondsAgo} s ago · example from ${each.client}</small></p>
+      <p class="key">${escapeInvisible(each.example)}</p>
+      <p>Remedy: ${each.remedy}</p></li>`)}</ul>`) : nothing;
+}
 
 export const routers = ({ routers: seen }) => panel('routers', 'Routers', seen.length
   ? html`<ul>${seen.map(({ name, host, own, version, state }) => html`

@@ -11,6 +11,7 @@ import dev.clockwise.router.connection.CallAttempt;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
@@ -274,7 +275,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
         void giveUp(Redirect redirect) {
             String error = redirect.clientError();
-            finish(client.session().encodeError(isTransaction() ? RedisProtocol.discardedError(error) : error));
+            finish(RouterError.ofCall(isTransaction() ? RedisProtocol.discardedError(error) : error));
         }
 
         private boolean isTransaction() {

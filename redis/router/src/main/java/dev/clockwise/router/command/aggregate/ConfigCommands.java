@@ -6,6 +6,7 @@ import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.topology.text.Formatting;
@@ -78,9 +79,8 @@ public final class ConfigCommands {
             }
         }
         if (!differences.isEmpty()) {
-            return client.session()
-                    .encodeError("ERR the nodes differ in " + Formatting.list(differences, MAX_LISTED_DIFFERENCES)
-                            + ": set the same value on all nodes, or query each node directly");
+            return RouterError.of("ERR the nodes differ in " + Formatting.list(differences, MAX_LISTED_DIFFERENCES)
+                    + ": set the same value on all nodes, or query each node directly");
         }
         return reply(settingsByNode.get(0), client);
     }
@@ -127,11 +127,10 @@ public final class ConfigCommands {
                 String name = setting.getKey();
                 String value = current.get(name);
                 if (value == null || !normalize(name, value).equals(normalize(name, setting.getValue()))) {
-                    return client.session()
-                            .encodeError("ERR CONFIG SET cannot change settings through the router ("
-                                    + Failure.sanitize(name)
-                                    + " is " + (value == null ? "unknown" : "'" + Failure.sanitize(value) + "'")
-                                    + " at node " + nodes.get(i).quotedId() + "): set it on each node");
+                    return RouterError.of("ERR CONFIG SET cannot change settings through the router ("
+                            + Failure.sanitize(name)
+                            + " is " + (value == null ? "unknown" : "'" + Failure.sanitize(value) + "'")
+                            + " at node " + nodes.get(i).quotedId() + "): set it on each node");
                 }
             }
         }

@@ -4,6 +4,7 @@ import static dev.clockwise.router.connection.RedisProtocol.isError;
 
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.wire.command.CommandSpec;
@@ -197,14 +198,12 @@ public final class ReplyMerger {
                 return replies[part].retainedDuplicate();
             }
             if (bounds[part].length != expected[part] + 1 && !client.acceptsPartialMget()) {
-                return isError(reply)
-                        ? reply.retainedDuplicate()
-                        : client.session().encodeError(PendingReply.UNEXPECTED_REPLY_ERROR);
+                return isError(reply) ? reply.retainedDuplicate() : RouterError.of(PendingReply.UNEXPECTED_REPLY_ERROR);
             }
             bytes += (long) (reply.writerIndex() - bounds[part][0]) * (isError(reply) ? expected[part] : 1);
         }
         if (bytes > client.session().loop().memory().maxReplyBytes()) {
-            return client.session().encodeError(client.session().loop().memory().replyTooLargeError());
+            return RouterError.of(client.session().loop().memory().replyTooLargeError());
         }
         int[] next = new int[replies.length];
         ByteBuf joined = ReadBuffers.allocate((int) bytes);

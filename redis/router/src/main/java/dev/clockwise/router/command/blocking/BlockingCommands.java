@@ -220,7 +220,7 @@ public final class BlockingCommands {
             } else if (redirect != null) {
                 reply.release();
                 if (!scheduleRetry(redirect, loop.nanoTime() - sentAtNanos)) {
-                    command.pending().completeWithError(redirect.clientError());
+                    command.pending().completeWithCallError(redirect.clientError());
                 }
             } else {
                 super.onReply(reply);

@@ -80,7 +80,7 @@ public final class ElementScans {
             return reply.retainedDuplicate();
         }
         if (serverCursor >>> (Long.SIZE - 1 - SERVER_HASH_BITS) != 0) {
-            return KeyListing.cursorTooLarge(client, serverCursor);
+            return KeyListing.cursorTooLarge(serverCursor);
         }
         String clientCursor =
                 Long.toString(restart ? RESTART_CURSOR : (serverCursor << SERVER_HASH_BITS) | serverHash(node));

@@ -8,6 +8,7 @@ import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.route.RoutePlanner;
@@ -88,7 +89,7 @@ public final class KeyListing {
         long nodeCursor =
                 Long.parseUnsignedLong(ValueParser.parse(elements.get(0)).toString());
         if (nodeCursor >>> CURSOR_BITS != 0) {
-            return cursorTooLarge(client, nodeCursor);
+            return cursorTooLarge(nodeCursor);
         }
         boolean scanComplete = nodeCursor == 0
                 && index + 1 == planner.table().oneNodePerServer().size();
@@ -104,9 +105,9 @@ public final class KeyListing {
         });
     }
 
-    static ByteBuf cursorTooLarge(ClientContext client, long cursor) {
-        return client.encode(out -> out.error("ERR a node returned the scan cursor " + Long.toUnsignedString(cursor)
-                + ", which is too large for the router to encode"));
+    static ByteBuf cursorTooLarge(long cursor) {
+        return RouterError.of("ERR a node returned the scan cursor " + Long.toUnsignedString(cursor)
+                + ", which is too large for the router to encode");
     }
 
     /**
@@ -201,7 +202,8 @@ public final class KeyListing {
             }
             if (found.isEmpty() && error != null) {
                 command.pending()
-                        .completeWithError(NodeClient.CommandFailure.of(error).error());
+                        .completeWithCallError(
+                                NodeClient.CommandFailure.of(error).error());
             } else {
                 chooseOrSearch(command, planner, found, inconclusive);
             }
@@ -232,7 +234,7 @@ public final class KeyListing {
                     })
                     .exceptionally(error -> {
                         command.pending()
-                                .completeWithError(
+                                .completeWithCallError(
                                         NodeClient.CommandFailure.of(error).error());
                         return null;
                     });

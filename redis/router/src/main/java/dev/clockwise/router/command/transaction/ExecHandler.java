@@ -13,6 +13,7 @@ import dev.clockwise.router.command.scan.ElementScans;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.RespConversions;
@@ -151,9 +152,9 @@ final class ExecHandler {
 
     private void completeWithError(String error) {
         if (partConsumer == null) {
-            command.pending().completeWithError(error);
+            command.pending().completeWithCallError(error);
         } else {
-            partConsumer.accept(command.session().encodeError(error));
+            partConsumer.accept(RouterError.ofCall(error));
         }
     }
 
@@ -165,7 +166,7 @@ final class ExecHandler {
         try {
             return ElementScans.withClientCursor(command.client(), node, reply, scanIndexes);
         } catch (RuntimeException e) {
-            return command.session().encodeError(PendingReply.UNEXPECTED_REPLY_ERROR);
+            return RouterError.of(PendingReply.UNEXPECTED_REPLY_ERROR);
         } finally {
             reply.release();
         }

@@ -9,6 +9,7 @@ import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
@@ -152,8 +153,7 @@ final class SplitTransaction {
                 .substring(1)
                 .replace(RedisProtocol.DISCARDED_ERROR, "")
                 .strip();
-        return client.session()
-                .encodeError("ERR this command's node discarded its part of a split transaction, but other"
-                        + " nodes may have executed theirs: " + cause);
+        return RouterError.of("ERR this command's node discarded its part of a split transaction, but other"
+                + " nodes may have executed theirs: " + cause);
     }
 }

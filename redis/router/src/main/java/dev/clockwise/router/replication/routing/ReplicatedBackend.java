@@ -312,7 +312,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     private ByteBuf unwrap(Command exec, Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
         List<byte[]> written = new ArrayList<>();
-        ByteBuf reply = wrappedScripts.unwrap(exec.client(), wrappedReply, true, written);
+        ByteBuf reply = wrappedScripts.unwrap(wrappedReply, true, written);
         wrappedScripts.filterOwnedKeys(table, node, written).forEach(undeclared);
         return reply;
     }

@@ -1,12 +1,12 @@
 package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
@@ -192,7 +192,7 @@ public final class ReplicatedScripts {
      * Like {@link ScriptWrapper#unwrap}. If the reply was dropped for its size, the list of undeclared keys is lost
      * too, so a script that may write gets OUTCOMEUNKNOWN.
      */
-    ByteBuf unwrap(ClientContext client, ByteBuf reply, boolean mayWrite, List<byte[]> written) {
+    ByteBuf unwrap(ByteBuf reply, boolean mayWrite, List<byte[]> written) {
         if (!mayWrite || !RedisProtocol.isError(reply) || !MemoryBudget.isReplyTooLargeError(reply)) {
             return ScriptWrapper.unwrap(reply, written);
         }
@@ -200,7 +200,7 @@ public final class ReplicatedScripts {
         String message = "the reply of a script was too large for the router, so any undeclared keys that the script"
                 + " wrote are not replicated: return less data or raise -Xmx, then run clockwise audit --repair";
         warn(message);
-        return client.session().encodeError(Failure.Kind.UNKNOWN.code() + " " + message);
+        return RouterError.of(Failure.Kind.UNKNOWN.code() + " " + message);
     }
 
     private void warn(String message) {

@@ -6,6 +6,7 @@ import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.resp.Request;
@@ -57,10 +58,9 @@ final class ScriptCall extends RelayedCall {
     @Override
     protected void onReply(ByteBuf wrappedReply) {
         List<byte[]> written = new ArrayList<>();
-        ByteBuf reply =
-                scripts.unwrap(command.client(), wrappedReply, command.spec().kind() != CommandKind.READ, written);
+        ByteBuf reply = scripts.unwrap(wrappedReply, command.spec().kind() != CommandKind.READ, written);
         onWritten.accept(written);
-        if (RedisProtocol.isError(reply)) {
+        if (RedisProtocol.isError(reply) && !(reply instanceof RouterError)) {
             String error = ScriptWrapper.withSha(reply.toString(StandardCharsets.ISO_8859_1), clientSha);
             reply.release();
             replyWithError(error);
@@ -85,7 +85,7 @@ final class ScriptCall extends RelayedCall {
         CompletableFuture<?> unused = NodeClient.over(command.session().connection(node))
                 .execute("SCRIPT", "LOAD", ByteBufUtil.getBytes(request.argument(1)))
                 .whenComplete((sha, cause) -> command.pending()
-                        .completeWithError(
+                        .completeWithCallError(
                                 cause == null
                                         ? error.substring(1).strip()
                                         : NodeClient.CommandFailure.of(cause).error()));

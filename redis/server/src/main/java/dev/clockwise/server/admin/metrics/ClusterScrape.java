@@ -5,6 +5,8 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.node.NodeMeter;
+import dev.clockwise.router.rejection.Reason;
+import dev.clockwise.router.rejection.RejectionMeter.Series;
 import dev.clockwise.router.replication.ReplicationMeter;
 import dev.clockwise.server.admin.status.EventLoopSample;
 import dev.clockwise.server.admin.status.FleetCollector;
@@ -73,6 +75,20 @@ record ClusterScrape(
                 action.accept(state.node().id(), replica);
             }
         }
+    }
+
+    void emitRejections(MetricFamilies.ValueSink out) {
+        for (Series series : cluster.listener().clients().meter().rejections().all()) {
+            out.put(series.count(), "reason", series.reason().label(), "command", series.command());
+        }
+    }
+
+    void emitRejectionWarnings(MetricFamilies.ValueSink out) {
+        List<Reason> recent =
+                cluster.recentRejections().stream().map(Series::reason).toList();
+        Arrays.stream(Reason.values())
+                .filter(Reason::isWarning)
+                .forEach(reason -> out.put(recent.contains(reason) ? 1 : 0, "reason", reason.label()));
     }
 
     /** Emits the latency histogram of each node. */

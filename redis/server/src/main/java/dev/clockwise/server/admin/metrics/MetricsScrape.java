@@ -146,6 +146,14 @@ final class MetricsScrape {
                 "Replies replaced with TOOLARGE, or discarded when the router disconnected their client.",
                 (scrape, out) ->
                         out.put(scrape.cluster().listener().clients().meter().lostReplyCount()));
+        counter(
+                "clockwise_commands_rejected",
+                "Errors that the router itself returned to clients, by reason and command.",
+                ClusterScrape::emitRejections);
+        gauge(
+                "clockwise_rejection_warning",
+                "1 if a command was rejected in the last 5 minutes for a reason that needs attention, otherwise 0.",
+                ClusterScrape::emitRejectionWarnings);
         gauge(
                 "clockwise_draining",
                 "1 if the router is shutting down and accepts no new clients, otherwise 0.",

@@ -5,6 +5,7 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.rejection.RejectionMeter;
 import dev.clockwise.server.admin.status.FleetSnapshot.NodeRow;
 import dev.clockwise.server.hot.KeyLoad;
 import dev.clockwise.topology.text.Formatting;
@@ -60,6 +61,7 @@ public record Headline(
                         HealthHeadlines.of(commands, failingSince).stream(),
                         Stream.of(
                                         moveHeadline(fleet, commands),
+                                        rejectionHeadline(fleet),
                                         suspectNodeHeadline(fleet),
                                         errorRateHeadline(fleet),
                                         hotKeyHeadline(fleet))
@@ -128,6 +130,21 @@ public record Headline(
                         : text,
                 null,
                 fleet.lacksMover() ? commands.cancelMove() : ""));
+    }
+
+    private static Optional<Headline> rejectionHeadline(FleetSnapshot fleet) {
+        return fleet.cluster().recentRejections().stream()
+                .filter(series -> series.reason().isWarning())
+                .findFirst()
+                .map(first -> new Headline(
+                        Level.WARNING,
+                        "rejections",
+                        "The router has rejected commands.",
+                        "The most frequent is '" + first.command() + "' ("
+                                + first.reason().label() + "). This warning ends " + RejectionMeter.WINDOW.toMinutes()
+                                + " minutes after the last rejection.",
+                        null,
+                        ""));
     }
 
     private static Optional<Headline> suspectNodeHeadline(FleetSnapshot fleet) {

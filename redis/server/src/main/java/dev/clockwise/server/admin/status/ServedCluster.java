@@ -5,8 +5,10 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.rejection.RejectionMeter;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.topology.TopologySource;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,14 @@ public final class ServedCluster {
 
     public RedisRouter router() {
         return listener.router();
+    }
+
+    /** Returns the recent rejections, most urgent first. */
+    public List<RejectionMeter.Series> recentRejections() {
+        return listener.clients()
+                .meter()
+                .rejections()
+                .recent(fleet().controlLoop().nanoTime());
     }
 
     public Fleet fleet() {

@@ -47,7 +47,9 @@ class MetricsMarkdownTest {
             | `rank` | 1 for the busiest key, up to 10. The value is 0 if no key has that rank. |
             | `kind` | The command's effect: `read`, `overwrite`, `modify`, `delete` or `keyless`. |
             | `outcome` | `answered`, `error` (an error reply), `down` (not sent: node unreachable), `overloaded` (not sent: queue full) or `unknown` (possibly sent, but no reply). |
-            | `reason` | `network` (outside `allow`), `clients` (too many), `password` (each wrong password), `handshake` (TLS or login timeout), `request` (incomplete request timeout), `output` (unread replies), `idle` or `descriptors` (`ulimit -n` reached). |
+            | `command` | A known command, such as `rename`, or `unknown`. A series appears with its first rejection. |
+            | `reason` (commands) | A [rejection reason](admin-api.md#rejections). |
+            | `reason` (clients) | `network` (outside `allow`), `clients` (too many), `password` (each wrong password), `handshake` (TLS or login timeout), `request` (incomplete request timeout), `output` (unread replies), `idle` or `descriptors` (`ulimit -n` reached). |
 
             ## Notes
 
@@ -74,6 +76,7 @@ class MetricsMarkdownTest {
         router.serve(ReplicationBootstrap.initialize(
                 router.revision().then(router.topology().withReplicas(2))));
 
+        router.openClient().call("MONITOR");
         String scrape = router.get("/metrics").body();
         List<String> rows = METRIC.matcher(scrape)
                 .results()

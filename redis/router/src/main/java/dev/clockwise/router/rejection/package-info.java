@@ -1,0 +1,5 @@
+/** Classifies, counts and logs the errors that the router itself returns to clients. */
+@NullMarked
+package dev.clockwise.router.rejection;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,152 @@
+package dev.clockwise.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.clockwise.inspect.ReplicationBootstrap;
+import dev.clockwise.router.fleet.NodeState;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
+import dev.clockwise.testkit.TestClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The router's own errors in the metrics and in {@code /status}, on real servers. */
+class RejectionsTest {
+
+    private static final Pattern SAMPLE =
+            Pattern.compile("commands_rejected_total\\{.*command=\"(.*)\",reason=\"(.*)\"} (\\d+)");
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private static void send(ServedRouter router, String commands) throws IOException {
+        TestClient client = router.openClient();
+        for (String command : commands.split(", ", -1)) {
+            client.call(command);
+        }
+    }
+
+    private static List<String> counts(ServedRouter router) throws Exception {
+        return SAMPLE.matcher(router.get("/metrics").body())
+                .results()
+                .map(sample -> sample.group(1) + " " + sample.group(2) + " " + sample.group(3))
+                .toList();
+    }
+
+    private static void assertWarns(ServedRouter router, boolean expected) throws Exception {
+        String status = router.get("/status").body();
+        assertThat(status).doesNotContain("secret");
+        assertThat(status.contains("has rejected commands")).as(status).isEqualTo(expected);
+        assertThat(router.get("/metrics")
+                        .body()
+                        .lines()
+                        .anyMatch(line -> line.matches("clockwise_rejection_warning.* 1.0")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void incompatibleCommandsWarnWithoutRevealingKeysOrValues() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", deny: [KEYS]");
+        List<String> keys = router.keysWithDifferentOwners();
+        fleet.callAllNodes("CONFIG SET masterauth secret");
+        router.openClient().ask("RENAME", "x): secret; secret\u2028", "(secret");
+        send(router, "RENAME x y, KEYS *, MONITOR, SELECT 1, FLUSHDB, CONFIG SET masterauth secret2");
+        send(router, "MULTI, SET " + keys.get(0) + " secret, SET " + keys.get(1) + " secret, EXEC");
+
+        assertThat(counts(router))
+                .containsExactlyInAnyOrder(
+                        "rename cross-node 2",
+                        "keys denied 1",
+                        "monitor unsupported 1",
+                        "select database 1",
+                        "flushdb database 1",
+                        "config|set unsupported 1",
+                        "set cross-node 1",
+                        "exec aborted 1");
+        assertWarns(router, true);
+        assertThat(router.get("/readyz").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void probesAndMistakesAreCountedWithoutAWarning() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", deny: [CONFIG], hotKeys: { names: shown }");
+        send(
+                router,
+                "secret secret, SENTINEL MASTERS, CLIENT MAINT_NOTIFICATIONS ON, CLUSTER NODES, CONFIG GET timeout");
+        send(router, "READONLY, HELLO 3 secret, HELLO 4, AUTH secret, GET, PING 1 2, SELECT x, SCAN x, EXEC, EXEC 1");
+        send(
+                router,
+                "EVAL secret -1, FCALL f x, ZUNION 0 k, LMPOP 0 k LEFT, XREAD STREAMS a b 0, MULTI, MULTI, WATCH k");
+        send(router, "SUBSCRIBE news, GET k");
+
+        assertThat(counts(router))
+                .contains("unknown invalid 3", "cluster|nodes probe 1", "ping invalid 1", "get invalid 2");
+        assertWarns(router, false);
+    }
+
+    @Test
+    void errorsOfServersAreNotCounted() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, "");
+        fleet.callAllNodes("ACL SETUSER default -lpush -mget -randomkey -subscribe");
+        assertThat(router.openClient().ask("EVAL", "return {err='CROSSNODE x'}", "0"))
+                .startsWith("-CROSSNODE");
+        send(router, "SET k v, INCR k, MGET a b c d, RANDOMKEY, MULTI, LPUSH k v, EXEC, SUBSCRIBE news");
+
+        assertThat(counts(router)).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void outageCountsEachFailedCommandOnceWithoutAWarning() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", transactions: split, mget: partial");
+        List<String> keys = router.keysWithDifferentOwners();
+        String owner = router.owner(keys.get(0));
+        fleet.kill(owner);
+        router.await(owner, NodeState.DOWN);
+        send(
+                router,
+                "GET %1$s, MGET %1$s %2$s, DEL %1$s %2$s, INFO, BLPOP %1$s 1, MULTI, GET %1$s, GET %2$s, EXEC"
+                        .formatted(keys.get(0), keys.get(1)));
+
+        assertThat(counts(router))
+                .containsExactlyInAnyOrder(
+                        "get unavailable 1",
+                        "mget unavailable 1",
+                        "del unavailable 1",
+                        "blpop unavailable 1",
+                        "exec unavailable 1");
+        assertWarns(router, false);
+    }
+
+    @Test
+    @Tag("long")
+    void replicationLimitIsCountedButAScriptErrorIsNot() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", replication: { largestKey: 1KB }");
+        router.serve(ReplicationBootstrap.initialize(
+                router.revision().then(router.topology().withReplicas(2))));
+        TestClient client = router.openClient();
+        await().until(() -> client.call("MSET secret v").equals("+OK\r\n"));
+        send(router, "EVAL ( 1 secret, SET secret " + "v".repeat(2000));
+
+        assertThat(counts(router))
+                .filteredOn(count -> !count.startsWith("mset"))
+                .containsExactly("set limit 1");
+        assertWarns(router, true);
+    }
+
+    @Test
+    @Tag("long")
+    void crossSlotCommandsAreCounted() throws Exception {
+        ServedRouter router = ServedRouter.start(
+                fleet.newClusterRouter(fleet.startCluster(1, 0).name()));
+        send(router, "RENAME secret1 secret2, MULTI, GET secret1, GET secret2");
+
+        assertThat(counts(router)).containsExactly("get cross-slot 1", "rename cross-slot 1");
+        assertWarns(router, true);
+    }
+}
