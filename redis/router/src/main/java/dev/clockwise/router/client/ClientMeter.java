@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /** Counts how often the limits of a router have affected its clients. Thread-safe. */
 public final class ClientMeter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientMeter.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
     final LongAdder throttles = new LongAdder();
     final LongAdder evictions = new LongAdder();

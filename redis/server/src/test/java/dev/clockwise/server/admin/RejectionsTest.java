@@ -9,6 +9,7 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,16 @@ class RejectionsTest {
         assertThat(counts(router))
                 .contains("unknown invalid 3", "cluster|nodes probe 1", "ping invalid 1", "get invalid 2");
         assertWarns(router, false);
+    }
+
+    @Test
+    void oversizedRequestIsALimit() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, "");
+        TestClient client = router.openClient();
+        client.send("*999999999\r\n".getBytes(StandardCharsets.US_ASCII));
+        client.read();
+
+        assertThat(counts(router)).containsExactly("unknown limit 1");
     }
 
     @Test

@@ -270,7 +270,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
         if (parts.get(0).connection() != null) {
             DeferredCopies copies = new DeferredCopies(replicator, membership, exec);
             super.sendTransaction(
-                    exec, parts.stream().map(part -> track(exec, part, copies)).toList());
+                    exec, parts.stream().map(part -> track(part, copies)).toList());
             return;
         }
         List<byte[]> keys = new ArrayList<>();
@@ -293,7 +293,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     }
 
     /** Prepares a transaction on a dedicated connection, whose keys are replicated after its reply. */
-    private TransactionPart track(Command exec, TransactionPart part, DeferredCopies copies) {
+    private TransactionPart track(TransactionPart part, DeferredCopies copies) {
         boolean hasScript =
                 part.commands().stream().anyMatch(queued -> queued.spec().isScript());
         Node node = part.node();
@@ -307,10 +307,10 @@ public final class ReplicatedBackend extends StandaloneBackend {
                         part.callFactory().apply(frame),
                         keysToReplicate(part),
                         reply -> !RedisProtocol.isNil(reply),
-                        (reply, undeclared) -> hasScript ? unwrap(exec, node, reply, undeclared) : reply));
+                        (reply, undeclared) -> hasScript ? unwrap(node, reply, undeclared) : reply));
     }
 
-    private ByteBuf unwrap(Command exec, Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
+    private ByteBuf unwrap(Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
         List<byte[]> written = new ArrayList<>();
         ByteBuf reply = wrappedScripts.unwrap(wrappedReply, true, written);
         wrappedScripts.filterOwnedKeys(table, node, written).forEach(undeclared);
