@@ -21,6 +21,8 @@ import java.util.TreeMap;
  * theory. {@link #between} and {@link #expected} each require one of those methods, and throw if it is not the
  * {@linkplain #bestMethod best}. {@link #counting} measures the caller's keys, and works for any two placements.
  *
+ * <p>Exact and expected movements describe only the keys that are {@linkplain Sharding sharded} in both placements.
+ *
  * <p>Nodes are matched by id. Movement between two {@linkplain #isUnchanged unchanged} nodes is reported by
  * {@link #needless()}. Immutable and thread-safe.
  *
@@ -189,6 +191,16 @@ public final class Movement {
     /** Returns the nonzero flows between different nodes, largest first. */
     public List<Flow> flows() {
         return flows;
+    }
+
+    /** Returns the active nodes that may gain keys. If the {@link Sharding} changes, any of them may. */
+    public List<Node> targets() {
+        boolean sameSharding =
+                before.topology().sharding().equals(after.topology().sharding());
+        return (sameSharding ? flows.stream().map(Flow::to) : after.nodes().stream())
+                .filter(Node::isActive)
+                .distinct()
+                .toList();
     }
 
     /** Returns the flows out of a node, largest first. */

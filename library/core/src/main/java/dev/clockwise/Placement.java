@@ -105,6 +105,11 @@ public interface Placement {
         return true;
     }
 
+    /** Returns whether some key that starts with {@code prefix} is {@linkplain #isSharded sharded}. */
+    default boolean mayShard(String prefix) {
+        return true;
+    }
+
     /**
      * Returns the placement of this topology without its {@link Sharding}. Positions, and the shares of {@link Balance}
      * and {@link Movement} unless they are counted, describe only the sharded keys, and so are the same for both.

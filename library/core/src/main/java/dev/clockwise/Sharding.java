@@ -37,6 +37,11 @@ public final class Sharding {
         return new Sharding(KeyPrefixes.of("shard", prefixes, "sess:"), unshardedNode);
     }
 
+    /** Returns a key that is always unsharded, and so can represent all unsharded keys: the empty key. */
+    public static byte[] unshardedKey() {
+        return new byte[0];
+    }
+
     /** Returns the shard prefixes, sorted. */
     public List<String> prefixes() {
         return prefixes.texts();

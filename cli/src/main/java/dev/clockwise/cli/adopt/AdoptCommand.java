@@ -92,8 +92,8 @@ public final class AdoptCommand implements Callable<Integer> {
 
     /** Verifies that no key changes owner, and returns a description of the verification method. */
     private String verifySameOwners(Topology before, Topology after) {
-        Placement left = TopologyOptions.buildPlacement(terminal, before);
-        Placement right = TopologyOptions.buildPlacement(terminal, after);
+        Placement left = TopologyOptions.buildPlacement(terminal, before).fullySharded();
+        Placement right = TopologyOptions.buildPlacement(terminal, after).fullySharded();
         Optional<Boolean> exactResult = Difference.isExact(left, right)
                 ? Optional.of(Difference.between(left, right).share().isZero())
                 : Adoption.haveSameOwners(left, right);

@@ -23,7 +23,8 @@ record BalanceReport(
 
     void write(Json json) {
         json.objects("nodes", shares.nodes(), nodeShare -> writeNode(nodeShare, json))
-                .balance(shares);
+                .balance(shares)
+                .sharding(topology);
         if (copies != null) {
             json.object("storedCopies", () -> json.balance(copies.balance()));
         }

@@ -5,6 +5,7 @@ import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ final class BalanceText {
                 + report.topology().epoch()));
         table(report).print(terminal);
         terminal.println(summary(report.shares()));
+        ShardingFormat.note(report.topology()).ifPresent(terminal::println);
         if (report.keyCounts() != null) {
             terminal.println(summary(report.keyCounts().balance()) + " over "
                     + Formatting.plural(report.keyCounts().keys(), "key"));

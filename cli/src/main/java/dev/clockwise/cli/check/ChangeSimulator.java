@@ -24,7 +24,7 @@ final class ChangeSimulator {
     }
 
     static Movement sampledMovement(Placement before, Placement after) {
-        KeyMovement counter = Movement.counting(before, after);
+        KeyMovement counter = Movement.counting(before.fullySharded(), after.fullySharded());
         for (int i = 0; i < SAMPLE_KEYS; i++) {
             counter.add(("key:" + i).getBytes(StandardCharsets.US_ASCII));
         }

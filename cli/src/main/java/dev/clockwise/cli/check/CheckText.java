@@ -7,6 +7,7 @@ import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.topology.document.KeyShares;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
 import java.util.Comparator;
 import java.util.List;
@@ -32,6 +33,7 @@ final class CheckText {
                 Styled.bold(report.name()),
                 ": " + topology.rule().type() + " over "
                         + Formatting.plural(topology.nodes().size(), "node") + copies + ", epoch " + topology.epoch());
+        ShardingFormat.note(topology).ifPresent(terminal::println);
         printFindings();
         if (!report.zoneLosses().isEmpty()) {
             printZones();

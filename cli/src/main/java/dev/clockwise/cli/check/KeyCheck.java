@@ -82,11 +82,13 @@ final class KeyCheck implements Check {
                             + Formatting.ratio(input.balance().maxOverMean()) + " for the node shares",
                     accessLog.accessBalance().maxOverMean().toDouble(),
                     input.balanceLimit(),
-                    isRandomVariation
-                            ? "the log has too few distinct " + (accessLog.isTagged() ? "hash tags" : "keys")
-                                    + " to spread evenly: split them into smaller ones, or log for longer"
-                            : "split the most accessed keys and hash tags; adjusting weights only hides"
-                                    + " the skew until the keys change"));
+                    input.topology().sharding().isPresent()
+                            ? "the unsharded keys are all on one node: shard more prefixes, or lower that node's weight"
+                            : isRandomVariation
+                                    ? "the log has too few distinct " + (accessLog.isTagged() ? "hash tags" : "keys")
+                                            + " to spread evenly: split them into smaller ones, or log for longer"
+                                    : "split the most accessed keys and hash tags; adjusting weights only hides"
+                                            + " the skew until the keys change"));
         }
     }
 }

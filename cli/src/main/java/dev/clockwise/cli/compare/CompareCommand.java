@@ -15,6 +15,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.document.ShardingFormat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +78,8 @@ public final class CompareCommand extends ReportCommand {
         NamedTopology named = topology.read(terminal);
         Thresholds thresholds =
                 within == null ? Thresholds.DEFAULT : Thresholds.DEFAULT.withMaxRatio(parseRatio(within));
-        Scenario scenario = buildScenario(named.topology());
+        Scenario scenario = buildScenario(named.topology().withSharding(null));
+        ShardingFormat.note(named.topology()).ifPresent(terminal::printErr);
         TopologyOptions.buildPlacement(terminal, named.topology()); // fail early if the current placement is invalid
         long start = terminal.clock().getAsLong();
         PlacementComparison comparison =

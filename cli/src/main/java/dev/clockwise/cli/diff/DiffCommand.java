@@ -115,7 +115,7 @@ public final class DiffCommand extends ReportCommand {
             sample.finishKeySet("");
         } else if (exact == null || !exact.share().isZero()) {
             sample.add(TrialKeys.plain());
-            if (exact == null && sample.isIdentical()) {
+            if ((exact == null || left.topology().sharding().isPresent()) && sample.isIdentical()) {
                 TrialKeys.telling(leftPlacement, rightPlacement).forEach(sample::add);
             }
         }

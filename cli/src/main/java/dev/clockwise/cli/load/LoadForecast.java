@@ -73,6 +73,10 @@ public record LoadForecast(Topology before, Topology after, Map<String, Double> 
         table.print(terminal);
         terminal.println("Load: max/mean is " + Formatting.ratio(maxOverMeanNow()) + " now (measured) and "
                 + Formatting.ratio(maxOverMeanAfter()) + " after the change (expected)");
+        before.sharding()
+                .ifPresent(sharding -> terminal.println(
+                        "The forecast treats all load of " + Formatting.escape(sharding.unshardedNode())
+                                + " as sharded, but weights do not move its unsharded keys."));
     }
 
     /** Writes the field {@code load}. */

@@ -56,10 +56,10 @@ final class MoveJson {
                         .number("elements", bigKey.elements())
                         .number("bytes", bigKey.bytes())
                         .number("heldMillis", millis(bigKey.copyTime())));
-        json.objects(
-                "gains",
-                preflight.gains(),
-                gain -> json.node("id", gain.node()).number("keys", gain.keys()).number("bytes", gain.bytes()));
+        Consumer<Preflight.Gain> writeGain =
+                gain -> json.node("id", gain.node()).number("keys", gain.keys()).number("bytes", gain.bytes());
+        json.objects("gains", preflight.gains(), writeGain);
+        json.objectOrNull("unsharded", preflight.unsharded(), writeGain);
         writeFindings(preflight.findings(), json);
     }
 

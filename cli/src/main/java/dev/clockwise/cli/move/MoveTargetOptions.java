@@ -179,7 +179,7 @@ final class MoveTargetOptions {
             return draft;
         }
         NamedTopology changed = changes.applyTo(
-                before, placement == null ? null : TopologyOptions.parseTargetRule(placement), terminal);
+                before, placement == null ? null : TopologyOptions.parseTargetPlacement(placement), terminal);
         Topology after = changed.topology();
         for (Node node : changed.topology().nodes()) {
             boolean isNew = before.topology().node(node.id()).isEmpty();

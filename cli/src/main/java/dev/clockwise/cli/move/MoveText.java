@@ -47,7 +47,9 @@ final class MoveText {
         } else {
             plan.printChanges(terminal);
         }
-        String warning = before.rule().equals(after.rule()) ? plan.warning() : plan.copyWarning();
+        String warning = before.rule().equals(after.rule()) && before.sharding().equals(after.sharding())
+                ? plan.warning()
+                : plan.copyWarning();
         if (warning != null) {
             terminal.println(Styled.warning(warning));
         }
@@ -106,6 +108,11 @@ final class MoveText {
                     preflight.exact() ? " (counted)" : " (estimated)",
                     ", about " + Formatting.bytes(preflight.bytes()) + " of memory. Expect "
                             + formatRange(minDuration, maxDuration) + ".");
+            Preflight.Gain unsharded = preflight.unsharded();
+            if (unsharded != null) {
+                terminal.println("Unsharded afterwards: " + Formatting.plural(unsharded.keys(), "key") + ", about "
+                        + Formatting.bytes(unsharded.bytes()) + ", all on " + Formatting.id(unsharded.node()) + ".");
+            }
             if (replicated) {
                 printGains(preflight.gains());
             }

@@ -27,6 +27,13 @@ public final class ClusterOptions {
         reject(command, "Redis Cluster does not support zones: omit it", "--zone");
         reject(command, "a node's address is its id: use --add NEW --remove OLD", "--address");
         reject(command, "Redis Cluster always uses 16,384 slots: omit it", "--placement");
+        reject(
+                command,
+                "Redis Cluster shards every key: omit it",
+                "--shard",
+                "--unshard",
+                "--unsharded-node",
+                "--shard-all");
         reject(command, "routers use only database 0 of a cluster: omit it", "--databases");
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Formats the replication section of a topology document as text and JSON, consistently for all subcommands. */
@@ -49,12 +50,13 @@ public final class ReplicationStatus {
      * The keys that have no in-sync copy.
      *
      * @param share their share of all keys, estimated from sample keys
+     * @param keys a description of the share and of any unsharded keys
      * @param nodesWithLastCopies the nodes that still hold the last copy of some of these keys
      */
-    public record Unavailable(double share, List<String> nodesWithLastCopies) {
+    public record Unavailable(double share, String keys, List<String> nodesWithLastCopies) {
         /** Returns a description of the problem. */
         public String problem() {
-            return "about " + Formatting.percent(share) + " of the keys have no in-sync copy";
+            return "about " + keys + " have no in-sync copy";
         }
 
         /** Returns the remedy, with {@code options} appended to the suggested {@code recover} command. */
@@ -75,12 +77,12 @@ public final class ReplicationStatus {
                 .map(replication -> {
                     Set<String> notInSync =
                             replication.notInSync().stream().map(Member::id).collect(Collectors.toSet());
+                    Placement placement = Placement.of(revision.topology());
+                    Predicate<List<String>> isUnavailable = ids -> notInSync.containsAll(ids)
+                            || replication.outageOf(ids).isPresent();
                     return new Unavailable(
-                            KeyShares.count(
-                                    Placement.of(revision.topology()),
-                                    replication.replicas(),
-                                    ids -> notInSync.containsAll(ids)
-                                            || replication.outageOf(ids).isPresent()),
+                            KeyShares.count(placement, replication.replicas(), isUnavailable),
+                            KeyShares.describe(placement, replication.replicas(), isUnavailable),
                             replication.members().stream()
                                     .filter(member -> replication.outages().stream()
                                             .anyMatch(outage -> outage.hasCompleteCopy(member)))

@@ -18,6 +18,7 @@ import dev.clockwise.server.page.Lesson;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Formatting;
 import java.nio.file.Path;
@@ -86,16 +87,16 @@ public final class TopologyOptions {
         return location != null || nodes != null;
     }
 
-    /** Returns the new rule if {@code --placement} is combined with {@code -t}, or null otherwise. */
-    public @Nullable PlacementRule targetRule() {
-        return location == null || placement == null ? null : parseTargetRule(placement);
+    /** Returns the new placement if {@code --placement} is combined with {@code -t}, or null otherwise. */
+    public @Nullable Topology targetPlacement() {
+        return location == null || placement == null ? null : parseTargetPlacement(placement);
     }
 
-    /** Parses {@code --placement} as the new rule for an existing topology. */
-    public static PlacementRule parseTargetRule(String placement) {
-        PlacementRule rule = parseRule(placement, null);
-        rejectIfExplicitPointsRequired(rule, "they cannot be generated");
-        return rule;
+    /** Parses {@code --placement} for an existing topology. The result has no nodes. */
+    public static Topology parseTargetPlacement(String placement) {
+        Topology parsed = parsePlacement(placement, null);
+        rejectIfExplicitPointsRequired(parsed.rule(), "they cannot be generated");
+        return parsed;
     }
 
     /** Returns the file or store given with {@code -t}, or null. */
@@ -184,8 +185,10 @@ public final class TopologyOptions {
                     "--points and --placement are mutually exclusive: use --placement \"{ type: ring, points: " + points
                             + " }\"");
         }
-        PlacementRule rule = parseRule(placement, points);
-        Topology topology = Topology.of(rule, withListOrder(inlineNodes, rule));
+        Topology parsed = parsePlacement(placement, points);
+        PlacementRule rule = parsed.rule();
+        Topology topology = parsed.withRuleAndNodes(rule, withListOrder(inlineNodes, rule));
+        ShardingFormat.validate(topology);
         rejectIfExplicitPointsRequired(rule, "--nodes cannot provide them");
         Optional<Planner> planner = Planner.of(rule);
         return planner.map(rulePlanner -> rulePlanner.plan(Topology.of(rule, List.of()), topology))
@@ -223,9 +226,9 @@ public final class TopologyOptions {
         return NumericOptions.parseInt("--points", points, 1, RingRule.LARGEST_MAX_POINTS, "160");
     }
 
-    private static PlacementRule parseRule(String placement, @Nullable String points) {
+    private static Topology parsePlacement(String placement, @Nullable String points) {
         if (placement.equals(LESSON)) {
-            return Lesson.rule(points == null ? RingRule.DEFAULT_POINTS : parsePoints(points));
+            return Topology.of(Lesson.rule(points == null ? RingRule.DEFAULT_POINTS : parsePoints(points)));
         }
         boolean isBareName = placement.matches("[A-Za-z0-9_-]+");
         if (!isBareName && !isSingleMapping(placement)) {
@@ -242,8 +245,7 @@ public final class TopologyOptions {
         String field = Dialects.named(placement).isPresent() ? "dialect" : "type";
         String options = isBareName ? "{ " + field + ": " + placement + " }" : placement;
         try {
-            return TopologyDocument.parse("clockwise: 1\nnodes: []\nplacement: " + options, PLACEMENT)
-                    .rule();
+            return TopologyDocument.parse("clockwise: 1\nnodes: []\nplacement: " + options, PLACEMENT);
         } catch (DocumentException e) {
             throw new CliException(
                     PLACEMENT + ": " + e.problem(), e); // omit the line number, since the document is synthetic

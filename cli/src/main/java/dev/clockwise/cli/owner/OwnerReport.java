@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The lookup result for one key. Results are printed immediately, because the input may be unbounded.
  *
  * @param bytes the buffer containing the key or, with {@code --at}, the position argument
- * @param position the key's hash position; null if the placement does not use positions
+ * @param position the key's hash position; null if the key is unsharded or the placement does not use positions
  */
 @SuppressWarnings("ArrayRecordComponent") // the array component avoids copying each key
 record OwnerReport(
@@ -26,7 +26,9 @@ record OwnerReport(
         PreferenceList owners) {
 
     static OwnerReport ofKey(Placement placement, int copies, byte[] bytes, int offset, int length) {
-        Position hashPosition = placement.hasPositions() ? placement.keyHash().position(bytes, offset, length) : null;
+        Position hashPosition = placement.hasPositions() && placement.isSharded(bytes, offset, length)
+                ? placement.keyHash().position(bytes, offset, length)
+                : null;
         PreferenceList owners = hashPosition == null
                 ? placement.owners(bytes, offset, length, copies)
                 : placement.ownersAt(hashPosition, copies);

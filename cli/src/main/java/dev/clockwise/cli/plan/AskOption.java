@@ -1,6 +1,5 @@
 package dev.clockwise.cli.plan;
 
-import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
@@ -52,9 +51,7 @@ public final class AskOption {
     /** Scans the nodes that gain keys for stale values, skipping the nodes that {@code --ask} excludes. */
     public StaleValues findStaleValues(Movement movement, long version) {
         requireValidScope();
-        List<Node> targets = movement.flows().stream()
-                .map(Flow::to)
-                .distinct()
+        List<Node> targets = movement.targets().stream()
                 .filter(node -> node.address() != null && shouldQuery(node))
                 .toList();
         // Probe with plain sockets first, to avoid starting the Redis client if no node is reachable.

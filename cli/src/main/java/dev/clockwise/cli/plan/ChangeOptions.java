@@ -14,6 +14,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.planner.Planner;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -26,9 +27,10 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that add, remove or modify the nodes of a topology. */
+/** The options that add, remove or modify the nodes of a topology, or change its sharding. */
 public final class ChangeOptions {
 
     private static final String ADDRESS = "--address";
@@ -65,24 +67,40 @@ public final class ChangeOptions {
                     + " clockwise up start a server.")
     private List<String> addresses = List.of();
 
+    @Mixin
+    private ShardingOptions sharding = new ShardingOptions();
+
     /** Returns whether no change was specified. */
     public boolean isEmpty() {
-        return added.isEmpty() && removed.isEmpty() && weights.isEmpty() && zones.isEmpty() && addresses.isEmpty();
+        return added.isEmpty()
+                && removed.isEmpty()
+                && weights.isEmpty()
+                && zones.isEmpty()
+                && addresses.isEmpty()
+                && sharding.isEmpty();
     }
 
     /**
      * Returns the next version of the topology with these changes, or {@code before} if nothing changes. Reassigns
      * points or slots if the placement has a planner.
+     *
+     * @param placement the value of {@code --placement}; the current sharding is kept unless it has one
      */
-    public NamedTopology applyTo(NamedTopology before, @Nullable PlacementRule rule, Terminal terminal) {
+    public NamedTopology applyTo(NamedTopology before, @Nullable Topology placement, Terminal terminal) {
         Topology topology = before.topology();
         if (topology.epoch() == Long.MAX_VALUE) {
             throw new CliException(
                     "the topology has reached the maximum epoch, " + topology.epoch() + ", and cannot be changed: "
                             + Formatting.resetInstructions("epoch and version in " + before.name()));
         }
-        Topology withNewRule = rule == null || rule.equals(topology.rule()) ? topology : withRule(rule, topology);
-        Topology changed = applyNodeChanges(withNewRule, terminal);
+        Topology withNewRule = placement == null || placement.rule().equals(topology.rule())
+                ? topology
+                : withRule(placement.rule(), topology);
+        if (placement != null && placement.sharding().isPresent()) {
+            withNewRule = withNewRule.withSharding(placement.sharding().get());
+        }
+        Topology changed = sharding.applyTo(applyNodeChanges(withNewRule, terminal));
+        ShardingFormat.validate(changed);
         if (changed.withEpoch(topology.epoch()).equals(topology)) {
             return before;
         }

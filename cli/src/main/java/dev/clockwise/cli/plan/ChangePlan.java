@@ -78,7 +78,10 @@ public final class ChangePlan {
             return Movement.of(before, after);
         }
         KeyMovement sample = Movement.counting(before, after);
-        TrialKeys.plain().keys().forEach(sample::add);
+        TrialKeys.plain()
+                .keys()
+                .forEach(key -> sample.add(
+                        before.fullySharded().owner(key), after.fullySharded().owner(key)));
         return sample.movement();
     }
 
@@ -102,9 +105,9 @@ public final class ChangePlan {
         List<String> lines = new ArrayList<>(report.changes().descriptions());
         lines.add(
                 report.flows().isEmpty()
-                        ? "no key changed owner"
-                        : Formatting.percent(report.moved().share()) + " of keys changed owner (" + report.method()
-                                + ")");
+                        ? "no " + report.unsharded().keyNoun() + " changed owner"
+                        : Formatting.percent(report.moved().share()) + " of "
+                                + report.unsharded().keyNoun() + "s changed owner (" + report.method() + ")");
         return lines;
     }
 
@@ -120,7 +123,7 @@ public final class ChangePlan {
 
     /** Returns whether any key changes owner. */
     public boolean changesOwners() {
-        return !report.flows().isEmpty();
+        return !report.flows().isEmpty() || report.unsharded().move();
     }
 
     /** Returns whether any copy of a key is created or dropped. */

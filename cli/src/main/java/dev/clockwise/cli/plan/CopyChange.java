@@ -69,10 +69,10 @@ record CopyChange(int before, CopyMovement movement, Method method) {
         Function<Node, CopyCounts> countsOf = node -> byId.computeIfAbsent(node.id(), id -> new CopyCounts(node));
         for (int i = 0; i < CopyCounts.SAMPLE_KEYS; i++) {
             String key = "user:" + i;
-            Set<String> previousOwners = before.owners(key, factors.before()).stream()
+            Set<String> previousOwners = before.fullySharded().owners(key, factors.before()).stream()
                     .map(Node::id)
                     .collect(Collectors.toCollection(HashSet::new));
-            for (Node node : after.owners(key, factors.after())) {
+            for (Node node : after.fullySharded().owners(key, factors.after())) {
                 if (previousOwners.remove(node.id())) {
                     countsOf.apply(node).kept++;
                 } else {

@@ -26,10 +26,18 @@ import org.jspecify.annotations.Nullable;
  * @param movement the movement of these keys
  * @param movedByModulo how many would move with modulo hashing over the same nodes; null if modulo cannot represent the
  *     weights
- * @param keys the total number of keys
+ * @param keys the number of keys that are sharded before and after the change; only they are part of the movement
+ * @param unsharded the number of other keys
+ * @param unshardedMoved how many of those change owner
  * @param examples the first few moved keys, formatted as {@code key (from → to)}
  */
-record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys, List<String> examples) {
+record MovedKeyCounts(
+        Movement movement,
+        @Nullable Long movedByModulo,
+        long keys,
+        long unsharded,
+        long unshardedMoved,
+        List<String> examples) {
 
     private static final int MAX_EXAMPLES = 5;
 
@@ -67,6 +75,8 @@ record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys
         private final IdentityHashMap<Node, String> escapedIds = new IdentityHashMap<>();
         private final Node[] from = new Node[KeyBatch.MAX_KEYS];
         private final Node[] to = new Node[KeyBatch.MAX_KEYS];
+        private long unsharded;
+        private long unshardedMoved;
 
         Counter(Placement before, Placement after, @Nullable AtomicOutputFile movedKeysFile, TsvEscaping escaping) {
             this.escaping = escaping;
@@ -87,12 +97,16 @@ record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys
                     keyMovement.movement(),
                     moduloBaseline == null ? null : moduloBaseline.moved(),
                     keyMovement.keys(),
+                    unsharded,
+                    unshardedMoved,
                     examples.stream().map(Example::text).toList());
         }
 
         @Override
         public void merge(Counter other) {
             keyMovement.addAll(other.keyMovement);
+            unsharded += other.unsharded;
+            unshardedMoved += other.unshardedMoved;
             if (moduloBaseline != null && other.moduloBaseline != null) {
                 moduloBaseline.merge(other.moduloBaseline);
             }
@@ -114,13 +128,28 @@ record MovedKeyCounts(Movement movement, @Nullable Long movedByModulo, long keys
                 to[i] = after.owner(bytes, batch.offset(i), batch.length(i));
             }
             for (int i = 0; moduloBaseline != null && i < batch.count(); i++) {
-                moduloBaseline.add(bytes, batch.offset(i), batch.length(i));
+                if (isSharded(batch, i)) {
+                    moduloBaseline.add(bytes, batch.offset(i), batch.length(i));
+                }
             }
             for (int i = 0; i < batch.count(); i++) {
-                if (keyMovement.add(from[i], to[i]) && (movedKeysFile != null || examples.size() < MAX_EXAMPLES)) {
+                boolean moves = isSharded(batch, i) ? keyMovement.add(from[i], to[i]) : addUnsharded(from[i], to[i]);
+                if (moves && (movedKeysFile != null || examples.size() < MAX_EXAMPLES)) {
                     recordMovedKey(batch, i);
                 }
             }
+        }
+
+        private boolean isSharded(KeyBatch batch, int index) {
+            return before.isSharded(batch.bytes(), batch.offset(index), batch.length(index))
+                    && after.isSharded(batch.bytes(), batch.offset(index), batch.length(index));
+        }
+
+        private boolean addUnsharded(Node source, Node target) {
+            boolean moves = !source.id().equals(target.id());
+            unsharded++;
+            unshardedMoved += moves ? 1 : 0;
+            return moves;
         }
 
         private void recordMovedKey(KeyBatch batch, int index) {

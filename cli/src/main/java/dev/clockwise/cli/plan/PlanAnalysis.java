@@ -31,10 +31,15 @@ final class PlanAnalysis {
     private final Movement movement;
     private final @Nullable MovedKeyCounts counts;
     private final PlanReport.Changes changes;
+    private final UnshardedKeys unsharded;
+    private final List<String> examples;
 
     PlanAnalysis(Movement movement, @Nullable MovedKeyCounts counts, PlanReport.Changes changes) {
         this.movement = movement;
-        this.counts = counts;
+        this.counts = counts == null || counts.keys() == 0 ? null : counts;
+        this.examples = counts == null ? List.of() : counts.examples();
+        this.unsharded =
+                new UnshardedKeys(movement.before().topology(), movement.after().topology(), counts);
         this.changes = changes;
     }
 
@@ -59,7 +64,8 @@ final class PlanAnalysis {
                 movement.arcs().stream().filter(Arc::isMoved).count(),
                 CopyChange.of(movement, factors),
                 counts == null ? 0 : counts.keys(),
-                counts == null ? List.of() : counts.examples(),
+                examples,
+                unsharded,
                 staleValues,
                 warning(),
                 factors.after() > 1 && oldCopies != null && newCopies != null
@@ -106,6 +112,9 @@ final class PlanAnalysis {
     private @Nullable String warning() {
         if (!hasOwners(movement.after()) && hasOwners(movement.before())) {
             return "warning: no node with a positive weight remains, so no key has an owner";
+        }
+        if (unsharded.move()) {
+            return "warning: unsharded keys change owner, and only clockwise move takes their data along";
         }
         return movement.needless().isZero() ? null : needlessMovementWarning();
     }

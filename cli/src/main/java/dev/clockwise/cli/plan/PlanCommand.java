@@ -191,6 +191,7 @@ public final class PlanCommand extends ReportCommand {
                 && (after.replicas() == 1 || before.storedReplicas() > 1)
                 && (!report.flows().isEmpty()
                         || report.changesCopies()
+                        || report.unsharded().move()
                         || report.changes().addressesOnly())
                 && (isCluster()
                         || after.nodes().stream()
@@ -250,7 +251,9 @@ public final class PlanCommand extends ReportCommand {
                         resultMessages::add);
             }
             files.commit();
-            recordWritten(movedKeysFile, Formatting.plural(counts == null ? 0 : counts.moved(), "moved key"));
+            recordWritten(
+                    movedKeysFile,
+                    Formatting.plural(counts == null ? 0 : counts.moved() + counts.unshardedMoved(), "moved key"));
             recordWritten(htmlFile, "the page");
             recordWritten(saveFile, "topology version " + after.revision().version());
             return report;
@@ -343,7 +346,7 @@ public final class PlanCommand extends ReportCommand {
 
     private NamedTopology readBefore() {
         if (documents.isEmpty()) {
-            if (changeOptions.isEmpty() && !databases.isGiven() && topology.targetRule() == null) {
+            if (changeOptions.isEmpty() && !databases.isGiven() && topology.targetPlacement() == null) {
                 throw new CliException("no change to plan: specify BEFORE and AFTER, or a topology with --add,"
                         + " --remove, --weight, --zone or --address, or -t with --placement or --databases");
             }
@@ -392,7 +395,7 @@ public final class PlanCommand extends ReportCommand {
             return new NamedTopology(before.name(), before.revision().then(change.applyTo(before.topology())));
         }
         return documents.isEmpty()
-                ? changeOptions.applyTo(before, topology.targetRule(), terminal)
+                ? changeOptions.applyTo(before, topology.targetPlacement(), terminal)
                 : read(documents.get(1));
     }
 

@@ -46,6 +46,7 @@ final class PlanJson {
                 () -> writeAmount(report.moved())
                         .numberOrNull("ofKeys", report.keys() == 0 ? null : report.keys())
                         .text("method", report.method().toString()));
+        report.unsharded().write(json);
         json.share("ideal", report.ideal());
         json.objectOrNull("modulo", report.modulo(), this::writeAmount);
         json.object("needless", () -> writeAmount(report.needless()));
@@ -69,6 +70,7 @@ final class PlanJson {
                         .number("maxOverMean", side.balance().maxOverMean().toDouble())
                         .number("minOverMean", side.balance().minOverMean().toDouble())
                         .fingerprints(side.topology())
+                        .sharding(side.topology())
                         .objectOrNull("storedCopies", side.copies(), copies -> json.balance(copies.balance())));
     }
 

@@ -31,6 +31,7 @@ final class PlanPage {
         String plan =
                 Json.render(json -> json.object("frame", () -> new MovementDiagram(movement, MAX_ARCS).write(json))
                         .array("changes", report.changes().descriptions(), json::text)
+                        .text("keyNoun", report.unsharded().keyNoun())
                         .text("warning", report.warning())
                         .objects("tables", List.copyOf(tables().entrySet()), table -> {
                             json.text("title", table.getKey());
@@ -47,6 +48,9 @@ final class PlanPage {
             tables.put("Movement between nodes", PlanTables.flowsTable(report));
         }
         tables.put("What changes", listTable("CHANGE", report.changes().descriptions()));
+        if (report.unsharded().exist()) {
+            tables.put("Unsharded keys", listTable("EFFECT", report.unsharded().describe()));
+        }
         CopyChange copies = report.copies();
         if (copies != null) {
             tables.put(

@@ -40,6 +40,7 @@ record PlanReport(
         @Nullable CopyChange copies,
         long keys,
         List<String> movedKeyExamples,
+        UnshardedKeys unsharded,
         StaleValues staleValues,
         @Nullable String ownerWarning,
         @Nullable String copyWarning) {

@@ -87,6 +87,7 @@ final class PlanTables {
     /** Describes how many moved keys are not among the examples, or returns an empty string if all are shown. */
     static String omittedKeysNote(PlanReport report) {
         long omitted = Objects.requireNonNullElse(report.moved().keys(), 0L)
+                + report.unsharded().movedCount()
                 - report.movedKeyExamples().size();
         return omitted > 0 ? " and " + Formatting.count(omitted) + " more (use --cold FILE for the full list)" : "";
     }

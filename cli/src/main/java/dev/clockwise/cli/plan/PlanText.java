@@ -37,12 +37,14 @@ final class PlanText {
             return;
         }
         terminal.println();
+        report.unsharded().describe().forEach(line -> terminal.println(Styled.bold(line)));
         if (report.flows().isEmpty()) {
             boolean addressesOnly = report.changes().addressesOnly();
             terminal.println(Styled.bold(
                     addressesOnly
                             ? "Address change only: no key moves."
-                            : report.changesCopies() ? "No key changes owner." : "No key moves."));
+                            : "No " + report.unsharded().keyNoun()
+                                    + (report.changesCopies() ? " changes owner." : " moves.")));
         } else {
             printMovedShare();
             terminal.println();
@@ -80,7 +82,8 @@ final class PlanText {
 
     private void printMovedShare() {
         Long keys = report.moved().keys();
-        String share = report.moved().share().toPercent(1) + " of keys move (" + report.method() + ")";
+        String share = report.moved().share().toPercent(1) + " of "
+                + report.unsharded().keyNoun() + "s move (" + report.method() + ")";
         String counted = keys == null
                 ? ""
                 : "; " + Formatting.count(keys) + " of " + Formatting.plural(report.keys(), "key") + " (counted)";

@@ -2,6 +2,7 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Change;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the differences between two topologies and describes them, such as "cache-4 joined". */
@@ -63,6 +65,19 @@ final class TopologyChanges {
         if (before.databases() != after.databases()) {
             changes.add(new Change(null, "databases", "" + before.databases(), "" + after.databases()));
         }
+        Function<Sharding, String> prefixes = sharding -> sharding.prefixes().toString();
+        addIfChanged(
+                changes,
+                null,
+                "shardPrefixes",
+                before.sharding().map(prefixes).orElse(null),
+                after.sharding().map(prefixes).orElse(null));
+        addIfChanged(
+                changes,
+                null,
+                "unshardedNode",
+                before.sharding().map(Sharding::unshardedNode).orElse(null),
+                after.sharding().map(Sharding::unshardedNode).orElse(null));
         for (Node node : before.nodes()) {
             Optional<Node> next = after.node(node.id());
             if (next.isEmpty()) {
@@ -103,7 +118,7 @@ final class TopologyChanges {
     }
 
     private static void addIfChanged(
-            List<Change> changes, String id, String attribute, @Nullable String from, @Nullable String to) {
+            List<Change> changes, @Nullable String id, String attribute, @Nullable String from, @Nullable String to) {
         if (!Objects.equals(from, to)) {
             changes.add(new Change(id, attribute, from, to));
         }

@@ -26,6 +26,7 @@ final class RecoverJson {
                 .number("outdated", loss.outdated())
                 .number("restarted", loss.restarted())
                 .number("tied", loss.tied())
+                .bool("unsharded", loss.unsharded())
                 .text("method", Method.COUNTED.toString())
                 .array("members", loss.members(), member -> ReplicationStatus.write(member, json));
     }

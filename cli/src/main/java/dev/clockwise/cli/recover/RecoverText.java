@@ -7,6 +7,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.RecoveryLoss;
+import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -38,7 +39,8 @@ final class RecoverText {
                             + " automatically.");
         } else {
             terminal.println(
-                    Styled.boldWarning(Formatting.percent(loss.affected()) + " of the keys have no in-sync copy"),
+                    Styled.boldWarning(KeyShares.describe(current.topology(), loss.affected(), loss.unsharded())
+                            + " have no in-sync copy"),
                     " (estimated from sample keys):");
             printShare(loss.gone(), "are lost: all their nodes are empty");
             printShare(loss.outdated(), "revert to the values that a node had when it fell out of sync");

@@ -67,6 +67,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")")
                 + (topology.replicas() > 1 ? ", " + Formatting.copies(topology.replicas()) : "")
                 + (topology.databases() > 1 ? ", " + topology.databases() + " databases" : ""));
+        topology.sharding().ifPresent(sharding -> terminal.println(sharding.toString()));
         TextTable table = new TextTable("NODE", ">WEIGHT", "ZONE", "ADDRESS");
         for (Node node : topology.nodes()) {
             table.addRow(
@@ -92,6 +93,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 .array("options", TopologyDocument.options(topology.rule()), json::text)
                 .number("replicas", topology.replicas())
                 .number("databases", topology.databases())
+                .sharding(topology)
                 .text("placementFingerprint", topology.placementFingerprint().toString())
                 .objects(
                         "nodes",

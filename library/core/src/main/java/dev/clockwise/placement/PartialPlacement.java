@@ -12,6 +12,7 @@ import dev.clockwise.hash.PositionHash;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The placement of a topology with {@link Sharding}. It delegates the sharded keys and all positions to the placement of
@@ -56,6 +57,12 @@ public final class PartialPlacement implements Placement {
     @Override
     public boolean isSharded(byte[] bytes, int offset, int length) {
         return sharding.matches(bytes, offset, length) || keyHash().tagPrefixLength(bytes, offset, length) > 0;
+    }
+
+    @Override
+    public boolean mayShard(String prefix) {
+        return Stream.concat(sharding.prefixes().stream(), keyHash().tagPrefixes().stream())
+                .anyMatch(listed -> listed.startsWith(prefix) || prefix.startsWith(listed));
     }
 
     @Override

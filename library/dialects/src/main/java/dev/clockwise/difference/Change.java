@@ -78,7 +78,9 @@ public record Change(Aspect aspect, String name, String left, String right, Side
         /** The algorithm that fills the lookup table. */
         TABLE("how the table is filled"),
         /** An option of a rule that is neither a ring nor a table. */
-        OPTION("option");
+        OPTION("option"),
+        /** The shard prefixes and the unsharded node. */
+        SHARDING("sharding");
 
         private final String displayName;
 

@@ -2,6 +2,7 @@ package dev.clockwise.difference;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.DialectRule;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +75,19 @@ public record Diagnosis(
      * @param keys hundreds or thousands of sample keys, used if an exact comparison is impossible
      */
     public static Diagnosis of(Topology left, Topology right, List<byte[]> keys) {
-        return new Search(left, right, keys).run();
+        if (left.sharding().equals(right.sharding())) {
+            return new Search(left.withSharding(null), right.withSharding(null), keys).run();
+        }
+        Function<Topology, String> describe =
+                side -> side.sharding().map(Sharding::toString).orElse("all keys");
+        Topology changed = left.withSharding(right.sharding().orElse(null));
+        Change change = new Change(
+                Aspect.SHARDING, "sharding", describe.apply(left), describe.apply(right), Change.Side.LEFT, changed);
+        List<Cause> causes = new TopologyComparer(keys)
+                .compare(changed, right).stream()
+                        .map(remaining -> new Trial(change, remaining).cause())
+                        .toList();
+        return new Diagnosis(causes, Optional.empty(), List.of(), "", "");
     }
 
     /**

@@ -43,7 +43,8 @@ public record Difference(Share share, Optional<FirstPosition> first) {
 
     /** Returns whether the placements can be compared exactly. */
     public static boolean isExact(Placement left, Placement right) {
-        return Movement.isExact(left, right);
+        return Movement.isExact(left, right)
+                && left.topology().sharding().equals(right.topology().sharding());
     }
 
     /**

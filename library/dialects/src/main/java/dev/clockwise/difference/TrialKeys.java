@@ -42,12 +42,17 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
 
     /**
      * Returns keys that expose differences that {@link #plain} keys can miss: non-ASCII keys, and keys with either
-     * side's hash tag or tag prefixes. Empty if the key hashes are equal.
+     * side's hash tag, tag prefixes or shard prefixes. Empty if the key hashes are equal and all keys are sharded.
      */
     public static List<TrialKeys> telling(Placement left, Placement right) {
         PositionHash a = left.keyHash();
         PositionHash b = right.keyHash();
         List<TrialKeys> samples = new ArrayList<>();
+        Stream.of(left, right)
+                .flatMap(side -> side.topology().sharding().stream())
+                .flatMap(sharding -> sharding.prefixes().stream())
+                .distinct()
+                .forEach(prefix -> samples.add(of(SPECIAL_KEY_COUNT, i -> prefix + i)));
         if (a.equals(b)) {
             return samples;
         }

@@ -1,6 +1,5 @@
 package dev.clockwise.inspect;
 
-import dev.clockwise.Flow;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
@@ -89,11 +88,7 @@ public final class StaleValueMonitor {
     private StaleValues scanTargets(Placement before, Placement after) {
         List<Node> targets = Movement.bestMethod(before, after) == Method.COUNTED
                 ? activeNodes(after)
-                : Movement.of(before, after).flows().stream()
-                        .map(Flow::to)
-                        .filter(Node::isActive)
-                        .distinct()
-                        .toList();
+                : Movement.of(before, after).targets();
         Set<String> rerouted = router.reroutes() ? router.downNodeIds() : Set.of();
         BooleanSupplier isBeforeAdoption = () -> router.placement().topology().equals(before.topology());
         StaleValues staleValues = new StaleValues.Search(

@@ -5,8 +5,11 @@ import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.Share;
+import dev.clockwise.Topology;
 import dev.clockwise.placement.Arcs;
+import dev.clockwise.topology.text.Formatting;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -59,12 +62,47 @@ public final class KeyShares {
                 / SAMPLE;
     }
 
+    /**
+     * Returns a generated key. With {@link Sharding}, the keys have shard prefixes, except for key 0. It represents the
+     * unsharded keys, so that a share is never 0 while they are affected.
+     */
+    public static byte[] sampleKey(Placement placement, int index) {
+        String prefix = "";
+        Sharding sharding = placement.topology().sharding().orElse(null);
+        if (sharding != null) {
+            List<String> prefixes =
+                    sharding.prefixes().isEmpty() ? placement.keyHash().tagPrefixes() : sharding.prefixes();
+            if (index == 0 || prefixes.isEmpty()) {
+                return Sharding.unshardedKey();
+            }
+            prefix = prefixes.get(index % prefixes.size());
+        }
+        return (prefix + "key:" + index).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Describes the keys whose preference list satisfies a condition, such as "12.5 % of the keys". */
+    public static String describe(Placement placement, int replicas, Predicate<List<String>> condition) {
+        List<String> unsharded =
+                placement.unshardedOwners(replicas).stream().map(Node::id).toList();
+        return describe(
+                placement.topology(),
+                count(placement, replicas, condition),
+                !unsharded.isEmpty() && condition.test(unsharded));
+    }
+
+    /** Describes a share of the sharded keys, and the unsharded keys if they are affected too. */
+    public static String describe(Topology topology, double share, boolean includesUnsharded) {
+        return Formatting.percent(share)
+                + (topology.sharding().isEmpty() ? " of the keys" : " of the sharded keys")
+                + (includesUnsharded ? " and all unsharded keys" : "");
+    }
+
     /** Returns the number of generated keys for each preference list. */
     public static Map<List<String>, Integer> byList(Placement placement, int replicas) {
         Map<List<String>, Integer> keysByList = new HashMap<>();
         Node[] owners = new Node[replicas];
         for (int i = 0; i < SAMPLE; i++) {
-            byte[] key = ("key:" + i).getBytes(StandardCharsets.US_ASCII);
+            byte[] key = sampleKey(placement, i);
             int copies = placement.owners(key, 0, key.length, owners);
             keysByList.merge(Arrays.stream(owners, 0, copies).map(Node::id).toList(), 1, Integer::sum);
         }

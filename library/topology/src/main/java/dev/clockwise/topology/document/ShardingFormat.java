@@ -6,10 +6,16 @@ import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes {@code shardPrefixes} and {@code unshardedNode}, which every placement accepts. */
-final class ShardingFormat {
+/**
+ * Reads and writes {@code shardPrefixes} and {@code unshardedNode}, which every placement accepts.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+public final class ShardingFormat {
 
     static final String PREFIXES = "shardPrefixes";
     static final String NODE = "unshardedNode";
@@ -38,8 +44,22 @@ final class ShardingFormat {
         placement.texts(PREFIXES, sharding.prefixes()).text(NODE, sharding.unshardedNode());
     }
 
+    /** Returns the note that accompanies the shares of a topology with unsharded keys. */
+    public static Optional<String> note(Topology topology) {
+        return topology.sharding()
+                .map(sharding -> "Shares cover only the sharded keys ("
+                        + (sharding.prefixes().isEmpty()
+                                ? "no prefix"
+                                : Formatting.list(
+                                        sharding.prefixes().stream()
+                                                .map(Formatting::quoted)
+                                                .toList(),
+                                        5))
+                        + "). All other keys are on " + Formatting.escape(sharding.unshardedNode()) + ".");
+    }
+
     /** Throws {@link IllegalArgumentException} unless the unsharded keys have an active standalone node. */
-    static void validate(Topology topology) {
+    public static void validate(Topology topology) {
         topology.sharding().map(Sharding::unshardedNode).ifPresent(id -> {
             Node node = topology.node(id)
                     .filter(Node::isActive)

@@ -241,7 +241,9 @@ final class TopologyReader {
      */
     private void validate(Topology topology) {
         rule.check(topology);
-        ShardingFormat.validate(topology);
+        if (!topology.nodes().isEmpty()) { // a placement can be parsed without nodes
+            ShardingFormat.validate(topology);
+        }
         if (rule instanceof DialectRule dialect) {
             dialect.requireNumbers(topology);
         }

@@ -182,6 +182,16 @@ public final class Json implements AutoCloseable {
                 .text("method", balance.method().toString());
     }
 
+    /** Writes the field {@code sharding} if the topology has unsharded keys. */
+    public Json sharding(Topology topology) {
+        topology.sharding()
+                .ifPresent(sharding -> object(
+                        "sharding",
+                        () -> array("shardPrefixes", sharding.prefixes(), this::text)
+                                .text("unshardedNode", sharding.unshardedNode())));
+        return this;
+    }
+
     /** Writes {@code placementFingerprint} and {@code documentFingerprint}. */
     public Json fingerprints(Topology topology) {
         return text("placementFingerprint", topology.placementFingerprint().toString())

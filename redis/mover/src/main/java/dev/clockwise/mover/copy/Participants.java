@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The source and target servers of a move, each represented by one node. A server may be both. If the movement cannot
- * be computed exactly, or keys are replicated, all active servers are included.
+ * be computed exactly, the sharding changes, or keys are replicated, all active servers are included.
  *
  * @param sources the servers that may lose keys
  * @param targets the servers that may gain keys
@@ -34,7 +34,8 @@ public record Participants(List<Node> sources, List<Node> targets) {
         List<Node> sources = new ArrayList<>();
         List<Node> targets = new ArrayList<>();
         if (!before.placementFingerprint().equals(after.placementFingerprint())) {
-            if (!Movement.isExact(moving.before(), moving.after())) {
+            if (!Movement.isExact(moving.before(), moving.after())
+                    || !before.sharding().equals(after.sharding())) {
                 return new Participants(servers(before.nodes()), servers(after.nodes()));
             }
             for (Flow flow : Movement.between(moving.before(), moving.after()).flows()) {

@@ -1,6 +1,8 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.Membership;
@@ -14,7 +16,6 @@ import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Outage;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,7 @@ final class Recovery {
     }
 
     private static RecoveryLoss estimateLoss(Membership joining) {
+        Placement placement = joining.placement;
         Replication replicationState = joining.replicationState();
         Map<String, Member> members = new TreeMap<>();
         Stream.concat(
@@ -137,10 +139,7 @@ final class Recovery {
         double gone = 0;
         double tied = 0;
         for (int i = 0; i < KeyShares.SAMPLE && joining.mayLackCopies(); i++) {
-            if (replicaSet
-                            .load(joining, ("key:" + i).getBytes(StandardCharsets.US_ASCII))
-                            .completeCopy()
-                    != null) {
+            if (replicaSet.load(joining, KeyShares.sampleKey(placement, i)).completeCopy() != null) {
                 continue;
             }
             Member best = replicaSet.entryOf(Objects.requireNonNull(replicaSet.bestCopy()));
@@ -159,7 +158,9 @@ final class Recovery {
                 restarted / KeyShares.SAMPLE,
                 outdated / KeyShares.SAMPLE,
                 gone / KeyShares.SAMPLE,
-                tied / KeyShares.SAMPLE);
+                tied / KeyShares.SAMPLE,
+                placement.topology().sharding().isPresent()
+                        && replicaSet.load(joining, Sharding.unshardedKey()).completeCopy() == null);
     }
 
     private static long countCopiesAsRecentAs(Member best, ReplicaSet replicaSet) {

@@ -11,12 +11,14 @@ import java.util.List;
  * @param outdated the fraction whose best copy was out of sync, and so lacks all later writes
  * @param gone the fraction whose servers have all lost their data
  * @param tied the part of {@code restarted} that has several such copies, of which any may be the newest
+ * @param unsharded whether the unsharded keys, which the fractions do not describe, have no in-sync copy
  */
-public record RecoveryLoss(List<Member> members, double restarted, double outdated, double gone, double tied) {
+public record RecoveryLoss(
+        List<Member> members, double restarted, double outdated, double gone, double tied, boolean unsharded) {
 
     /** Creates a loss in which every key has a single best copy. */
     public RecoveryLoss(List<Member> members, double restarted, double outdated, double gone) {
-        this(members, restarted, outdated, gone, 0);
+        this(members, restarted, outdated, gone, 0, false);
     }
 
     /** Returns whether all nodes are in sync. */

@@ -16,10 +16,19 @@ public final class ColocationCheck {
     private ColocationCheck() {}
 
     public static List<PreflightFinding> check(Topology before, Topology after) {
-        if (ClusterReference.isCluster(after)) {
-            return List.of(); // see ClusterChecks
-        }
         List<PreflightFinding> findings = new ArrayList<>();
+        if (before.sharding().isPresent()
+                && after.sharding().isEmpty()
+                && (ClusterReference.isCluster(after) || activeNodes(after) > 1)) {
+            findings.add(
+                    new PreflightFinding(
+                            PreflightFinding.Level.RISK,
+                            "tags",
+                            "the unsharded keys would no longer be on the same node, which breaks most job queues: keep shardPrefixes, unless all keys that are used together share a {tag}"));
+        }
+        if (ClusterReference.isCluster(after)) {
+            return findings; // see ClusterChecks
+        }
         PositionHash oldHash = keyHash(before);
         PositionHash newHash = keyHash(after);
         HashTag tag = oldHash.tag();
@@ -35,6 +44,7 @@ public final class ColocationCheck {
         }
         List<String> removedPrefixes = new ArrayList<>(oldHash.tagPrefixes());
         removedPrefixes.removeAll(newHash.tagPrefixes());
+        removedPrefixes.removeIf(prefix -> !RecentPlacements.of(after).mayShard(prefix));
         if (!removedPrefixes.isEmpty()) {
             findings.add(new PreflightFinding(
                     PreflightFinding.Level.RISK,

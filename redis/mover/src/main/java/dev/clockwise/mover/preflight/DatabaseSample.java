@@ -14,10 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** The part of a {@link KeySample} that covers one database. */
 final class DatabaseSample {
+
+    private static final int MAX_MEASURED_KEYS = 500;
 
     private final BlockingNodeClient client;
     private final MovingKeys moving;
@@ -27,8 +31,11 @@ final class DatabaseSample {
     /** The source servers. A replicated key is counted only on the first source in its preference list. */
     private final Set<String> sources;
 
-    /** The number of sampled keys that move, by target server. */
-    private final Map<String, Long> keyCountByTarget = new HashMap<>();
+    private final KeyGroup sharded = new KeyGroup();
+    private final KeyGroup newlySharded = new KeyGroup();
+    private final KeyGroup newlyUnsharded = new KeyGroup();
+    private final KeyGroup unsharded = new KeyGroup();
+    private final List<KeyGroup> groups = List.of(sharded, newlySharded, newlyUnsharded, unsharded);
 
     private final List<BigKey> bigKeys = new ArrayList<>();
 
@@ -37,6 +44,17 @@ final class DatabaseSample {
 
     private long conflicting;
     private double meanSmallKeyBytes;
+
+    /** Sampled keys that move for the same reason. Each group has its own mean size, because it holds different data. */
+    private static final class KeyGroup {
+
+        /** The number of keys that move, by target server. */
+        final Map<String, Long> countByTarget = new HashMap<>();
+
+        final List<byte[]> keysToMeasure = new ArrayList<>();
+        long count;
+        double meanSmallKeyBytes;
+    }
 
     /** Creates an empty sample for a database with {@code total} keys. */
     DatabaseSample(BlockingNodeClient client, MovingKeys moving, Participants participants, long total) {
@@ -59,13 +77,16 @@ final class DatabaseSample {
     double start() {
         List<byte[]> first = client.nextKeys();
         count(first);
-        meanSmallKeyBytes = client.await("MEMORY", sizes(first)).stream()
+        meanSmallKeyBytes = measureSmallKeys(first);
+        return meanSmallKeyBytes * total;
+    }
+
+    private double measureSmallKeys(List<byte[]> keys) {
+        return client.await("MEMORY", sizes(keys)).stream()
                 .mapToLong(this::bytesOf)
                 .filter(size -> size <= BigKey.THRESHOLD_BYTES)
                 .average()
                 .orElse(0);
-
-        return meanSmallKeyBytes * total;
     }
 
     /** Continues the scan up to about {@code maxKeys} keys. */
@@ -74,6 +95,9 @@ final class DatabaseSample {
             count(client.nextKeys());
         }
         bigKeys.addAll(client.await("EVAL", pendingBigKeys));
+        List<KeyGroup> seen = groups.stream().filter(group -> group.count > 0).toList();
+        seen.forEach(group ->
+                group.meanSmallKeyBytes = seen.size() == 1 ? meanSmallKeyBytes : measureSmallKeys(group.keysToMeasure));
         if (!bigKeys.isEmpty()) {
             Duration roundTrip = BigKey.measureRoundTrip(System::nanoTime, () -> client.call("PING"));
             bigKeys.replaceAll(big -> big.withRoundTrip(roundTrip));
@@ -95,20 +119,35 @@ final class DatabaseSample {
     }
 
     private void count(List<byte[]> keys) {
-        List<byte[]> copied = new ArrayList<>();
+        List<byte[]> candidates = new ArrayList<>();
         for (byte[] key : keys) {
             List<String> targets = targets(key);
             if (isSource(key)) {
-                targets.forEach(target -> keyCountByTarget.merge(target, 1L, Long::sum));
-                if (!targets.isEmpty() || moving.copiesAfter() > 1) {
-                    copied.add(key);
+                KeyGroup group = groupOf(key);
+                if (group.count++ < MAX_MEASURED_KEYS) {
+                    group.keysToMeasure.add(key);
+                }
+                targets.forEach(target -> group.countByTarget.merge(target, 1L, Long::sum));
+                if (!targets.isEmpty() || moving.copiesAfter() > 1 || isUnshardedAfter(key)) {
+                    candidates.add(key);
                 }
             } else if (targets.contains(server)) {
                 conflicting++;
             }
         }
         bigKeys.addAll(client.await("EVAL", pendingBigKeys));
-        pendingBigKeys = BigKey.findAmong(client.async(), copied);
+        pendingBigKeys = BigKey.findAmong(client.async(), candidates);
+    }
+
+    private KeyGroup groupOf(byte[] key) {
+        if (moving.before().isSharded(key, 0, key.length)) {
+            return isUnshardedAfter(key) ? newlyUnsharded : sharded;
+        }
+        return isUnshardedAfter(key) ? unsharded : newlySharded;
+    }
+
+    private boolean isUnshardedAfter(byte[] key) {
+        return !moving.after().isSharded(key, 0, key.length);
     }
 
     private boolean isSource(byte[] key) {
@@ -138,7 +177,7 @@ final class DatabaseSample {
 
     /** Returns the sampled big keys that the move copies or that are replicated after it. */
     List<BigKey> bigKeys() {
-        return bigKeys;
+        return moving.copiesAfter() > 1 ? bigKeys : bigKeysToCopy();
     }
 
     /**
@@ -154,14 +193,34 @@ final class DatabaseSample {
     }
 
     long keysTo(Node target) {
-        return extrapolate(keyCountByTarget.getOrDefault(MovingKeys.server(target), 0L));
+        return extrapolate(groups.stream().mapToLong(countTo(target)).sum());
     }
 
     long bytesTo(Node target) {
         String targetServer = MovingKeys.server(target);
-        return Math.round(keysTo(target) * meanSmallKeyBytes)
+        return estimateBytes(groups, countTo(target), key -> targets(key).contains(targetServer));
+    }
+
+    private static ToLongFunction<KeyGroup> countTo(Node target) {
+        return group -> group.countByTarget.getOrDefault(MovingKeys.server(target), 0L);
+    }
+
+    /** Returns the number of this server's keys that are unsharded after the move. */
+    long unshardedKeys() {
+        return extrapolate(unsharded.count + newlyUnsharded.count);
+    }
+
+    long unshardedBytes() {
+        return estimateBytes(List.of(unsharded, newlyUnsharded), group -> group.count, this::isUnshardedAfter);
+    }
+
+    private long estimateBytes(
+            List<KeyGroup> included, ToLongFunction<KeyGroup> count, Predicate<byte[]> includesBigKey) {
+        return Math.round(included.stream()
+                        .mapToDouble(group -> extrapolate(count.applyAsLong(group)) * group.meanSmallKeyBytes)
+                        .sum())
                 + bigKeys.stream()
-                        .filter(key -> targets(key.key()).contains(targetServer))
+                        .filter(key -> includesBigKey.test(key.key()))
                         .mapToLong(BigKey::bytes)
                         .sum();
     }

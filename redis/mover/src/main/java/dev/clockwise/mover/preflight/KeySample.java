@@ -70,6 +70,14 @@ record KeySample(List<DatabaseSample> databases) {
         return sum(database -> database.bytesTo(target));
     }
 
+    long unshardedKeys() {
+        return sum(DatabaseSample::unshardedKeys);
+    }
+
+    long unshardedBytes() {
+        return sum(DatabaseSample::unshardedBytes);
+    }
+
     private long sum(ToLongFunction<DatabaseSample> amount) {
         return databases.stream().mapToLong(amount).sum();
     }

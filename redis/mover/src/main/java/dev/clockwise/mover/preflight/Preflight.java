@@ -1,6 +1,7 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
@@ -44,10 +45,17 @@ import org.jspecify.annotations.Nullable;
  * @param exact whether every key was scanned; otherwise {@code keys} is an estimate and there may be more big keys
  * @param bigKeys the big keys whose writes may be paused, slowest first
  * @param gains the data that each target receives
+ * @param unsharded the keys that are unsharded after the move; null if there are none or their node takes no part
  * @param findings the findings, most severe first
  */
 public record Preflight(
-        long keys, long bytes, boolean exact, List<BigKey> bigKeys, List<Gain> gains, List<PreflightFinding> findings) {
+        long keys,
+        long bytes,
+        boolean exact,
+        List<BigKey> bigKeys,
+        List<Gain> gains,
+        @Nullable Gain unsharded,
+        List<PreflightFinding> findings) {
 
     /** The number of keys that a node receives, and their approximate memory usage. */
     public record Gain(Node node, long keys, long bytes) {}
@@ -114,7 +122,7 @@ public record Preflight(
     }
 
     private static Preflight withoutEstimate(List<PreflightFinding> findings) {
-        return new Preflight(0, 0, false, List.of(), List.of(), List.of()).withFindings(findings);
+        return new Preflight(0, 0, false, List.of(), List.of(), null, List.of()).withFindings(findings);
     }
 
     private static Preflight survey(
@@ -197,6 +205,8 @@ public record Preflight(
 
     private static Preflight estimate(List<ServerSurvey> sources, List<Node> targets, MovingKeys moving) {
         List<KeySample> samples = sources.stream().map(ServerSurvey::keys).toList();
+        long unshardedKeys =
+                samples.stream().mapToLong(KeySample::unshardedKeys).sum();
         List<Gain> gains = targets.stream()
                 .map(node -> new Gain(
                         node,
@@ -218,6 +228,14 @@ public record Preflight(
                         .sorted(Comparator.comparing(BigKey::copyTime).reversed())
                         .toList(),
                 gains,
+                unshardedKeys == 0
+                        ? null
+                        : new Gain(
+                                moving.to(Sharding.unshardedKey()),
+                                unshardedKeys,
+                                samples.stream()
+                                        .mapToLong(KeySample::unshardedBytes)
+                                        .sum()),
                 List.of());
     }
 
@@ -271,6 +289,7 @@ public record Preflight(
                 exact,
                 bigKeys,
                 gains,
+                unsharded,
                 PreflightFinding.merge(
                         Stream.concat(findings.stream(), more.stream()).toList()));
     }
@@ -283,6 +302,7 @@ public record Preflight(
                 exact,
                 bigKeys,
                 gains,
+                unsharded,
                 findings.stream()
                         .filter(finding -> !(finding.level() == PreflightFinding.Level.RISK
                                 && finding.name().equals("persistence")))

@@ -65,12 +65,12 @@ public final class SyncStateChecks {
                     FINDING_NAME,
                     "a recovery has not ended: run clockwise recover first");
         }
-        double share = KeyShares.count(
+        String keys = KeyShares.describe(
                 Placement.of(before),
                 replicationState.replicas(),
                 ids -> replicationState.outageOf(ids).isPresent());
-        String error = "about " + Formatting.percent(share) + " of the keys have no in-sync copy, because node "
-                + names(lastHolders.stream()) + " had the last one";
+        String error = "about " + keys + " have no in-sync copy, because node " + names(lastHolders.stream())
+                + " had the last one";
         return servers(before, lastHolders.stream()).stream().anyMatch(serversAfter::contains)
                 ? new PreflightFinding(
                         PreflightFinding.Level.REFUSED,

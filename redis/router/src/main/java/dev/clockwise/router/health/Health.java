@@ -2,14 +2,22 @@ package dev.clockwise.router.health;
 
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The share of the key space that one router can serve, and why the remainder is unavailable. Immutable.
  *
  * @param method how the shares were computed: {@code exact}, {@code expected}, or {@code counted} on sample keys
  * @param problems the problems, worst first; each unavailable key is attributed to exactly one
+ * @param unsharded the state of the unsharded keys, which the shares do not describe; null if all keys are sharded
  */
-public record Health(String method, List<HealthProblem> problems) {
+public record Health(
+        String method,
+        List<HealthProblem> problems,
+        @Nullable Unsharded unsharded) {
+
+    /** The id of the unsharded node, and whether its unsharded keys are served. */
+    public record Unsharded(String node, boolean readable, boolean writable) {}
 
     /**
      * Scale for rounding shares to nine decimal places. Rounding removes floating-point error, so that the readable
@@ -20,6 +28,11 @@ public record Health(String method, List<HealthProblem> problems) {
     /** Creates a health report from a copy of the problems. */
     public Health {
         problems = List.copyOf(problems);
+    }
+
+    /** Creates a health report for a topology that shards all keys. */
+    public Health(String method, List<HealthProblem> problems) {
+        this(method, problems, null);
     }
 
     /** Returns the share of the key space that can be read, from 0 to 1. */

@@ -3,6 +3,7 @@ package dev.clockwise.router.monitor;
 import dev.clockwise.Balance;
 import dev.clockwise.Method;
 import dev.clockwise.Node;
+import dev.clockwise.Sharding;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
@@ -17,7 +18,6 @@ import dev.clockwise.router.route.Route;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.text.Formatting;
-import dev.clockwise.wire.reply.RespConversions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -87,7 +87,17 @@ final class ImpactCalculator {
                         .sorted(Comparator.comparingDouble(HealthProblem::unreadable)
                                 .thenComparingDouble(HealthProblem::unwritable)
                                 .reversed())
-                        .toList());
+                        .toList(),
+                table.topology().sharding().map(this::unshardedHealth).orElse(null));
+    }
+
+    private Health.Unsharded unshardedHealth(Sharding sharding) {
+        ImpactCalculator impact = new ImpactCalculator(router, table, faults, List.of());
+        impact.addKeyImpact(Sharding.unshardedKey(), 1);
+        return new Health.Unsharded(
+                sharding.unshardedNode(),
+                impact.problems.values().stream().allMatch(problem -> problem.unreadable() == 0),
+                impact.problems.values().stream().allMatch(problem -> problem.unwritable() == 0));
     }
 
     /** Routes the sample keys. Replicated keys with the same holders have the same route, unless a move holds some. */
@@ -95,7 +105,7 @@ final class ImpactCalculator {
         Membership membership = table.holds() ? null : table.membership();
         Map<List<String>, KeyGroup> groups = new LinkedHashMap<>();
         for (int i = 0; i < KeyShares.SAMPLE; i++) {
-            byte[] key = RespConversions.toArgument("key:" + i);
+            byte[] key = KeyShares.sampleKey(table.placement(), i);
             if (membership == null) {
                 addKeyImpact(key, 1.0 / KeyShares.SAMPLE);
             } else {

@@ -1,8 +1,10 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
+import dev.clockwise.Sharding;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.resp.Request;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Builds the CROSSNODE errors for keys that must be on one node but are not. */
 public final class CrossNodeErrors {
@@ -30,14 +33,15 @@ public final class CrossNodeErrors {
         String explanation = nodes.stream().distinct().count() == 1
                 ? "are on one node only by chance (" + locations + "), and a topology change may separate them"
                 : "are on different nodes (" + locations + ")";
-        return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + explanation + ": " + remedy(table)
+        return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + explanation + ": "
+                + remedy(table, IntStream.range(0, keys.size()).mapToObj(i -> request.argument(keys.argumentIndex(i))))
                 + ", or send a separate command for each key" + DOC_HINT);
     }
 
     /** Returns the error for a command whose keys are not on its transaction's node. */
     static RefusedException inTransaction(RoutingTable table, CommandSpec spec, Node pinned, Node other) {
         return new RefusedException("CROSSNODE this transaction runs on " + pinned.id() + ", but a key of '"
-                + spec.name() + "' is on " + other.id() + ": " + remedy(table)
+                + spec.name() + "' is on " + other.id() + ": " + remedy(table, Stream.of())
                 + ", or use a pipeline without MULTI (redis-py: transaction=False)" + DOC_HINT);
     }
 
@@ -52,7 +56,16 @@ public final class CrossNodeErrors {
     }
 
     /** Returns advice on how to co-locate keys under the current placement. */
-    private static String remedy(RoutingTable table) {
+    private static String remedy(RoutingTable table, Stream<ByteBuf> keys) {
+        Sharding sharding = table.topology().sharding().orElse(null);
+        if (sharding != null) {
+            String options = keys.map(key -> key.toString(StandardCharsets.ISO_8859_1))
+                    .flatMap(key -> sharding.prefixes().stream().filter(key::startsWith))
+                    .distinct()
+                    .map(prefix -> " --unshard " + Formatting.shellQuote(prefix))
+                    .collect(Collectors.joining());
+            return "keep them together with clockwise move" + (options.isEmpty() ? " --unshard PREFIX" : options);
+        }
         HashTag tag =
                 table.placement().hasPositions() ? table.placement().keyHash().tag() : null;
         return tag == null

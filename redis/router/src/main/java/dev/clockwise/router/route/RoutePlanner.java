@@ -1,6 +1,7 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
+import dev.clockwise.Sharding;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
@@ -38,16 +39,13 @@ public class RoutePlanner {
             "NODEDOWN no node has a weight above 0, so no key has an owner: set a positive weight for at"
                     + " least one node";
 
-    /** Represents the unsharded keys: no prefix matches the empty key. */
-    public static final byte[] UNSHARDED_KEY = {};
-
     private final FleetLoop loop;
     private final RoutingTable table;
     private final KeyPolicy policy;
     private final MultiKeyRule rule;
 
     /** The key positions of the current request. */
-    private final KeyPositions keys = new KeyPositions();
+    private final KeyPositions keys = new KeyPositions(this::isUnshardedPattern);
 
     /** A reusable buffer, so that typical keys need no allocation. */
     private final byte[] scratch = new byte[4 << 10];
@@ -95,7 +93,7 @@ public class RoutePlanner {
         } else if (!areInOneGroup(request, routes)) {
             return split(spec, request, routes);
         }
-        Node node = routes.isEmpty() ? anyNode() : routes.get(0).node();
+        Node node = routes.isEmpty() ? keylessNode(spec) : routes.get(0).node();
         return new RoutePlan(List.of(unsplitPart(node, request, routes)), ReplyAggregation.NONE);
     }
 
@@ -133,11 +131,11 @@ public class RoutePlanner {
             return pinned;
         }
         List<Route.To> routes = routes(spec, request, KeyPolicy.Use.PINNED);
-        if (routes.isEmpty()) {
+        if (routes.isEmpty() && !defaultsToUnshardedNode(spec)) {
             return pinned;
         }
         requireTogether(spec, request, routes, MultiKeyRule.SAME_NODE);
-        Node node = routes.get(0).node();
+        Node node = routes.isEmpty() ? keylessNode(spec) : routes.get(0).node();
         if (pinned != null && !pinned.id().equals(node.id())) {
             throw CrossNodeErrors.inTransaction(table, spec, pinned, node);
         }
@@ -268,7 +266,25 @@ public class RoutePlanner {
         return servingNode(table, policy, key, KeyPolicy.Use.READ);
     }
 
-    /** Returns a node for a command without keys. */
+    /** Returns whether the command runs on the unsharded node if it declares no keys. */
+    public final boolean defaultsToUnshardedNode(CommandSpec spec) {
+        return spec.isScript() && table.topology().sharding().isPresent();
+    }
+
+    /** Returns the node for a command without keys. */
+    public final Node keylessNode(CommandSpec spec) {
+        return defaultsToUnshardedNode(spec)
+                ? requireServed(routeOf(table, policy, Sharding.unshardedKey(), KeyPolicy.Use.PINNED))
+                        .node()
+                : anyNode();
+    }
+
+    private boolean isUnshardedPattern(byte[] key, String patternPrefix) {
+        return !table.placement().isSharded(key, 0, key.length)
+                && !table.placement().mayShard(patternPrefix);
+    }
+
+    /** Returns a node for a command that uses no data. */
     public final Node anyNode() {
         return requireOwner(loop.anyNode());
     }
@@ -319,9 +335,6 @@ public class RoutePlanner {
         findKeys(spec, request);
         if (keys.size() == 0 && spec.isScript()) {
             holdDuringCutover();
-            if (table.topology().sharding().isPresent()) {
-                return List.of(new Route.To(requireOwner(ownerOf(table, UNSHARDED_KEY)), null));
-            }
         }
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {

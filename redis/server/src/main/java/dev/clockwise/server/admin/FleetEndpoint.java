@@ -74,6 +74,7 @@ final class FleetEndpoint implements AdminEndpoint {
                     .number("port", cluster.listener().address().getPort())
                     .number("version", table.version())
                     .text("method", balance.method().toString())
+                    .sharding(table.topology())
                     .number("commandsPerSecond", Math.round(fleet.commandsPerSecond()))
                     .objects("headlines", Headline.of(fleet), item -> writeHeadline(json, item));
             writeNodes(json, fleet);

@@ -17,6 +17,12 @@ final class HealthJson {
                 .number("readableShare", health.readableShare())
                 .number("writableShare", health.writableShare())
                 .text("method", health.method())
+                .objectOrNull(
+                        "unsharded",
+                        health.unsharded(),
+                        keys -> json.text("node", keys.node())
+                                .bool("readable", keys.readable())
+                                .bool("writable", keys.writable()))
                 .objects(
                         "problems",
                         health.problems(),

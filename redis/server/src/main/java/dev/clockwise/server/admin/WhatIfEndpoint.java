@@ -14,6 +14,7 @@ import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.admin.status.FleetKind;
 import dev.clockwise.server.admin.status.KeyFlows;
 import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
 import java.util.Objects;
 
@@ -68,6 +69,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
         if (target.nodes().stream().noneMatch(Node::isActive)) {
             throw new IllegalArgumentException("no node would own any keys: add another node first");
         }
+        ShardingFormat.validate(target);
         if (target.nodes().size() > MAX_NODES || target.rule().footprint(target).bytes() > MAX_PLACEMENT_BYTES) {
             throw new IllegalArgumentException("the preview is limited to " + MAX_NODES + " nodes and "
                     + Formatting.bytes(MAX_PLACEMENT_BYTES) + " of placement memory: use clockwise plan");

@@ -43,7 +43,7 @@ function row(node, style, scale) {
     </tr>`;
 }
 
-export function nodesOf({ nodes, nodeCount, method, commandsPerSecond, port }, ids, style) {
+export function nodesOf({ nodes, nodeCount, method, sharding, commandsPerSecond, port }, ids, style) {
   const place = new Map(ids.map((id, i) => [id, i]));
   const listed = nodes.toSorted((a, b) => b.trouble - a.trouble || place.get(a.id) - place.get(b.id));
   const top = Math.max(1, max(nodes.flatMap(node => [...node.history, node.commandsPerSecond])));
@@ -60,6 +60,7 @@ export function nodesOf({ nodes, nodeCount, method, commandsPerSecond, port }, i
         </table>
       </div>
       <p class="hint">* This router’s commands alone, in the last 10 s. Shares are ${method}.
+        ${sharding ? html`They cover only the sharded keys. All other keys are on <bdi>${sharding.unshardedNode}</bdi>.` : nothing}
         ${nodeCount > nodes.length ? `${plural(nodeCount - nodes.length, 'more node')} are not listed.` : nothing}
         ${commandsPerSecond ? nothing : html`No load yet. Try <code>redis-benchmark -p ${port} -t get -r 1000</code>`}</p>
     </section>`;

@@ -52,11 +52,11 @@ function movePanel({ move, engine }, style) {
 const resyncPanel = ({ refills }, style) => panel('change', 'The resync', refills.map(refill => html`
   <p class="line">Replicas → ${named(style(refill.node))}</p>${progress(refill, 'key', true)}`));
 
-function planned({ problem, moved, method, flows, node, share, command: text }, style, replicated) {
+function planned({ problem, moved, method, flows, node, share, command: text }, style, { engine, sharding }) {
   if (problem) return html`<p class="problem" role="alert">${problem}</p>`;
   return html`
-    <p role="status">${method === 'counted' ? 'Only clockwise plan --keys can count this.' : `${percent(moved)} % of keys would move.`}
-      <bdi>${style(node).name}</bdi> would own ${percent(share)} %.${replicated ? ' Replicas move too.' : ''}</p>
+    <p role="status">${method === 'counted' ? 'Only clockwise plan --keys can count this.' : `${percent(moved)} % of ${sharding ? 'sharded ' : ''}keys would move.`}
+      <bdi>${style(node).name}</bdi> would own ${percent(share)} %.${engine === 'replicated' ? ' Replicas move too.' : ''}</p>
     ${command(text)}${flowList(flows, style)}`;
 }
 
@@ -83,7 +83,7 @@ export function change({ fleet, kind, plan }, ids, style, actions) {
       <button>Plan</button>
       ${plan ? html`<button type="button" aria-label="Discard the plan" @click=${() => actions.plan()}>×</button>` : nothing}
     </form>
-    ${plan ? planned(plan, style, fleet.engine === 'replicated') : html`<p class="hint">See what a change would move, and copy its command. This page changes nothing.</p>`}`);
+    ${plan ? planned(plan, style, fleet) : html`<p class="hint">See what a change would move, and copy its command. This page changes nothing.</p>`}`);
 }
 
 function holders({ router: { owners, servedBy, replication } }, style) {

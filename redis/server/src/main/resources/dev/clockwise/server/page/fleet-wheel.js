@@ -44,8 +44,9 @@ function leaving(arcs, flows, style) {
 function coreOf(fleet, arcs, movement) {
   const share = part => html`${percent(part)}<small> %</small>`;
   const down = sum(arcs.filter(arc => arc.hollow).map(arc => arc.share));
-  if (movement?.moved) return core(fleet.move ? 'moving' : 'would move', share(movement.moved), `of keys, ${movement.method}`);
-  if (down) return core('owner down for', share(down), 'of keys');
+  const ofKeys = fleet.sharding ? 'of sharded keys' : 'of keys';
+  if (movement?.moved) return core(fleet.move ? 'moving' : 'would move', share(movement.moved), `${ofKeys}, ${movement.method}`);
+  if (down) return core('owner down for', share(down), ofKeys);
   const rate = fleet.commandsPerSecond;
   return core('this router', rate < 10000 ? count(rate) : html`${count(Math.round(rate / 1000))}<small> k</small>`, 'commands a second');
 }

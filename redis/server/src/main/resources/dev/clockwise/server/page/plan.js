@@ -8,16 +8,16 @@ import { show, stop } from './stage.js';
 const AFTER = [OUTSIDE, 290], LIFT = 30, MAX_LEGEND_ROWS = 16, MIN_LABELED_ARC = .035;
 const OTHERS = { '-1': { name: 'no node', colour: 'nobody' }, '-2': { name: 'several nodes', colour: 'several' } };
 
-const { frame, changes, warning, tables } = JSON.parse(document.getElementById('plan').textContent);
+const { frame, keyNoun, changes, warning, tables } = JSON.parse(document.getElementById('plan').textContent);
 const nodes = nodeStyles(naturalSort(frame.nodes.map(node => node.id)));
 const nodeAt = number => OTHERS[number] ?? nodes.get(frame.nodes[number].id);
 const arcs = frame.arcs.map(arc => ({ ...arc, before: nodeAt(arc.before), after: nodeAt(arc.after) }));
 
 const [countBefore, countAfter] = ['before', 'after'].map(side => frame.nodes.filter(node => node[side]).length);
-const title = !frame.moved ? 'No key moves.' : countBefore === countAfter ? 'What this change moves.' : `From ${plural(countBefore, 'node')} to ${count(countAfter)}.`;
+const title = !frame.moved ? `No ${keyNoun} moves.` : countBefore === countAfter ? 'What this change moves.' : `From ${plural(countBefore, 'node')} to ${count(countAfter)}.`;
 const caption = `Inside: before. Outside: after.${frame.layout === 'wheel' ? ' Keys are sorted by node.' : ''}`
   + (arcs.some(arc => arc.after.colour === 'several') ? ' Grey: to several nodes.' : '');
-const moved = `of keys move (${frame.method})`;
+const moved = `of ${keyNoun}s move (${frame.method})`;
 
 const list = frame.nodes.map(({ id, before, after }) => {
   const was = before?.share ?? 0, now = after?.share ?? 0;

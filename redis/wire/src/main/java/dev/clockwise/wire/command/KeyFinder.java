@@ -1,6 +1,8 @@
 package dev.clockwise.wire.command;
 
 import dev.clockwise.wire.resp.Request;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Strategies for finding the keys in a request. Most commands use the key specs that Redis reports. Some specs miss
@@ -28,7 +30,11 @@ enum KeyFinder {
                 if (request.argumentEquals(i, "limit")) {
                     i += 2;
                 } else if (i < last && (request.argumentEquals(i, "by") || request.argumentEquals(i, "get"))) {
-                    if (isPattern(request, ++i)) {
+                    String pattern = request.argument(++i).toString(StandardCharsets.ISO_8859_1);
+                    int wildcard = pattern.indexOf('*');
+                    if (wildcard >= 0
+                            && !positions.acceptsPattern(
+                                    ByteBufUtil.getBytes(request.argument(1)), pattern.substring(0, wildcard))) {
                         positions.reject("ERR " + command.name()
                                 + " with a BY or GET pattern is refused: the keys that the pattern refers to may"
                                 + " be on other nodes");
@@ -42,11 +48,6 @@ enum KeyFinder {
             if (store > 0) {
                 positions.add(store);
             }
-        }
-
-        private boolean isPattern(Request request, int argument) {
-            int start = request.start(argument);
-            return request.frame().indexOf(start, start + request.length(argument), (byte) '*') >= 0;
         }
     },
 

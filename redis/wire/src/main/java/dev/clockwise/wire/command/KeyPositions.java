@@ -1,6 +1,7 @@
 package dev.clockwise.wire.command;
 
 import java.util.Arrays;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,22 @@ public final class KeyPositions {
     private int[] argumentIndexes = new int[INITIAL_CAPACITY];
     private int size;
     private @Nullable String error;
+
+    private final BiPredicate<byte[], String> acceptsPattern;
+
+    /** Creates a list for which a SORT with a BY or GET pattern is an error. */
+    public KeyPositions() {
+        this((key, patternPrefix) -> false);
+    }
+
+    /** Creates a list that accepts a SORT pattern if its key, and the text before its {@code *}, pass the test. */
+    public KeyPositions(BiPredicate<byte[], String> acceptsPattern) {
+        this.acceptsPattern = acceptsPattern;
+    }
+
+    boolean acceptsPattern(byte[] key, String patternPrefix) {
+        return acceptsPattern.test(key, patternPrefix);
+    }
 
     /** Returns the number of keys. */
     public int size() {

@@ -1,6 +1,7 @@
 package dev.clockwise.router.command.transaction;
 
 import dev.clockwise.Node;
+import dev.clockwise.Sharding;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
@@ -335,7 +336,9 @@ public final class Transaction {
         if (planner.runsOnAnyNode(command.spec())) {
             return;
         }
-        for (byte[] key : planner.keysOf(command.spec(), command.request())) {
+        List<byte[]> declared = planner.keysOf(command.spec(), command.request());
+        boolean usesUnshardedKeys = declared.isEmpty() && planner.defaultsToUnshardedNode(command.spec());
+        for (byte[] key : usesUnshardedKeys ? List.of(Sharding.unshardedKey()) : declared) {
             if (command.spec().name().equals("publish")) {
                 channels.set(keys.size());
             }
@@ -404,6 +407,9 @@ public final class Transaction {
     /** Returns a node for a transaction without keys. Messages to one channel use one node, which keeps them in order. */
     private Node keylessNode(RoutePlanner planner) {
         for (QueuedCommand command : queued) {
+            if (planner.defaultsToUnshardedNode(command.spec())) { // queued before the topology had an unsharded node
+                return planner.keylessNode(command.spec());
+            }
             if (planner.runsOnAnyNode(command.spec())) {
                 Request request = command.parseRequest();
                 Node channelNode = planner.channelNode(command.spec(), request);

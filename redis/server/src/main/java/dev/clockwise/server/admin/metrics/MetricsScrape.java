@@ -18,6 +18,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -80,6 +81,14 @@ final class MetricsScrape {
                 "clockwise_writable_ratio",
                 "Fraction of the key space that this router can write, from 0 to 1.",
                 (scrape, out) -> out.put(scrape.health().writableShare()));
+        gauge(
+                "clockwise_unsharded_available",
+                "1 if this router can serve the unsharded keys, by access type (read or write). Only with shardPrefixes.",
+                (scrape, out) -> Optional.ofNullable(scrape.health().unsharded())
+                        .ifPresent(keys -> {
+                            out.put(keys.readable() ? 1 : 0, "access", "read");
+                            out.put(keys.writable() ? 1 : 0, "access", "write");
+                        }));
         gauge(
                 "clockwise_unavailable_ratio",
                 "Fraction of the key space that is unavailable, by access type (read or write) and cause.",

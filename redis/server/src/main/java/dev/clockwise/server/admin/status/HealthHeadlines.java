@@ -409,6 +409,13 @@ public final class HealthHeadlines {
     private String describeImpact() {
         String where = commands.views().size() > 1 ? " at " + view.router() : "";
         String writes = percent(1 - health.writableShare());
+        Health.Unsharded unsharded = health.unsharded();
+        if (unsharded != null) {
+            boolean readsFail = health.readableShare() < 1;
+            String keys = (readsFail ? percent(1 - health.readableShare()) : writes) + " of sharded keys"
+                    + ((readsFail ? unsharded.readable() : unsharded.writable()) ? "" : " and all unsharded keys");
+            return (readsFail ? keys + " fail" : "Writes fail for " + keys) + where + ".";
+        }
         return health.readableShare() == 1
                 ? "Writes fail for " + writes + " of keys" + where + "."
                 : view.kind().describeUnreadableKeys(health.readableShare()) + " fail" + where

@@ -38,7 +38,7 @@ public final class RouterViewParser {
                 adminUrl,
                 text(fields, "backend"),
                 (long) number(fields, "version"),
-                new Health(text(health, "method"), problems),
+                new Health(text(health, "method"), problems, parseUnsharded(health)),
                 items(fields, "nodes").stream()
                         .map(node -> parseNode(node, problems))
                         .toList(),
@@ -47,6 +47,16 @@ public final class RouterViewParser {
                 storeAway,
                 textOrNull(fields, "replicationProblem"),
                 new CommandTarget(textOr(fields, "topology", ""), textOr(fields, "nodeOptions", "")));
+    }
+
+    /** Returns the state of the unsharded keys in a {@code health} object, or null if there are none. */
+    public static Health.@Nullable Unsharded parseUnsharded(Mapping health) {
+        return health.find("unsharded") instanceof Mapping keys
+                ? new Health.Unsharded(
+                        text(keys, "node"),
+                        Boolean.parseBoolean(text(keys, "readable")),
+                        Boolean.parseBoolean(text(keys, "writable")))
+                : null;
     }
 
     /** Returns the problem, or nothing if its cause was added in a later release. */

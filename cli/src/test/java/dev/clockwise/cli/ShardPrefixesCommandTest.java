@@ -1,0 +1,112 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Sharding;
+import dev.clockwise.router.testing.TestFleet;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Tests how the commands read, change, keep and report {@code shardPrefixes}, without servers. */
+class ShardPrefixesCommandTest {
+    private static final String SESSIONS = "shardPrefixes: ['sess:'], unshardedNode: b";
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private final FleetOperator operator = new FleetOperator(fleet);
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--add c",
+                "--remove a",
+                "--placement tokens",
+                "--placement slot-table",
+                "--placement twemproxy-ketama"
+            })
+    void otherChangesLeaveTheUnshardedKeys(String change) throws IOException {
+        write(SESSIONS);
+        assertThat(operator.run(0, "plan --apply --force " + change).text())
+                .contains("Unsharded keys stay on b.", "of sharded keys move");
+        assertThat(operator.revision().topology().sharding()).contains(Sharding.of(List.of("sess:"), "b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --unsharded-node a | All unsharded keys move from b to a.
+            --shard :1:        | ":1:" are spread over the nodes
+            --unshard sess:    | No prefix is sharded
+            --shard-all        | The unsharded keys of b are spread
+            """)
+    void aChangeOfTheShardingIsNotAppliedWithoutItsData(String change, String effect) throws IOException {
+        write(SESSIONS);
+        Path draft = fleet.folder().resolve("next.json");
+        assertThat(operator.run(1, "plan --apply " + change).text())
+                .contains(effect)
+                .doesNotContain("No key moves");
+        assertThat(operator.revision().version()).isEqualTo(1);
+        operator.run(1, "plan --save " + draft + " " + change);
+        assertThat(CommandRun.expecting(1, "diff " + fleet.topologyFile() + " " + draft)
+                        .text())
+                .contains("unshardedNode b");
+    }
+
+    @Test
+    void planCountsUnshardedKeysSeparately() throws IOException {
+        write(SESSIONS);
+        Path keys = Files.writeString(fleet.folder().resolve("keys"), "queue\n{t}x\n");
+        assertThat(operator.run(0, "plan --add c --keys " + keys).text()).contains("0 of 2 unsharded keys move");
+        Files.writeString(keys, "queue\n{t}x\nsess:1\n");
+        JsonNode plan =
+                operator.run(1, "plan --json --unsharded-node a --keys " + keys).json();
+        assertThat(List.of("/moved/ofKeys", "/moved/keys", "/unsharded/keys", "/unsharded/movedKeys"))
+                .map(field -> plan.at(field).asInt())
+                .containsExactly(1, 0, 2, 2);
+    }
+
+    @Test
+    void lookupsAndSharesSayWhatIsSharded() throws IOException {
+        write(SESSIONS);
+        for (int i = 0; i < 8; i++) {
+            assertThat(operator.run(0, "owner --json k" + i).text()).containsPattern("\"owner\": ?\"b\"");
+        }
+        assertThat(operator.run(0, "explain queue").text()).contains("no shard prefix matches");
+        assertThat(operator.run(0, "balance").text()).contains("only the sharded keys", "on b.");
+        assertThat(operator.run(1, "check").text()).contains("only the sharded keys");
+        assertThat(operator.run(0, "topology show").text()).contains("shardPrefixes [sess:]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            shardPrefixes: [x]                          | balance                    | add "unshardedNode: ID"
+            unshardedNode: a                            | balance                    | shardPrefixes
+            shardPrefix: [x], unshardedNode: a          | balance                    | shardPrefixes
+            shardPrefixes: [""], unshardedNode: a       | balance                    | 1 to 128
+            shardPrefixes: [x], unshardedNode: z        | balance                    | (was "z")
+            shardPrefixes: [x], unshardedNode: a        | plan --remove a            | --unsharded-node ID
+            shardPrefixes: [x], unshardedNode: a        | move --weight a=0          | --unsharded-node ID
+            shardPrefixes: [x], unshardedNode: a        | plan --unshard z           | (was "z")
+            shardPrefixes: [x, xy], unshardedNode: a    | plan --unshard xy          | remove that prefix too
+            shardPrefixes: [x], unshardedNode: a        | plan --shard z --shard-all | cannot be combined
+            tag: "{}"                                   | plan --shard z             | shards every key
+            """)
+    void invalidSettingsGetOneLine(String options, String command, String message) throws IOException {
+        write(options);
+        assertThat(operator.run(2, command).err()).contains(message).hasLineCount(1);
+    }
+
+    private void write(String options) throws IOException {
+        Files.writeString(
+                fleet.topologyFile(),
+                "clockwise: 1\nplacement: { type: slots, bits: 10, " + options + " }\nnodes: [{ id: a }, { id: b }]\n");
+    }
+}

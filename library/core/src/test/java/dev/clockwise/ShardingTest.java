@@ -1,0 +1,75 @@
+package dev.clockwise;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.hash.HashTag;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.SlotsRule;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ShardingTest {
+    private static final Topology ALL = Topology.of(
+            SlotsRule.of(
+                    PositionHash.NATIVE.withTag(HashTag.BRACES).withTagPrefixes(List.of("bull:", "sess:vip:")), 10),
+            Node.of("a").withZone("x"),
+            Node.of("b").withZone("y"),
+            Node.of("c").withZone("y"));
+    private static final Topology SOME = ALL.withSharding(Sharding.of(List.of("sess:"), "b"));
+
+    @Test
+    void onlyListedPrefixesFollowTheRuleWhileNodesAreAdded() {
+        Placement all = Placement.of(ALL);
+        Placement some = Placement.of(SOME).withLists(2);
+        for (int i = 0; i < 20; i++) {
+            all = all.plus("n" + i);
+            some = some.plus("n" + i);
+            for (String key : List.of("sess:" + i, "sess:{t}" + i, "sess:", "bull:" + i, "sess:vip:" + i)) {
+                assertThat(some.owners(key, 2)).isEqualTo(all.owners(key, 2));
+                assertThat(some.owner(key)).isEqualTo(all.owner(key));
+            }
+            for (String key : List.of("", "sess", "queue:" + i, "{sess:" + i + "}", "\0sess:" + i)) {
+                assertThat(some.owner(key).id()).isEqualTo("b");
+                assertThat(some.affinity(key.getBytes(UTF_8))).isEmpty();
+            }
+        }
+        assertThat(Balance.of(some).nodes()).isEqualTo(Balance.of(all).nodes());
+    }
+
+    @Test
+    void anEmptyListShardsNothing() {
+        Placement none = Placement.of(ALL).changedTo(ALL.withSharding(Sharding.of(List.of(), "c")));
+        assertThat(IntStream.range(0, 100).mapToObj(i -> none.owner("sess:" + i).id()))
+                .containsOnly("c");
+        assertThat(none.changedTo(ALL).unshardedOwners(1)).isEmpty();
+    }
+
+    @Test
+    void unshardedReplicasFollowTheIdOrderAcrossZones() {
+        Placement placement = Placement.of(SOME);
+        Node[] written = new Node[3];
+        assertThat(placement.owners("queue", written)).isEqualTo(3);
+        assertThat(placement.owners("queue", 5))
+                .containsExactly(written)
+                .map(Node::id)
+                .containsExactly("b", "a", "c");
+        assertThat(placement.explain("queue", 3).owners()).containsExactly(written);
+        assertThat(placement.minus("b").owner("queue").id()).isEqualTo("c");
+        assertThat(placement.minus("a").minus("b").minus("c").owner("queue")).isEqualTo(Node.NONE);
+    }
+
+    @Test
+    void theFingerprintCoversThePrefixesAndTheNodeButNotTheirOrder() {
+        assertThat(List.of(
+                        ALL,
+                        SOME,
+                        ALL.withSharding(Sharding.of(List.of(), "b")),
+                        ALL.withSharding(Sharding.of(List.of("sess:"), "a"))))
+                .map(Topology::placementFingerprint)
+                .doesNotHaveDuplicates();
+        assertThat(ALL.withSharding(Sharding.of(List.of("y", "x", "y"), "a")).placementFingerprint())
+                .isEqualTo(ALL.withSharding(Sharding.of(List.of("x", "y"), "a")).placementFingerprint());
+    }
+}
