@@ -2,6 +2,7 @@ package dev.clockwise.cli.chaos;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.trial.ChildProcess;
 import dev.clockwise.hash.HashTag;
@@ -42,6 +43,8 @@ abstract class Backend {
         /** Returns whether writes that were acknowledged during the faults may be missing. */
         boolean mayLoseWrites(String key);
     }
+
+    private String firstUnshardedNode = "";
 
     Backend(Testbed testbed) {
         this.testbed = testbed;
@@ -112,6 +115,14 @@ abstract class Backend {
 
     /** Returns the options for a move that adds a spare server, or removes the one that an earlier move has added. */
     List<String> moveOptions(Revision current) throws IOException {
+        List<String> options = new ArrayList<>(nodeOptions(current));
+        if (current.topology().sharding().isPresent()) {
+            options.addAll(List.of("--unsharded-node", options.contains("--add") ? EXTRA_NODE : firstUnshardedNode));
+        }
+        return options;
+    }
+
+    private List<String> nodeOptions(Revision current) {
         if (current.topology().node(EXTRA_NODE).isPresent()) {
             return List.of("--remove", EXTRA_NODE);
         }
@@ -185,8 +196,15 @@ abstract class Backend {
         return testbed.options.release11() ? 1 : 3;
     }
 
-    static Topology topologyOf(List<Node> nodes) {
-        return Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes);
+    final Topology topologyOf(List<Node> nodes) {
+        firstUnshardedNode = nodes.get(0).id();
+        return Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes)
+                .withSharding(
+                        testbed.options.usesShardPrefixes()
+                                ? Sharding.of(
+                                        List.of("probe:", "append:1", "append:2", "canary:1", "canary:2"),
+                                        firstUnshardedNode)
+                                : null);
     }
 
     final String uriOf(Machine server) {

@@ -49,6 +49,10 @@ record ChaosOptions(String backend, String seed, long seconds, boolean release11
         return (seedNumber() & 2) != 0;
     }
 
+    boolean usesShardPrefixes() {
+        return !release11 && (seedNumber() & 4) != 0;
+    }
+
     /** Returns the arguments that {@link #parse} accepts. */
     @Override
     public String toString() {

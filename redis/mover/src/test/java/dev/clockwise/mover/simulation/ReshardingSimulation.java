@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.placement.ModuloRule;
@@ -246,12 +247,17 @@ final class ReshardingSimulation {
                 .anyMatch(key -> moving.moves(Workload.nameOf(key).getBytes(ISO_8859_1)));
     }
 
-    /** Returns a topology with random nodes, and occasionally other servers or another placement rule. */
+    /** Returns a topology with random nodes, and occasionally other servers, another placement rule or unsharded keys. */
     static Topology randomTopology(Simulator simulator) {
-        return topology(
+        Topology topology = topology(
                 simulator.chance(15) ? ModuloRule.NATIVE : RING,
                 1 + simulator.nextInt(ALL_NODES_MASK),
                 simulator.chance(15) ? 1 : 0);
+        return simulator.chance(15)
+                ? topology.withSharding(Sharding.of(
+                        List.of(simulator.oneOf(List.of("k", "list"))),
+                        simulator.oneOf(topology.nodes()).id()))
+                : topology;
     }
 
     /** Builds a topology of the nodes whose bits are set. {@code hostOffset} rotates their assignment to servers. */

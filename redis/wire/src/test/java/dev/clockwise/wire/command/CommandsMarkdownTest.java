@@ -25,7 +25,8 @@ class CommandsMarkdownTest {
             ## Routing rules
 
             * **Multi-key commands** need a common hash tag, as in `{user:42}:name` and `{user:42}:mail`, or a common
-              [tag prefix](frameworks.md#tag-prefixes). Hash tags work only if the placement has `tag: "{}"`, and adding that
+              [tag prefix](frameworks.md#tag-prefixes), unless all are [unsharded](frameworks.md#shard-prefixes).
+              Hash tags work only if the placement has `tag: "{}"`, and adding that
               option later moves keys. A topology with a single node accepts any keys.
             * **`MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH`** are split by node, and are atomic only per node. `MGET`
               preserves the key order, and returns one error if any of its nodes fails, except with `mget: partial`.
