@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import dev.clockwise.cli.accept.AcceptCommand;
 import dev.clockwise.cli.adopt.AdoptCommand;
+import dev.clockwise.cli.assess.AssessCommand;
 import dev.clockwise.cli.audit.AuditCommand;
 import dev.clockwise.cli.balance.BalanceCommand;
 import dev.clockwise.cli.check.CheckCommand;
@@ -117,6 +118,7 @@ public final class Clockwise implements Runnable {
                 new CompareCommand(terminal),
                 new CheckCommand(terminal),
                 new DiffCommand(terminal),
+                new AssessCommand(terminal),
                 new ImportCommand(terminal),
                 new AdoptCommand(terminal),
                 new DialectsCommand(terminal),

@@ -28,7 +28,7 @@ final class HelpFormatter {
             new CommandGroup("Inspect a placement", List.of("owner", "explain", "balance", "compare", "check")),
             new CommandGroup("Change a topology", List.of("plan", "move", "rebalance", "topology")),
             new CommandGroup("Verify and repair data", List.of("audit", "recover", "accept")),
-            new CommandGroup("Migrate from another system", List.of("import", "diff", "adopt", "dialects")),
+            new CommandGroup("Migrate from another system", List.of("assess", "import", "diff", "adopt", "dialects")),
             new CommandGroup("Set up", List.of("password", "completion")));
 
     private HelpFormatter() {}

@@ -33,6 +33,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.compare",
                         "dev.clockwise.cli.check",
                         "dev.clockwise.cli.diff",
+                        "dev.clockwise.cli.assess",
                         "dev.clockwise.cli.imports",
                         "dev.clockwise.cli.adopt",
                         "dev.clockwise.cli.dialects",

@@ -1,8 +1,12 @@
 package dev.clockwise.cli.keys;
 
+import dev.clockwise.cli.terminal.ByteProgress;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.traffic.TrafficAnalyzer;
+import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -37,6 +41,17 @@ public record KeySource(Path file, boolean raw) {
     /** Returns the size in bytes, or 0 if unknown. */
     long size() throws IOException {
         return isStandardInput() ? 0 : Files.size(file);
+    }
+
+    /** Decodes the source like a key file, and analyzes it as a MONITOR log with lines of any length. */
+    public void readMonitorLog(Terminal terminal, TrafficAnalyzer traffic) {
+        try (InputStream bytes = isStandardInput() ? terminal.in().claim("the log") : Files.newInputStream(file);
+                ByteProgress progress = new ByteProgress(terminal, "reading the log", size());
+                InputStream text = TextDecoder.open(new ProgressInputStream(bytes, () -> {}, progress::advance))) {
+            traffic.read(CarriageReturnFilter.wrapIfNeeded(text));
+        } catch (IOException e) {
+            throw new CliException(name("log") + " could not be read: " + DocumentFile.reason(e), e);
+        }
     }
 
     InputStream open(String name, Terminal terminal) throws IOException {

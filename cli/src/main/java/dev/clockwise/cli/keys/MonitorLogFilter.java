@@ -30,7 +30,7 @@ final class MonitorLogFilter implements KeyReader.BatchSink {
             int end = batch.offset(i) + batch.length(i);
             int from = KeyLineFilter.contentStart(batch.bytes(), batch.offset(i), end);
             String text = new String(batch.bytes(), from, end - from, ISO_8859_1).strip();
-            MonitorLine line = MonitorLine.parse(text);
+            MonitorLine line = MonitorLine.parse(text.getBytes(ISO_8859_1));
             List<byte[]> keys = line == null ? null : line.keys();
             if (keys != null) {
                 keys.forEach(key -> acceptKey(key, batch.blockNumber()));

@@ -79,7 +79,7 @@ public final class NodeCredentialOptions {
         }
     }
 
-    private NodeSettings settings() {
+    public NodeSettings settings() {
         return new NodeSettings(caFile, certificate, key, user, passwordFile, sentinelUser, sentinelPasswordFile);
     }
 

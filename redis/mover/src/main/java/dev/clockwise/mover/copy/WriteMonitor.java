@@ -129,8 +129,12 @@ final class WriteMonitor {
         if (closed || !(message instanceof Value.Text text)) {
             return;
         }
+        MonitorLine line = MonitorLine.parse(text.bytes());
+        if (line == null) {
+            fail("the output of MONITOR has an unknown format");
+            return;
+        }
         try {
-            MonitorLine line = new MonitorLine(text.bytes());
             String name = line.command();
             bytesSinceHeartbeat += isFromCopier(line) ? 0 : text.bytes().length;
             if (bytesSinceHeartbeat > MAX_BYTES_PER_HEARTBEAT) {

@@ -152,6 +152,14 @@ public final class CommandSpec {
         return smallReply;
     }
 
+    /** Returns whether the router can queue the command: it needs one node, and leaves the connection's state unchanged. */
+    public boolean isAllowedInTransaction() {
+        return switch (routingMode()) {
+            case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
+            default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(name());
+        };
+    }
+
     /** Returns how replies from several nodes are combined. */
     public ReplyAggregation aggregation() {
         return policy.aggregation();

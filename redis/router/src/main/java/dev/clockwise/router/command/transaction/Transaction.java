@@ -28,7 +28,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -301,11 +300,7 @@ public final class Transaction {
             throw new RefusedException(
                     "ERR SELECT cannot change the database inside a transaction: send it before MULTI");
         }
-        boolean allowed = switch (spec.routingMode()) {
-            case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
-            default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(spec.name());
-        };
-        if (!allowed) {
+        if (!spec.isAllowedInTransaction()) {
             throw new RefusedException("ERR command '" + spec.name()
                     + "' is not allowed in a transaction, which runs on a single node (routing of this command: "
                     + spec.routingMode().description() + ")");

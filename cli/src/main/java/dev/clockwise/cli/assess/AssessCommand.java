@@ -1,0 +1,154 @@
+package dev.clockwise.cli.assess;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.options.NodeCredentialOptions;
+import dev.clockwise.cli.options.NumericOptions;
+import dev.clockwise.cli.terminal.BusyIndicator;
+import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.cli.terminal.ExitCodes;
+import dev.clockwise.cli.terminal.ReportCommand;
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.traffic.LiveMonitor;
+import dev.clockwise.inspect.traffic.PrefixAnalysis;
+import dev.clockwise.inspect.traffic.TrafficAnalyzer;
+import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.text.Formatting;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code clockwise assess}: predicts which keys of one Redis can be sharded without changing its applications. */
+@Command(
+        name = "assess",
+        description = {
+            "Find out which keys of an existing Redis are safe to shard.",
+            "Samples the keys of every database, and watches the commands with MONITOR. Writes nothing to the server,"
+                    + " and never prints or saves values."
+        },
+        footer = {
+            "  clockwise assess redis://10.0.0.1:6379 --out fleet",
+            "  clockwise assess redis://10.0.0.1:6379 --log monitor.log.gz --out fleet",
+            "",
+            "Exits with 1 if no prefix is safe to shard, or a sampled command is unsupported. See docs/reference/assess.md."
+        })
+public final class AssessCommand extends ReportCommand {
+
+    @Parameters(
+            paramLabel = "ADDRESS",
+            arity = "0..1",
+            description = "The server, as redis://HOST:PORT or rediss://HOST:PORT.")
+    private @Nullable String address;
+
+    @Option(names = "--out", paramLabel = "DIR", description = "Write topology.yaml and server.yaml to this directory.")
+    private @Nullable Path directory;
+
+    @Option(names = "--seconds", paramLabel = "N", description = "How long to run MONITOR (default 30).")
+    private @Nullable String seconds;
+
+    @Option(
+            names = "--log",
+            paramLabel = "FILE",
+            description = "Read saved MONITOR output instead (- for standard input).")
+    private @Nullable Path log;
+
+    @Mixin
+    private NodeCredentialOptions credentials = new NodeCredentialOptions();
+
+    public AssessCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    public Integer call() {
+        if (address == null && (log == null || directory != null)) {
+            throw new CliException(
+                    log == null
+                            ? "nothing to assess: specify redis://HOST:PORT, --log FILE or both"
+                            : "--out needs the server's address for the topology: add redis://HOST:PORT");
+        }
+        if (log != null && seconds != null) {
+            throw new CliException("--seconds does not apply to --log: remove it");
+        }
+        int duration = NumericOptions.parseInt("--seconds", Objects.requireNonNullElse(seconds, "30"), 1, 3600, "30");
+        Node node = Node.of(RouterFiles.NODE_ID).withAddress(address);
+        NodeAddress.of(node); // rejects an invalid address
+        RouterFiles files = directory == null ? null : new RouterFiles(directory, node, credentials);
+        AssessReport report = assess(node, duration);
+        if (files != null) {
+            files.create(report);
+        }
+        print(
+                () -> {
+                    report.print(terminal);
+                    if (files != null) {
+                        files.print(terminal);
+                    }
+                },
+                out -> {
+                    report.write(out);
+                    out.objectOrNull("out", files, written -> written.write(out));
+                });
+        return report.hasProblem() ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
+    }
+
+    private AssessReport assess(Node node, int duration) {
+        PrefixAnalysis analysis = new PrefixAnalysis(Placement.of(RouterFiles.BASE));
+        TrafficAnalyzer traffic;
+        ServerSample sample = ServerSample.NONE;
+        if (address == null) {
+            traffic = TrafficAnalyzer.of(null, analysis::add);
+        } else {
+            try (NodeClientFactory factory = NodeClientFactory.unfenced(credentials::applyTo);
+                    BlockingNodeClient server = new BlockingNodeClient(factory, node, Long.MAX_VALUE)) {
+                traffic = TrafficAnalyzer.of(server, analysis::add);
+                sample = BusyIndicator.run(
+                        terminal,
+                        "sampling keys",
+                        () -> ServerSample.take(factory, server, analysis, traffic.requirements()));
+            }
+        }
+        boolean tooBusy = log == null && !watch(node, duration, traffic);
+        if (log != null) {
+            KeySource source = new KeySource(log, false);
+            source.readMonitorLog(terminal, traffic);
+            if (traffic.commands() == 0 && traffic.invalidLines() > 0) {
+                throw new CliException(
+                        source.name("log") + " contains no MONITOR output: record it with redis-cli monitor > FILE");
+            }
+        }
+        traffic.finish();
+        return new AssessReport(analysis.rows(traffic.missedKeys()), sample, traffic, tooBusy);
+    }
+
+    private boolean watch(Node node, int duration, TrafficAnalyzer traffic) {
+        terminal.printErr("running MONITOR for " + duration + " s; this can halve the throughput of a busy server");
+        try {
+            return LiveMonitor.watch(node, credentials::applyTo, clients -> {}, traffic::accept, elapsed -> {
+                showProgress(elapsed.toSeconds() + " of " + duration + " s, "
+                        + Formatting.plural(traffic.commands(), "command"));
+                return elapsed.toSeconds() < duration;
+            });
+        } catch (MoveException e) {
+            throw new CliException(
+                    e.getMessage() + "; if MONITOR is not available, pass a saved log with --log FILE", e);
+        } finally {
+            showProgress("");
+        }
+    }
+
+    private void showProgress(String text) {
+        if (terminal.stderrIsTty()) {
+            terminal.error().print("\r" + text + "\u001b[K");
+            terminal.error().flush();
+        }
+    }
+}

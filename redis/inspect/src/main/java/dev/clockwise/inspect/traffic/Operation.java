@@ -1,0 +1,106 @@
+package dev.clockwise.inspect.traffic;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
+import dev.clockwise.topology.text.Formatting;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A command, script or transaction, with the keys that it uses. Each command of a script or transaction is also an
+ * operation of its own.
+ *
+ * @param command the lowercase name of the command
+ * @param client the address of the client
+ * @param keys the keys and channels, with one character per byte; never empty
+ */
+public record Operation(Kind kind, String command, String client, int database, List<String> keys) {
+
+    /** What an operation requires of the placement. */
+    public enum Kind {
+        /** A command that the router splits by key. */
+        SPLIT,
+        /** A command whose keys must be together. */
+        COMMAND,
+        /** A command that may block. */
+        BLOCKING,
+        /** A script with its declared and undeclared keys. If it declares none, it has the empty, unsharded key. */
+        SCRIPT,
+        /** A search of one node by a script or by SORT. The last key is the literal start of the pattern. */
+        PATTERN,
+        /** A transaction without WATCH that only sets strings. */
+        SET_BATCH,
+        /** A transaction without WATCH that only sets, expires or deletes keys. */
+        BATCH,
+        /** Any other transaction without WATCH. */
+        TRANSACTION,
+        /** A transaction with its watched keys. */
+        WATCHED,
+        /** Some of the keys of an operation that is unknown, or too large to keep in memory. */
+        PARTIAL;
+
+        public boolean isBatch() {
+            return this == SET_BATCH || this == BATCH;
+        }
+    }
+
+    /** Returns whether the operation finds its keys under a placement, whatever the nodes are, with no split transaction. */
+    public boolean worksUnder(Placement placement) {
+        if (kind == Kind.PATTERN) {
+            String start = keys.get(keys.size() - 1);
+            Sharding sharding = placement.topology().sharding().orElse(null);
+            boolean pinned = affinity(placement, start + "a").equals(affinity(placement, start + "b"));
+            boolean coversShardedKeys = sharding != null
+                    && affinity(placement, start).isEmpty()
+                    && Stream.concat(sharding.prefixes().stream(), placement.keyHash().tagPrefixes().stream())
+                            .anyMatch(prefix -> prefix.startsWith(start));
+            if (!pinned || coversShardedKeys) {
+                return false;
+            }
+        }
+        return kind == Kind.SPLIT
+                || keys.size() == 1
+                || firstSeparateKey(placement).isEmpty();
+    }
+
+    private Optional<String> firstSeparateKey(Placement placement) {
+        String first = affinity(placement, keys.get(0));
+        return keys.stream()
+                .filter(key -> !affinity(placement, key).equals(first))
+                .findFirst();
+    }
+
+    private static String affinity(Placement placement, String key) {
+        return new String(placement.affinity(key.getBytes(ISO_8859_1)), ISO_8859_1);
+    }
+
+    /** Describes the operation by a key that a placement separates from the first. Shows no values or ids. */
+    public String example(Placement placement) {
+        return example(firstSeparateKey(placement).orElse(keys.get(0)));
+    }
+
+    /** Describes the operation by the given key and one other. */
+    String example(String key) {
+        String name = displayName(command) + " ";
+        if (kind == Kind.PATTERN) {
+            String start = keys.get(keys.size() - 1);
+            return name + (start.isEmpty() ? "" : KeyNames.redact(start)) + "*";
+        }
+        return Stream.concat(
+                        keys.stream()
+                                .filter(other -> !other.equals(key) && !other.isEmpty())
+                                .limit(1),
+                        Stream.of(key))
+                .map(KeyNames::redact)
+                .collect(Collectors.joining(" ", name, ""));
+    }
+
+    static String displayName(String command) {
+        return Formatting.abbreviate(command.toUpperCase(Locale.ROOT).replace('|', ' '));
+    }
+}

@@ -1,0 +1,148 @@
+package dev.clockwise.inspect.traffic;
+
+import dev.clockwise.Topology;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node in a bounded tree of key prefixes, with one level for each segment. A key belongs to the longest prefix in the
+ * tree. A child that was denied once is never added later, so a subtree has the evidence of all keys that its prefix
+ * covers. Not thread-safe.
+ */
+final class PrefixTree {
+
+    private static final int FEW = 3;
+    private static final int SEVERAL = 8;
+    private static final int MANY = 32;
+    private static final int MAX_ID_LENGTH = 13;
+    private static final int MAX_NODES = 40_000;
+    private static final int WORD_SHAPE = 0;
+
+    final String prefix;
+    final Evidence own = new Evidence();
+    final Map<String, PrefixTree> children = new LinkedHashMap<>();
+
+    /** Equal for siblings that look alike: all words, or the ids with the same kind of start and the same separator. */
+    private final int shape;
+
+    private final Map<Integer, Integer> childrenByShape = new HashMap<>();
+
+    /** The hashes of the first keys that belong to this node, and how many of these keys continue with an id. */
+    private int[] keyHashes = {};
+
+    private int idKeys;
+
+    /** The size of the tree, in its root. */
+    private int size;
+
+    PrefixTree() {
+        this("", WORD_SHAPE);
+    }
+
+    private PrefixTree(String prefix, int shape) {
+        this.prefix = prefix;
+        this.shape = shape;
+    }
+
+    /** Adds a key to the root, and returns the node to which it belongs. */
+    PrefixTree add(String key, int database) {
+        PrefixTree node = this;
+        for (int depth = 1, end = KeyNames.segmentEnd(key, 0); end > 0; depth++, end = KeyNames.segmentEnd(key, end)) {
+            String segment = key.substring(node.prefix.length(), end);
+            PrefixTree child = node.children.get(segment);
+            // Deep levels fill up first, which leaves room for applications that appear later.
+            if (child == null && size < MAX_NODES / Math.min(depth, 4)) {
+                child = node.addChild(segment);
+                size += child == null ? 0 : 1;
+            }
+            if (child == null) {
+                break;
+            }
+            node = child;
+        }
+        node.own.databases.set(Math.min(database, Topology.MAX_DATABASES));
+        node.count(key);
+        return node;
+    }
+
+    private @Nullable PrefixTree addChild(String segment) {
+        boolean word = KeyNames.isWord(segment);
+        int childShape =
+                word ? WORD_SHAPE : Character.getType(segment.charAt(0)) << 8 | segment.charAt(segment.length() - 1);
+        int limit = !word ? FEW + 1 : prefix.isEmpty() ? MANY * MANY : 2 * MANY;
+        if (childCount(childShape) == limit || (!word && segment.length() > MAX_ID_LENGTH)) {
+            return null;
+        }
+        childrenByShape.merge(childShape, 1, Integer::sum);
+        PrefixTree child = new PrefixTree(prefix + segment, childShape);
+        children.put(segment, child);
+        return child;
+    }
+
+    private int childCount(int childShape) {
+        return childrenByShape.getOrDefault(childShape, 0);
+    }
+
+    private void count(String key) {
+        if (keyHashes.length < MANY && Arrays.binarySearch(keyHashes, key.hashCode()) < 0) {
+            keyHashes = IntStream.concat(IntStream.of(keyHashes), IntStream.of(key.hashCode()))
+                    .sorted()
+                    .toArray();
+            idKeys += KeyNames.isWord(key.substring(prefix.length())) ? 0 : 1;
+        }
+    }
+
+    /** Returns a lower bound of the number of keys in the subtree. */
+    private int keyCount() {
+        return keyHashes.length
+                + children.values().stream().mapToInt(PrefixTree::keyCount).sum();
+    }
+
+    /** Returns the evidence of the subtree. */
+    Evidence total() {
+        Evidence total = new Evidence();
+        total.add(own);
+        children.values().forEach(child -> total.add(child.total()));
+        return total;
+    }
+
+    /** Returns whether so many different words follow the prefix that they are ids too, such as user names. */
+    private boolean isWide() {
+        return !prefix.isEmpty() && childCount(WORD_SHAPE) >= MANY;
+    }
+
+    private boolean hasName() {
+        return prefix.chars().anyMatch(Character::isLetterOrDigit);
+    }
+
+    /** Returns whether a child names a group of keys, as {@code cache:} or {@code v2:} does, rather than one id. */
+    boolean isGroup(PrefixTree child) {
+        if (child.shape != WORD_SHAPE) {
+            return childCount(child.shape) <= FEW
+                    && child.keyCount() >= (hasName() ? SEVERAL : FEW)
+                    && (idKeys < SEVERAL || !hasName());
+        }
+        // A random id can start like a word, but few others then start with the same one.
+        return !isWide()
+                && (prefix.isEmpty()
+                        || child.keyCount() >= FEW
+                        || (child.prefix.length() - prefix.length() > FEW && keyHashes.length < FEW));
+    }
+
+    /** Returns whether the keys vary directly after the prefix, so that no longer prefix describes them. */
+    boolean isFollowedByIds() {
+        List<PrefixTree> others =
+                children.values().stream().filter(child -> !isGroup(child)).toList();
+        boolean hasGroups = others.size() < children.size();
+        long ids = idKeys
+                + others.stream().filter(child -> child.shape != WORD_SHAPE).count();
+        return hasName()
+                && (ids >= (hasGroups ? SEVERAL : FEW)
+                        || keyHashes.length + others.size() >= (hasGroups ? MANY : SEVERAL));
+    }
+}

@@ -1,0 +1,143 @@
+package dev.clockwise.inspect.traffic;
+
+import dev.clockwise.Topology;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.CommandTable;
+import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.reply.MonitorLine;
+import dev.clockwise.wire.resp.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** What clients need from a router even with one node: settings, and commands that it rejects. Not thread-safe. */
+public final class RouterRequirements {
+
+    private static final int MAX_COMMANDS = 50;
+
+    /** The default of {@code limits.request} with a heap of 256 MiB. */
+    private static final int LARGE_VALUE_BYTES = 32 << 20;
+
+    private static final Set<String> SUBSCRIBER_COUNTS = Set.of("pubsub|numsub", "pubsub|shardnumsub");
+    private static final Set<String> SERVER_COMMANDS = Set.of("monitor", "sync", "psync", "replconf");
+
+    private final SortedMap<String, String> unsupported = new TreeMap<>();
+    private final SortedSet<String> unknown = new TreeSet<>();
+    private final SortedSet<String> calledEarlier = new TreeSet<>();
+    private boolean exactSubscribers;
+    private boolean unixSocket;
+    private long largestValue;
+    private int highestDatabase;
+
+    private String client = "";
+
+    /** A command that the router rejects if the client's consecutive commands turn out to be a transaction. */
+    private @Nullable String notTransactional;
+
+    private int lastDatabase;
+
+    void add(CommandSpec spec, Request request, MonitorLine line, @Nullable String error) {
+        String target = spec.targetDatabaseIndex(request) > 0 ? line.word(spec.targetDatabaseIndex(request)) : "";
+        addDatabase(Math.max(
+                line.database(), !target.isEmpty() && target.matches("\\d{1,9}") ? Integer.parseInt(target) : 0));
+        if (line.client().equals("lua")) {
+            return;
+        }
+        exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
+        unixSocket |= line.client().startsWith("unix:");
+        largestValue = Math.max(largestValue, line.longestWord());
+        if (error != null && error.contains(" is refused: ")) {
+            reject(Operation.displayName(spec.name()), error.split(" is refused: ", 2)[1]);
+        }
+        if (!client.equals(line.client()) || spec.name().equals("multi")) {
+            notTransactional = null;
+        }
+        if (spec.name().equals("exec") && notTransactional != null) {
+            reject(Operation.displayName(notTransactional) + " in MULTI", "send it outside the transaction");
+        } else if ((spec.routingMode() != RoutingMode.TRANSACTION && !spec.isAllowedInTransaction())
+                || (spec.name().equals("select") && line.database() != lastDatabase)) {
+            notTransactional = spec.name();
+        }
+        client = line.client();
+        lastDatabase = line.database();
+    }
+
+    void addUnknown(MonitorLine line) {
+        addDatabase(line.database());
+        if (unknown.size() < MAX_COMMANDS) {
+            unknown.add(Operation.displayName(line.command()));
+        }
+    }
+
+    /** Records that a database is in use. */
+    public void addDatabase(int database) {
+        if (database < Topology.MAX_DATABASES) {
+            highestDatabase = Math.max(highestDatabase, database);
+        } else {
+            reject("SELECT " + database, "a router serves at most " + Topology.MAX_DATABASES + " databases");
+        }
+    }
+
+    /** Adds {@code INFO commandstats}, which includes rare commands and those that MONITOR hides. */
+    public void addStatistics(InfoReply statistics) {
+        for (CommandSpec spec : CommandTable.redis7().specs()) {
+            if (statistics.has("cmdstat_" + spec.name()) && !SERVER_COMMANDS.contains(spec.name())) {
+                exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
+                if (spec.routingMode() == RoutingMode.REFUSED || spec.name().equals("config|set")) {
+                    calledEarlier.add(Operation.displayName(spec.name()));
+                }
+            }
+        }
+    }
+
+    private void reject(String command, String reason) {
+        if (unsupported.size() < MAX_COMMANDS) {
+            unsupported.put(command, reason);
+        }
+    }
+
+    /** Returns the sampled commands that a router rejects, with the reasons. */
+    public SortedMap<String, String> unsupported() {
+        return unsupported;
+    }
+
+    public boolean needsExactSubscribers() {
+        return exactSubscribers;
+    }
+
+    public int highestDatabase() {
+        return highestDatabase;
+    }
+
+    /** Returns what else the operator should check. */
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        List<String> earlier = calledEarlier.stream()
+                .filter(name -> !unsupported.containsKey(name))
+                .toList();
+        if (!earlier.isEmpty()) {
+            notes.add("The server's statistics also count " + Formatting.list(earlier, MAX_COMMANDS)
+                    + ", which routers reject: check that no application sends them.");
+        }
+        if (!unknown.isEmpty()) {
+            notes.add("The keys of " + Formatting.list(List.copyOf(unknown), 5)
+                    + " are unknown: pass the address of a server that describes them in its reply to COMMAND.");
+        }
+        if (unixSocket) {
+            notes.add(
+                    "Clients on the Unix socket cannot be told apart, and routers accept only TCP: switch them to TCP, and assess again.");
+        }
+        if (largestValue > LARGE_VALUE_BYTES) {
+            notes.add("A value has " + Formatting.bytes(largestValue)
+                    + ": start the router with at least CLOCKWISE_JAVA_OPTS=-Xmx" + 10 * (largestValue >> 20) + "m.");
+        }
+        return notes;
+    }
+}
