@@ -93,6 +93,11 @@ class OfferedNamesTest {
             Path file = Files.writeString(
                     fleet.folder().resolve("t.yaml"),
                     "clockwise: 1\nnodes: [{ id: a, address: 'redis://127.0.0.1:" + sourceServer.port() + "' }]\n");
+            Path log = Files.writeString(
+                    fleet.folder().resolve("monitor.log"),
+                    "1.000000 [0 c:1] \"GET\" \"k\"\n1.000000 [0 c:1] \"WAIT\" \"1\" \"0\"\n");
+            collectJsonNames("assess --log " + log + " --out " + fleet.folder().resolve("assessed")
+                    + " redis://127.0.0.1:" + sourceServer.port());
             collectJsonNames("move -t " + file + " --yes --replace a=redis://127.0.0.1:" + targetServer.port());
             for (String verb : List.of(
                     "audit",

@@ -79,7 +79,9 @@ public final class AssessCommand extends ReportCommand {
             throw new CliException("--seconds does not apply to --log: remove it");
         }
         int duration = NumericOptions.parseInt("--seconds", Objects.requireNonNullElse(seconds, "30"), 1, 3600, "30");
-        Node node = Node.of(RouterFiles.NODE_ID).withAddress(address);
+        // An application's URL may name a database, but all of them are assessed.
+        Node node = Node.of(RouterFiles.NODE_ID)
+                .withAddress(address == null ? null : address.replaceFirst("^(rediss?://[^/]+)/\\d+$", "$1"));
         NodeAddress.of(node); // rejects an invalid address
         RouterFiles files = directory == null ? null : new RouterFiles(directory, node, credentials);
         AssessReport report = assess(node, duration);
@@ -114,6 +116,8 @@ public final class AssessCommand extends ReportCommand {
                         terminal,
                         "sampling keys",
                         () -> ServerSample.take(factory, server, analysis, traffic.requirements()));
+            } catch (MoveException e) {
+                throw new CliException(e.getMessage() + "; check the address, the login and its permissions", e);
             }
         }
         boolean tooBusy = log == null && !watch(node, duration, traffic);

@@ -27,6 +27,7 @@ import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.preflight.TrafficCheck;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -204,7 +205,11 @@ public final class MoveCommand implements Callable<Integer> {
                 onlyDatabasesChange = MoveText.differOnlyInDatabases(current.topology(), after);
                 showPlan(before, new NamedTopology(target.name(), current.then(after)));
                 printText(() -> text.printDroppedDatabases(current.topology(), after));
-                Preflight preflight = runPreflight(plan, options);
+                Preflight surveyed = runPreflight(plan, options);
+                Preflight preflight = BusyIndicator.run(
+                        terminal,
+                        "sampling commands",
+                        () -> TrafficCheck.addTo(surveyed, current, after, options.nodeOptions()));
                 if (targetOptions.hasDocuments()) {
                     preflight = preflight.withFindings(
                             plan.checkDocument(target.name(), target.revision().version()));

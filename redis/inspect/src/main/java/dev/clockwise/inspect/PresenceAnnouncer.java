@@ -8,6 +8,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * to {@link TopologyMismatchDetector}. All state is confined to one event loop.
  */
 public final class PresenceAnnouncer implements AutoCloseable {
+    /** Ends the name of one connection of a router that splits transactions. Older releases ignore that name. */
+    public static final String SPLITS_TRANSACTIONS = ",transactions:split";
+
     private static final Logger LOG = LoggerFactory.getLogger(PresenceAnnouncer.class);
 
     /**
@@ -66,6 +70,8 @@ public final class PresenceAnnouncer implements AutoCloseable {
 
     private volatile @Nullable Future<?> timer;
     private @Nullable Announcement readiness;
+    private @Nullable Announcement splitting;
+    private boolean splitsTransactions;
 
     private record Announcement(AsyncNodeClient client, String name) {}
 
@@ -82,6 +88,11 @@ public final class PresenceAnnouncer implements AutoCloseable {
         // Avoid unneeded heartbeats: one that times out closes its connection, which withdraws the record.
         Duration checkPeriod = fleet.options().checks().period();
         sendsHeartbeats = checkPeriod == null || checkPeriod.toSeconds() > HEARTBEAT_INTERVAL_SECONDS;
+    }
+
+    /** Sets whether to announce that the router splits transactions. Call before {@link #start}. */
+    public void setSplitsTransactions(boolean splits) {
+        splitsTransactions = splits;
     }
 
     /** Starts publishing, and restores broken connections once per second. Call at most once. */
@@ -147,31 +158,39 @@ public final class PresenceAnnouncer implements AutoCloseable {
         boolean eligible = !router.reroutes()
                 && document.replication().isEmpty()
                 && !ClusterReference.isCluster(document.topology());
-        Node node = eligible
-                ? document.topology().nodes().stream()
-                        .filter(Node::isActive)
-                        .findFirst()
-                        .orElse(null)
-                : null;
-        if (readiness != null
-                && (readiness.client().isBroken()
-                        || !Objects.equals(readiness.client().node(), node))) {
-            readiness.client().close();
-            readiness = null;
-        }
         String name = new ClusterReadiness(router.name(), router.crossSlotCommands()).toClientName(document.version());
-        if (node != null
-                && (readiness == null
-                        ? !router.downNodeIds().contains(node.id())
-                        : !readiness.name().equals(name))) {
-            readiness = new Announcement(
-                    readiness == null ? router.clientFactory().newClient(node) : readiness.client(), name);
-            CompletableFuture<?> unused = readiness.client().execute("CLIENT", "SETNAME", name);
+        readiness = announceOnOneNode(readiness, eligible, name);
+    }
+
+    /** Names a separate connection to the first active node, or closes it if the announcement no longer applies. */
+    private @Nullable Announcement announceOnOneNode(@Nullable Announcement old, boolean applies, String name) {
+        Node node = router.document().topology().nodes().stream()
+                .filter(candidate -> applies && candidate.isActive())
+                .findFirst()
+                .orElse(null);
+        if (old != null
+                && (old.client().isBroken() || !Objects.equals(old.client().node(), node))) {
+            old.client().close();
+            return announceOnOneNode(null, applies, name);
         }
+        if (node == null
+                || (old == null
+                        ? router.downNodeIds().contains(node.id())
+                        : old.name().equals(name))) {
+            return old;
+        }
+        AsyncNodeClient client = old == null ? router.clientFactory().newClient(node) : old.client();
+        CompletableFuture<?> unused = client.execute("CLIENT", "SETNAME", name);
+        return new Announcement(client, name);
     }
 
     private void refresh() {
         announceReadiness();
+        splitting = announceOnOneNode(
+                splitting,
+                splitsTransactions
+                        && !ClusterReference.isCluster(router.document().topology()),
+                new ClientName(router.name(), router.document().version()) + SPLITS_TRANSACTIONS);
         CompletableFuture<?> unused =
                 announce(); // a failure is safe to ignore: without a record, an audit does not remove keys by default
     }

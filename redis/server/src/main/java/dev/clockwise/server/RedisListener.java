@@ -80,6 +80,7 @@ public final class RedisListener implements AutoCloseable {
         hotKeyOptions = options.hotKeys();
         clusterName = options.clusterName();
         compatibility = options.clients().compatibility();
+        presenceAnnouncer.setSplitsTransactions(compatibility.splitTransactions());
         maxClients = options.clients().limits().maxClients();
         acceptor = new ClientAcceptor(router, options.clients(), threads.passwordExecutor());
         DescriptorBudget descriptors = threads.loops().descriptors();

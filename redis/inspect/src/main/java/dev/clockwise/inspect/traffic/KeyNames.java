@@ -29,14 +29,14 @@ final class KeyNames {
                 && WORD.matcher(segment).matches();
     }
 
-    /** Cuts a key off at its first id of more than two characters, which may be a secret. */
+    /** Cuts a key off within three characters of its first id, which may be a secret. */
     static String redact(String key) {
         for (int from = 0, end; from < key.length(); from = end) {
             end = segmentEnd(key, from);
             end = end < 0 ? key.length() : end;
             String segment = key.substring(from, end);
             if (!isWord(segment) && !segment.matches("[a-z]?\\d{1,2}\\p{Punct}?")) {
-                return key.substring(0, from) + "…";
+                return key.substring(0, from + (key.substring(from).matches("(?s)[!-~]{3}.{12,}") ? 3 : 0)) + "…";
             }
         }
         return key.isEmpty() ? "\"\"" : key;

@@ -127,11 +127,13 @@ final class PrefixTree {
                     && child.keyCount() >= (hasName() ? SEVERAL : FEW)
                     && (idKeys < SEVERAL || !hasName());
         }
-        // A random id can start like a word, but few others then start with the same one.
-        return !isWide()
-                && (prefix.isEmpty()
-                        || child.keyCount() >= FEW
-                        || (child.prefix.length() - prefix.length() > FEW && keyHashes.length < FEW));
+        // A random id can start like a word, but several ids share only a very short one.
+        boolean isShort = child.prefix.length() - prefix.length() <= FEW;
+        if (prefix.isEmpty() || isWide() || (isShort && idKeys >= SEVERAL)) {
+            return prefix.isEmpty();
+        }
+        return child.keyCount() >= FEW
+                || (!isShort && (keyHashes.length < FEW || (child.total().hasCollections && !own.hasCollections)));
     }
 
     /** Returns whether the keys vary directly after the prefix, so that no longer prefix describes them. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrafficAnalyzer {
 
     /** The start of the keys and channels that routers and movers use for themselves. */
-    public static final String INTERNAL_PREFIX = "clockwise:";
+    private static final String INTERNAL_PREFIX = "clockwise:";
 
     private static final Set<String> EXPIRY_COMMANDS = Set.of("expire", "pexpire", "expireat", "pexpireat", "persist");
 
@@ -145,7 +145,7 @@ public final class TrafficAnalyzer {
             case CHANNEL -> {} // a channel matters only in a script or transaction
             case SPLIT -> emit(Kind.SPLIT, name, keys);
             case BLOCKING -> emit(Kind.BLOCKING, name, keys);
-            default -> emit(Kind.COMMAND, name, keys);
+            default -> emit(spec.isScript() ? Kind.SCRIPT : Kind.COMMAND, name, keys);
         }
         switch (name) {
             case "multi" -> transactions.begin();

@@ -2,6 +2,7 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
@@ -56,10 +57,26 @@ public final class ColocationCheck {
             findings.add(new PreflightFinding(
                     PreflightFinding.Level.WARNING,
                     "one-node",
-                    "with more than one node, multi-key commands and transactions may fail with"
-                            + " CROSSNODE unless their keys share a hash tag: see docs/reference/frameworks.md first"));
+                    "with more than one node, commands that combine sharded keys may fail with CROSSNODE, and a short"
+                            + " sample can miss them: see docs/reference/assess.md"));
         }
         return findings;
+    }
+
+    /** Returns whether a move between standalone servers may separate keys that were certain to be together. */
+    static boolean separatesKeys(Topology before, Topology after) {
+        if (ClusterReference.isCluster(after) || activeNodes(after) == 1) {
+            return false;
+        }
+        PositionHash oldHash = keyHash(before);
+        PositionHash newHash = keyHash(after);
+        // Unsharding a prefix can also separate keys: those that share a hash tag with the keys of another prefix.
+        return activeNodes(before) == 1
+                || !before.sharding()
+                        .map(Sharding::prefixes)
+                        .equals(after.sharding().map(Sharding::prefixes))
+                || !oldHash.tagPrefixes().equals(newHash.tagPrefixes())
+                || (oldHash.tag() != null && !oldHash.tag().equals(newHash.tag()));
     }
 
     private static PositionHash keyHash(Topology topology) {
@@ -67,7 +84,7 @@ public final class ColocationCheck {
         return placement.hasPositions() ? placement.keyHash() : PositionHash.NATIVE;
     }
 
-    private static long activeNodes(Topology topology) {
+    static long activeNodes(Topology topology) {
         return topology.nodes().stream().filter(Node::isActive).count();
     }
 }

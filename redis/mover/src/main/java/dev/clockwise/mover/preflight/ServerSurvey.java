@@ -47,7 +47,7 @@ record ServerSurvey(
         List<PreflightFinding> moduleFindings,
         Optional<PreflightFinding> aofReplay) {
 
-    private static final Pattern CLOCKWISE_CLIENT_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
+    static final Pattern CLOCKWISE_CLIENT_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
 
     /** The commands that {@code CLIENT LIST} shows for monitoring tools, Sentinels and subscribers. */
     private static final Pattern KEYLESS_COMMANDS =

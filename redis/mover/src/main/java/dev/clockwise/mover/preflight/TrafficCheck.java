@@ -1,0 +1,203 @@
+package dev.clockwise.mover.preflight;
+
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.RISK;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.PresenceAnnouncer;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.traffic.LiveMonitor;
+import dev.clockwise.inspect.traffic.Operation;
+import dev.clockwise.inspect.traffic.Operation.Kind;
+import dev.clockwise.inspect.traffic.TrafficAnalyzer;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.resharding.RecentPlacements;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.ClientName;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Samples a server's commands before a move that separates keys, and finds those that would stop working. */
+public final class TrafficCheck {
+
+    private static final int SAMPLE_SECONDS = 3;
+    private static final int IDLE_SECONDS = 1;
+    private static final int MAX_EXAMPLES = 3;
+
+    private final Node node;
+    private final Placement before;
+    private final Placement after;
+    private final boolean singleNode;
+
+    /** The process names of routers and movers, by client address. */
+    private final Map<String, String> processes = new HashMap<>();
+
+    private final Set<String> splittingRouters = new HashSet<>();
+    private final Map<String, String> directClients = new TreeMap<>();
+    private final Map<Origin, String> separated = new LinkedHashMap<>();
+    private @Nullable String uncheckedReason = "had no commands on keys";
+
+    /** The router is empty for a direct client. */
+    private record Origin(String router, Kind kind, String command) {}
+
+    private TrafficCheck(Node node, Placement before, Placement after) {
+        this.node = node;
+        this.before = before;
+        this.after = after;
+        this.singleNode = ColocationCheck.activeNodes(before.topology()) == 1;
+    }
+
+    /** Adds the findings of a sample to a preflight. Takes a few seconds if the move separates keys. */
+    public static Preflight addTo(
+            Preflight preflight, Revision current, Topology target, UnaryOperator<NodeOptions> options) {
+        if (preflight.hasFinding(PreflightFinding.Level.REFUSED)
+                || !ColocationCheck.separatesKeys(current.topology(), target)) {
+            return preflight;
+        }
+        if (current.storedReplicas() > 1) {
+            return preflight.withFindings(
+                    List.of(
+                            new PreflightFinding(
+                                    WARNING,
+                                    "unchecked",
+                                    "replication hides the clients' commands from MONITOR: check yourself that none combines keys that this move separates")));
+        }
+        Placement before = RecentPlacements.of(current.topology());
+        Placement after = RecentPlacements.of(target);
+        List<TrafficCheck> checks = current.topology().nodes().stream()
+                .filter(Node::isActive)
+                .map(node -> new TrafficCheck(node, before, after))
+                .toList();
+        BlockingNodeClient.forEachConcurrently(checks, check -> check.sample(options));
+        Set<String> splitting = checks.stream()
+                .flatMap(check -> check.splittingRouters.stream())
+                .collect(Collectors.toSet());
+        return preflight.withFindings(checks.stream()
+                .flatMap(check -> check.findings(preflight, splitting).stream())
+                .toList());
+    }
+
+    private void sample(UnaryOperator<NodeOptions> options) {
+        try (NodeClientFactory factory = NodeClientFactory.unfenced(options);
+                BlockingNodeClient server = new BlockingNodeClient(factory, node, Long.MAX_VALUE)) {
+            TrafficAnalyzer traffic = TrafficAnalyzer.of(server, this::check);
+            LiveMonitor.watch(
+                    node,
+                    options,
+                    clients -> clients.forEach(
+                            client -> identify(client.address(), client.name().toString())),
+                    line -> {
+                        if (line.command().equals("client") && line.word(1).equals("SETNAME")) {
+                            identify(line.client(), line.word(2));
+                        } else if (line.word(1).equals(NodeClientFactory.FENCE_KEY)) {
+                            processes.putIfAbsent(line.client(), ""); // Redis 6.2 hides CLIENT, but not the fence check
+                        }
+                        traffic.accept(line);
+                    },
+                    elapsed -> elapsed.toSeconds() < (uncheckedReason == null ? SAMPLE_SECONDS : IDLE_SECONDS));
+            traffic.finish();
+        } catch (MoveException e) {
+            uncheckedReason = "could not be monitored (" + e.getMessage() + ")";
+        }
+    }
+
+    private void identify(String address, String name) {
+        if (ServerSurvey.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
+            String process = name.split(",", 2)[0];
+            processes.put(address, process);
+            if (name.endsWith(PresenceAnnouncer.SPLITS_TRANSACTIONS)) {
+                splittingRouters.add(process);
+            }
+        }
+    }
+
+    private void check(Operation operation) {
+        String process = processes.getOrDefault(operation.client(), "");
+        if (process.startsWith(ClientName.MOVER_PREFIX) || operation.command().equals("memory|usage")) {
+            return;
+        }
+        uncheckedReason = null;
+        if (!processes.containsKey(operation.client()) && directClients.size() < MAX_EXAMPLES) {
+            directClients.putIfAbsent(
+                    operation.client().replaceFirst(":\\d+$", ""),
+                    operation.client() + " (" + operation.command() + ")");
+        }
+        if ((singleNode || operation.worksUnder(before)) && !operation.worksUnder(after)) {
+            separated.computeIfAbsent(
+                    new Origin(process, operation.kind(), operation.command()), unused -> operation.example(after));
+        }
+    }
+
+    private List<PreflightFinding> findings(Preflight known, Set<String> splitting) {
+        Set<String> failing = new TreeSet<>();
+        Set<String> batches = new TreeSet<>();
+        Set<String> notAtomic = new TreeSet<>();
+        separated.forEach((origin, example) -> {
+            boolean splits = origin.router.isEmpty() ? !splitting.isEmpty() : splitting.contains(origin.router);
+            if (!origin.kind.isBatch()) {
+                (splits && origin.kind == Kind.TRANSACTION ? notAtomic : failing).add(example);
+            } else if (!splits) {
+                batches.add(example);
+            }
+        });
+        String remedy = ": keep these keys unsharded, or give them a common hash tag; see docs/reference/assess.md";
+        List<PreflightFinding> findings = new ArrayList<>();
+        findings.addAll(
+                report(RISK, "traffic", " runs ", failing, ", which would fail or miss keys on other nodes" + remedy));
+        findings.addAll(
+                report(
+                        RISK,
+                        "traffic",
+                        " runs ",
+                        batches,
+                        ", which would fail with CROSSNODE: restart the routers with \"transactions: split\", or keep these keys unsharded"));
+        findings.addAll(report(
+                WARNING, "traffic", " runs ", notAtomic, ", which would be split and no longer atomic" + remedy));
+        if (known.findings().stream()
+                .noneMatch(finding ->
+                        finding.name().equals("clients") && finding.nodes().contains(node.id()))) {
+            findings.addAll(report(
+                    RISK,
+                    "clients",
+                    " has clients that bypass the routers, ",
+                    directClients.values(),
+                    ": stop them, or they lose the keys that move"));
+        }
+        findings.addAll(report(
+                WARNING,
+                "unchecked",
+                " ",
+                Stream.ofNullable(uncheckedReason).toList(),
+                ", so multi-key commands, scripts, transactions and briefly connected clients were not checked"));
+        return findings;
+    }
+
+    private List<PreflightFinding> report(
+            PreflightFinding.Level level, String name, String verb, Collection<String> examples, String problem) {
+        return examples.isEmpty()
+                ? List.of()
+                : List.of(PreflightFinding.ofNode(
+                        level,
+                        name,
+                        node.id(),
+                        ServerSurvey.name(node) + verb + Formatting.list(List.copyOf(examples), MAX_EXAMPLES),
+                        problem));
+    }
+}
