@@ -116,6 +116,11 @@ public final class ChildProcess implements AutoCloseable {
         return process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
     }
 
+    /** Returns all lines of output so far, read or not. */
+    List<String> output() {
+        return List.copyOf(log);
+    }
+
     boolean hasUnreadLines() {
         return !unreadLines.isEmpty();
     }

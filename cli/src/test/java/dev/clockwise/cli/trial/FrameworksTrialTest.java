@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.TestClient;
-import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -154,12 +152,8 @@ class FrameworksTrialTest {
 
     /** Returns a NODE_PATH that contains the given packages. */
     private static String nodePathFor(String... names) {
-        List<String> directories = new ArrayList<>();
-        for (String name : names) {
-            String path = Peer.module(name).require().toString();
-            directories.add(path.substring(0, path.length() - name.length()));
-        }
-        return String.join(File.pathSeparator, directories);
+        List.of(names).forEach(name -> Peer.module(name).require());
+        return Peer.nodePath();
     }
 
     private Executable startPythonWorkload(String script) throws Exception {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Locates a <em>peer</em>: third-party software that a test runs Clockwise against. A peer is an executable, a C
- * library, or a Node.js, PHP or Python package.
+ * library, or a Node.js, PHP, Python or Ruby package.
  *
  * <p>If a peer is missing, the test is skipped. It fails instead if the system property {@code clockwise.peers} or the
  * environment variable {@code CLOCKWISE_PEERS} is set to {@code required}.
@@ -32,7 +32,8 @@ public final class Peer {
         HEADER("among the headers"),
         MODULE("among the Node.js modules"),
         PHP("among Debian's PHP packages"),
-        PYTHON("among Debian's Python packages");
+        PYTHON("among Debian's Python packages"),
+        RUBY("among Debian's Ruby packages");
 
         private final String location;
 
@@ -82,8 +83,12 @@ public final class Peer {
      * @param module a package name such as {@code ioredis}
      */
     public static Peer module(String module) {
-        String path = System.getenv().getOrDefault("NODE_PATH", "");
-        return new Peer(module, path + File.pathSeparator + NODE_MODULE_DIRECTORIES, Kind.MODULE, areRequired());
+        return new Peer(module, nodePath(), Kind.MODULE, areRequired());
+    }
+
+    /** Returns a {@code NODE_PATH} with which Node.js finds every package that {@link #module} finds. */
+    public static String nodePath() {
+        return System.getenv().getOrDefault("NODE_PATH", "") + File.pathSeparator + NODE_MODULE_DIRECTORIES;
     }
 
     /**
@@ -102,6 +107,15 @@ public final class Peer {
      */
     public static Peer php(String name) {
         return new Peer(name, "/usr/share/php", Kind.PHP, areRequired());
+    }
+
+    /**
+     * Returns a peer for one of Debian's Ruby packages. It need not be installed. Its path is its documentation directory, because the name of a gem's own directory includes the version.
+     *
+     * @param gem a gem name such as {@code sidekiq}
+     */
+    public static Peer ruby(String gem) {
+        return new Peer("ruby-" + gem, "/usr/share/doc", Kind.RUBY, areRequired());
     }
 
     /** Returns whether a test fails, instead of being skipped, if the machine lacks something that it needs. */
@@ -126,6 +140,7 @@ public final class Peer {
             case MODULE -> Files.isRegularFile(file.resolve("package.json"));
             case PHP -> Files.isRegularFile(file.resolve("autoload.php"));
             case PYTHON -> Files.isRegularFile(file.resolve("__init__.py"));
+            case RUBY -> Files.isDirectory(file);
         };
     }
 
