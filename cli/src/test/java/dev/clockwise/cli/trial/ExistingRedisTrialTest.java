@@ -96,13 +96,7 @@ class ExistingRedisTrialTest {
             application.verify();
         });
 
-        awaitUnderTraffic(startClockwise(
-                "assess",
-                address(0),
-                "--out=" + directory,
-                "--seconds=" + assessSeconds,
-                "--port=0",
-                "--admin-port=0"));
+        awaitUnderTraffic(startClockwise("assess", address(0), "--out=" + directory, "--seconds=" + assessSeconds));
         ChildProcess router = startClockwise("up", "--config=" + directory.resolve("server.yaml"));
         int routerPort = portIn(router.awaitLine("serving"));
         String admin = "--admin=http://127.0.0.1:" + portIn(router.awaitLine(".*http://"));
