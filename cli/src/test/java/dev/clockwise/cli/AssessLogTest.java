@@ -76,6 +76,20 @@ class AssessLogTest {
     }
 
     @Test
+    void aBatchAcrossGroupsGivesTheirCommonPrefix() {
+        String cache = repeat(10, "GET :1:page:#;GET :1:user:#") + "MULTI;SET :1:page:1 v;SET :1:user:1 v;EXEC";
+        assertThat(prefixes(assess(cache))).isEqualTo(":1:");
+        assertThat(prefixes(assess(cache + ";LPUSH :1:jobs v"))).isEmpty();
+    }
+
+    @Test
+    void aSortPatternKeepsItsKeysTogetherAndIsSupported() {
+        JsonNode report = assess(SAFE + "SORT a:1 BY weight_* STORE b:1");
+        assertThat(prefixes(report)).isEqualTo("app:cache:");
+        assertThat(report.get("unsupported")).isEmpty();
+    }
+
+    @Test
     void idsInTheMiddleGiveOnePrefix() {
         assertThat(prefixes(assess(repeat(50, "MGET user:#:name user:#:mail user:#:age"))))
                 .isEqualTo("user:");

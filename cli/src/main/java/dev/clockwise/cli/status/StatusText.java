@@ -9,9 +9,7 @@ import static dev.clockwise.cli.load.JsonFields.text;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
-import dev.clockwise.router.health.Health;
 import dev.clockwise.server.admin.status.CommandTarget;
-import dev.clockwise.server.admin.status.RouterViewParser;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.HashSet;
@@ -47,10 +45,12 @@ final class StatusText {
                 + text(cluster, "version") + ") at " + adminUrl + ": " + percent(health, "readableShare")
                 + " readable, "
                 + percent(health, "writableShare") + " writable (" + text(health, "method") + ")");
-        Health.Unsharded unsharded = RouterViewParser.parseUnsharded(health);
-        if (unsharded != null) {
-            terminal.println("Shares cover only the sharded keys. The unsharded keys of " + unsharded.node() + " are "
-                    + (unsharded.writable() ? "available." : unsharded.readable() ? "read-only." : "unavailable."));
+        if (health.find("unsharded") instanceof Mapping unsharded) {
+            terminal.println(
+                    "Shares cover only the sharded keys. The unsharded keys of " + text(unsharded, "node") + " are "
+                            + (text(unsharded, "writable").equals("true")
+                                    ? "available."
+                                    : text(unsharded, "readable").equals("true") ? "read-only." : "unavailable."));
         }
         terminal.println();
         printNodes(items(cluster, "nodes"));

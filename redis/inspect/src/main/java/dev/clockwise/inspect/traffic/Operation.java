@@ -3,7 +3,6 @@ package dev.clockwise.inspect.traffic;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.clockwise.Placement;
-import dev.clockwise.Sharding;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Locale;
@@ -52,13 +51,10 @@ public record Operation(Kind kind, String command, String client, int database, 
     /** Returns whether the operation finds its keys under a placement, whatever the nodes are, with no split transaction. */
     public boolean worksUnder(Placement placement) {
         if (kind == Kind.PATTERN) {
-            String start = keys.get(keys.size() - 1);
-            Sharding sharding = placement.topology().sharding().orElse(null);
+            String start = patternStart();
+
             boolean pinned = affinity(placement, start + "a").equals(affinity(placement, start + "b"));
-            boolean coversShardedKeys = sharding != null
-                    && affinity(placement, start).isEmpty()
-                    && Stream.concat(sharding.prefixes().stream(), placement.keyHash().tagPrefixes().stream())
-                            .anyMatch(prefix -> prefix.startsWith(start));
+            boolean coversShardedKeys = affinity(placement, start).isEmpty() && placement.mayShard(start);
             if (!pinned || coversShardedKeys) {
                 return false;
             }
@@ -66,6 +62,10 @@ public record Operation(Kind kind, String command, String client, int database, 
         return kind == Kind.SPLIT
                 || keys.size() == 1
                 || firstSeparateKey(placement).isEmpty();
+    }
+
+    String patternStart() {
+        return keys.get(keys.size() - 1);
     }
 
     private Optional<String> firstSeparateKey(Placement placement) {
@@ -88,7 +88,7 @@ public record Operation(Kind kind, String command, String client, int database, 
     String example(String key) {
         String name = displayName(command) + " ";
         if (kind == Kind.PATTERN) {
-            String start = keys.get(keys.size() - 1);
+            String start = patternStart();
             return name + (start.isEmpty() ? "" : KeyNames.redact(start)) + "*";
         }
         return Stream.concat(

@@ -7,11 +7,13 @@ import dev.clockwise.inspect.traffic.Operation.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -52,6 +54,9 @@ public final class PrefixAnalysis {
     private final Map<Link, String> links = new LinkedHashMap<>();
     private final Map<PrefixTree, Search> searches = new HashMap<>();
     private final Map<String, String> typeByCommand = new HashMap<>();
+
+    /** The prefixes whose groups one application writes together, so that they can only be sharded as a whole. */
+    private final Set<PrefixTree> batchPrefixes = new HashSet<>();
 
     /** Creates an analysis for a placement that shards every key. */
     public PrefixAnalysis(Placement fullySharded) {
@@ -119,7 +124,7 @@ public final class PrefixAnalysis {
             }
         }
         if (kind == Kind.PATTERN) {
-            String start = operation.keys().get(1);
+            String start = operation.patternStart();
             PrefixTree node = root.add(start, operation.database());
             searches.merge(
                     node,
@@ -147,6 +152,9 @@ public final class PrefixAnalysis {
         if (missedKeys) {
             keepAllTogether(root, "", "not fully analyzed", "a command has over 100,000 arguments");
         }
+        links.keySet().stream()
+                .filter(Link::batch)
+                .forEach(link -> batchPrefixes.add(root.commonAncestor(link.first, link.second)));
         while (true) {
             List<Row> rows = new ArrayList<>(rowsOf(root));
             rows.sort(Comparator.comparingDouble(Row::bytes)
@@ -190,7 +198,7 @@ public final class PrefixAnalysis {
         return link.batch ? !first.equals(second) : first.isPresent() != second.isPresent();
     }
 
-    private static List<Row> rowsOf(PrefixTree node) {
+    private List<Row> rowsOf(PrefixTree node) {
         List<Row> rows = new ArrayList<>();
         Evidence rest = new Evidence();
         rest.add(node.own);
@@ -206,10 +214,11 @@ public final class PrefixAnalysis {
         if (untypedBatch != null && total.hasCollections) {
             total.keepTogether("transaction", () -> untypedBatch);
         }
-        boolean candidate = node.isFollowedByIds();
+        boolean candidate =
+                node.isFollowedByIds() || (node.hasName() && !rows.isEmpty() && batchPrefixes.contains(node));
         if (candidate
                 && total.obstacle == null
-                && rest.commands > 0
+                && (rest.commands > 0 || !node.isFollowedByIds())
                 && rows.stream().allMatch(row -> row.commands > 0)) {
             return List.of(row(node, total, true, total.hasBatches ? "plain batches" : "independent keys"));
         }

@@ -84,6 +84,15 @@ final class PrefixTree {
         return child;
     }
 
+    /** Returns the deepest node of this subtree that covers both nodes. */
+    PrefixTree commonAncestor(PrefixTree first, PrefixTree second) {
+        return children.values().stream()
+                .filter(child -> first.prefix.startsWith(child.prefix) && second.prefix.startsWith(child.prefix))
+                .findAny()
+                .map(child -> child.commonAncestor(first, second))
+                .orElse(this);
+    }
+
     private int childCount(int childShape) {
         return childrenByShape.getOrDefault(childShape, 0);
     }
@@ -116,7 +125,7 @@ final class PrefixTree {
         return !prefix.isEmpty() && childCount(WORD_SHAPE) >= MANY;
     }
 
-    private boolean hasName() {
+    boolean hasName() {
         return prefix.chars().anyMatch(Character::isLetterOrDigit);
     }
 

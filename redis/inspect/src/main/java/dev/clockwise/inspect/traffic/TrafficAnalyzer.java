@@ -32,7 +32,7 @@ public final class TrafficAnalyzer {
     private final Consumer<Operation> sink;
     private final Transactions transactions;
     private final RouterRequirements requirements = new RouterRequirements();
-    private final KeyPositions positions = new KeyPositions();
+    private final KeyPositions positions = new KeyPositions((key, patternPrefix) -> true);
 
     /** The last line from a client. The commands of a script follow the line of its caller. */
     private @Nullable MonitorLine caller;
@@ -136,7 +136,7 @@ public final class TrafficAnalyzer {
             keys.add(line.word(positions.argumentIndex(i)));
         }
         keys.removeIf(key -> key.startsWith(INTERNAL_PREFIX));
-        return count == CommandSpec.REFUSED && spec.name().startsWith("sort") ? List.of(line.word(1)) : keys;
+        return keys;
     }
 
     private void analyze(CommandSpec spec, Request request, MonitorLine line, List<String> keys, boolean inScript) {
@@ -165,10 +165,10 @@ public final class TrafficAnalyzer {
         }
         if (inScript || name.startsWith("sort")) {
             for (String pattern : patterns(name, line)) {
-                emit(
-                        Kind.PATTERN,
-                        name,
-                        List.of(scriptKeys.isEmpty() ? "" : scriptKeys.get(0), pattern.split("[*?\\[\\\\]", 2)[0]));
+                List<String> related = new ArrayList<>(keys);
+                related.add(scriptKeys.isEmpty() ? "" : scriptKeys.get(0));
+                related.add(pattern.split("[*?\\[\\\\]", 2)[0]);
+                emit(Kind.PATTERN, name, related);
             }
         }
     }

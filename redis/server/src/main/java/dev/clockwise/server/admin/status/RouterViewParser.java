@@ -50,7 +50,7 @@ public final class RouterViewParser {
     }
 
     /** Returns the state of the unsharded keys in a {@code health} object, or null if there are none. */
-    public static Health.@Nullable Unsharded parseUnsharded(Mapping health) {
+    private static Health.@Nullable Unsharded parseUnsharded(Mapping health) {
         return health.find("unsharded") instanceof Mapping keys
                 ? new Health.Unsharded(
                         text(keys, "node"),
