@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +48,9 @@ class AssessLogTest {
             HSET a:1 f v;MULTI;DEL a:1;DEL a:2;EXEC             | app:cache: b:
             MULTI;INCR a:1;INCR a:2                             | app:cache: b:
             @c:2 INCR a:1;@c:2 INCR a:2;@c:2 EXEC               | app:cache: b:
-            NEW.COMMAND a:1                                     | app:cache: b:
+            NEW.COMMAND 2 a:1 a:2                               | ''
+            MULTI;SET a:1 v;EVAL s 0;EXEC                       | app:cache: b:
+            TYPE a:report:1;TYPE a:report:2;TYPE a:report:3     | a: app:cache: b:
             """)
     void onlySafePrefixesAreProposed(String commands, String prefixes) {
         JsonNode report = assess(SAFE + commands);
@@ -87,6 +90,40 @@ class AssessLogTest {
         JsonNode report = assess(SAFE + "SORT a:1 BY weight_* STORE b:1");
         assertThat(prefixes(report)).isEqualTo("app:cache:");
         assertThat(report.get("unsupported")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stats:2027-01-02:#, stats:",
+        "build:e4da3b7f:page:#, build:",
+        "rl:10.1.1.#, rl:",
+        "shop_2024_cache:#;LPUSH shop_2024_jobs v, shop_2024_cache:",
+        "shop:prod1:cache:#, shop:prod1:cache:"
+    })
+    void prefixEndsBeforeADateOrAHash(String key, String prefix) {
+        assertThat(prefixes(assess(repeat(50, "GET " + key)))).isEqualTo(prefix);
+    }
+
+    @Test
+    void wordsWithinANameGiveOnePrefix() {
+        String commands = Stream.of("ann", "bob", "carol", "dave", "erin", "frank", "grace", "judy")
+                .map(name -> repeat(10, "GET otp:" + name + ".#@example.org"))
+                .collect(Collectors.joining());
+        assertThat(prefixes(assess(commands))).isEqualTo("otp:");
+    }
+
+    @Test
+    void idleKeysInAnotherDatabaseStayTogether() {
+        assertThat(prefixes(run(log(SAFE) + log("TYPE a:1").replace("[0", "[3")).json()))
+                .isEqualTo("app:cache: b:");
+    }
+
+    @Test
+    void aSetOfKeyNamesGetsANoteAndAnUnknownCommandShowsNoArgument() {
+        assertThat(run(log(SAFE + "SADD a:tag a:1")).text()).contains("lists the names of other keys");
+        assertThat(run(log(SAFE + "NEW.AUTH hunter")).text())
+                .contains("NEW.AUTH")
+                .doesNotContain("hunter");
     }
 
     @Test

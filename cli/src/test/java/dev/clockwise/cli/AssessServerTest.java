@@ -106,7 +106,23 @@ class AssessServerTest {
                                 () -> CommandRun.expecting(1, "move --yes " + fleet.topologyFile() + " " + next))
                         .text())
                 .contains("runs KEYS se*, which would fail", "runs MULTI sess:1 sess:2, which would be split")
+                .doesNotContain("warning (traffic)")
                 .doesNotContain("bypass");
+    }
+
+    @Test
+    void aWorkerThatBlockedBeforeTheSampleIsNotOverlooked() throws Exception {
+        RedisServer server = fleet.startServer();
+        String move = growth(server);
+        TestClient worker = ServedRouter.start(fleet, fleet.topologyFile(), "").openClient();
+        worker.send("BRPOP", "high", "low", "0");
+        Waits.until(() -> server.call("CLIENT LIST").contains("cmd=brpop"));
+        assertThat(CommandRun.expecting(1, "assess --seconds 1 " + address(server))
+                        .text())
+                .contains("1 client was blocked");
+        assertThat(CommandRun.expecting(1, move + " --yes").text()).contains("runs BRPOP high low");
+        server.call("LPUSH low job");
+        assertThat(worker.read()).asString().contains("job");
     }
 
     @Test
@@ -124,10 +140,14 @@ class AssessServerTest {
     @Test
     void storedKeysCountAndTheLoginIsKeptInItsFile() throws Exception {
         RedisServer server = fleet.startServer();
-        List.of("RPUSH a:99 v", "ZADD b:queue:delayed 1 v", "ACL SETUSER app on >hunter ~* &* +@all -memory -monitor")
+        List.of(
+                        "RPUSH a:99 v",
+                        "ZADD b:queue:delayed 1 v",
+                        "ZADD d:schedule 1 v",
+                        "ACL SETUSER app on >hunter ~* &* +@all -memory -monitor")
                 .forEach(server::call);
         Path log = Files.writeString(
-                fleet.folder().resolve("log"), AssessLogTest.log(AssessLogTest.repeat(20, "MGET a:# b:# c:#")));
+                fleet.folder().resolve("log"), AssessLogTest.log(AssessLogTest.repeat(20, "MGET a:# b:# c:# d:#")));
         Path password = Files.writeString(fleet.folder().resolve("it's"), "hunter");
         String assess = "assess " + address(server) + " --json --log " + log + " --out "
                 + fleet.folder().resolve("out");

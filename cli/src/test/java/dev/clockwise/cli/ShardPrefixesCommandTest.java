@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Sharding;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class ShardPrefixesCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --unsharded-node a | All unsharded keys move from b to a.
-            --shard :1:        | ":1:" are spread over the nodes
+            --shard :1:        | ":1:" become sharded
             --unshard sess:    | No prefix is sharded
             --shard-all        | The unsharded keys of b are spread
             """)
@@ -74,6 +75,23 @@ class ShardPrefixesCommandTest {
     }
 
     @Test
+    void planNamesOtherEffectsOnUnshardedKeys() throws IOException {
+        write(SESSIONS + ", tagPrefixes: ['bull:']");
+        assertThat(operator.run(1, "plan --placement slots").text()).contains("\"bull:\" move to the unsharded node");
+        fleet.writeTopology(Revision.of(operator.revision().topology().withReplicas(2)));
+        assertThat(operator.run(0, "plan --add c").text())
+                .contains("copies of all unsharded keys are on b, c (were on b, a)");
+    }
+
+    @Test
+    void noWeightsAreProposedForUnshardedLoad() throws IOException {
+        write(SESSIONS);
+        assertThat(operator.run(1, "check --load a=10,b=90").text())
+                .contains("weights do not move")
+                .doesNotContain("--weight a");
+    }
+
+    @Test
     void lookupsAndSharesSayWhatIsSharded() throws IOException {
         write(SESSIONS);
         for (int i = 0; i < 8; i++) {
@@ -97,6 +115,8 @@ class ShardPrefixesCommandTest {
             shardPrefixes: [x], unshardedNode: a        | plan --unshard z           | (was "z")
             shardPrefixes: [x, xy], unshardedNode: a    | plan --unshard xy          | remove that prefix too
             shardPrefixes: [x], unshardedNode: a        | plan --shard z --shard-all | cannot be combined
+            shardPrefixes: ["x*"], unshardedNode: a     | balance                    | not a pattern
+            shardPrefixes: [x], unshardedNode: a        | plan --shard a:,b:         | repeat the option
             tag: "{}"                                   | plan --shard z             | shards every key
             """)
     void invalidSettingsGetOneLine(String options, String command, String message) throws IOException {

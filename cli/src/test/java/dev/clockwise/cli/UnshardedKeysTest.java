@@ -79,7 +79,8 @@ class UnshardedKeysTest {
                 .orElseThrow();
         client.call("MULTI");
         client.call("SET " + remote + " v");
-        client.ask("EVAL", INCREMENT, "0");
+        assertThat(client.ask("EVAL", INCREMENT, "0"))
+                .containsPattern(settings.isEmpty() ? "--unshard sess:.*transactions: split" : "QUEUED");
         assertThat(client.call("EXEC")).contains(settings.isEmpty() ? "EXECABORT" : ":7");
         assertThat(client.call("RENAME count " + remote)).contains("CROSSNODE", "--unshard sess:");
         for (String sort : List.of("ids BY sess:*", "ids GET se*", "ids GET *", "sess:ids BY w:*")) {
@@ -142,6 +143,22 @@ class UnshardedKeysTest {
         until(() -> router.get("/status").body().contains("of sharded keys and all unsharded keys fail"));
         assertThat(router.get("/metrics").body()).containsPattern("clockwise_unsharded_available\\{.*} 0");
         assertThat(router.openClient().ask("EVAL", INCREMENT, "0")).startsWith("-NODEDOWN");
+    }
+
+    /** Rerouting deletes keys from a node when it returns, and may flush it. */
+    @Test
+    void theUnshardedNodeTakesNoPartInRerouting() throws Exception {
+        ServedRouter router = ServedRouter.start(fleet, fleet.topologyFile(), ", policy: reroute");
+        TestClient client = router.openClient();
+        fleet.kill("a");
+        for (String key :
+                sessions().filter(name -> router.owner(name).equals("a")).toList()) {
+            until(() -> client.call("SET " + key + " v").startsWith("+OK"));
+        }
+        assertThat(nodesWith("sess:*")).containsExactly("c");
+        fleet.kill("b");
+        until(() -> client.call("LPUSH jobs v").contains("not rerouted"));
+        assertThat(nodesWith("jobs")).isEmpty();
     }
 
     @Test

@@ -28,12 +28,16 @@ public final class Sharding {
     /**
      * Shards the keys that start with one of the prefixes. An empty collection shards nothing.
      *
-     * @param unshardedNode the id of the node for all other keys. If a topology has no such active node, the next active
-     *     node in id order owns them; a topology document rejects this case
+     * @param unshardedNode the id of the node for all other keys. If a topology has no such active node, the next
+     *     active node in id order owns them; a topology document rejects this case
      * @throws IllegalArgumentException if there are more than 64 prefixes, or one is not 1 to 128 printable ASCII
-     *     characters without whitespace
+     *     characters without whitespace, or ends with {@code *}
      */
     public static Sharding of(Collection<String> prefixes, String unshardedNode) {
+        prefixes.stream().filter(prefix -> prefix.endsWith("*")).findAny().ifPresent(prefix -> {
+            throw new IllegalArgumentException(
+                    "a shard prefix is literal text, not a pattern (was " + Node.quoted(prefix) + "): remove the *");
+        });
         return new Sharding(KeyPrefixes.of("shard", prefixes, "sess:"), unshardedNode);
     }
 

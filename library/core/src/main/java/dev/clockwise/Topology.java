@@ -169,7 +169,9 @@ public final class Topology {
         return new Topology(epoch, rule, sharding, replicas, databases, nodes);
     }
 
-    /** Returns a copy that shards only certain keys, or all keys if {@code sharding} is null. The epoch is unchanged. */
+    /**
+     * Returns a copy that shards only certain keys, or all keys if {@code sharding} is null. The epoch is unchanged.
+     */
     public Topology withSharding(@Nullable Sharding sharding) {
         return new Topology(epoch, rule, sharding, replicas, databases, nodes);
     }
@@ -240,8 +242,8 @@ public final class Topology {
     }
 
     /**
-     * Returns a fingerprint of everything that affects placement: the rule, the sharding, the replication factor, and each active
-     * node's id, weight, zone, explicit points and attributes. All routers must agree on it. O(nodes).
+     * Returns a fingerprint of everything that affects placement: the rule, the sharding, the replication factor, and
+     * each active node's id, weight, zone, explicit points and attributes. All routers must agree on it. O(nodes).
      */
     public Fingerprint placementFingerprint() {
         Fingerprint.Builder fields = ruleFields("clockwise-placement-1", rule.canonical());
@@ -323,7 +325,9 @@ public final class Topology {
         return -from - 1;
     }
 
-    /** Returns whether {@code other} has the same epoch, rule, sharding, replication factor, database count and nodes. */
+    /**
+     * Returns whether {@code other} has the same epoch, rule, sharding, replication factor, database count and nodes.
+     */
     @Override
     public boolean equals(Object other) {
         return other instanceof Topology topology

@@ -117,7 +117,9 @@ public final class AssessCommand extends ReportCommand {
                         "sampling keys",
                         () -> ServerSample.take(factory, server, analysis, traffic.requirements()));
             } catch (MoveException e) {
-                throw new CliException(e.getMessage() + "; check the address, the login and its permissions", e);
+                throw new CliException(
+                        e.getMessage() + "; check the address, the login (--nodes-password-file) and its permissions",
+                        e);
             }
         }
         boolean tooBusy = log == null && !watch(node, duration, traffic);
@@ -136,11 +138,12 @@ public final class AssessCommand extends ReportCommand {
     private boolean watch(Node node, int duration, TrafficAnalyzer traffic) {
         terminal.printErr("running MONITOR for " + duration + " s; this can halve the throughput of a busy server");
         try {
-            return LiveMonitor.watch(node, credentials::applyTo, clients -> {}, traffic::accept, elapsed -> {
-                showProgress(elapsed.toSeconds() + " of " + duration + " s, "
-                        + Formatting.plural(traffic.commands(), "command"));
-                return elapsed.toSeconds() < duration;
-            });
+            return LiveMonitor.watch(
+                    node, credentials::applyTo, traffic.requirements()::addClients, traffic::accept, elapsed -> {
+                        showProgress(elapsed.toSeconds() + " of " + duration + " s, "
+                                + Formatting.plural(traffic.commands(), "command"));
+                        return elapsed.toSeconds() < duration;
+                    });
         } catch (MoveException e) {
             throw new CliException(
                     e.getMessage() + "; if MONITOR is not available, pass a saved log with --log FILE", e);

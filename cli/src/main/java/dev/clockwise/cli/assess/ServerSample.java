@@ -25,7 +25,10 @@ record ServerSample(long keys, long sampledKeys, long bytes, int databases) {
 
     static final ServerSample NONE = new ServerSample(0, 0, 0, DEFAULT_DATABASES);
 
-    /** Adds some keys of each database to the analysis. SCAN returns them in hash order, which is independent of prefixes. */
+    /**
+     * Adds some keys of each database to the analysis. SCAN returns them in hash order, which is independent of
+     * prefixes.
+     */
     static ServerSample take(
             NodeClientFactory factory,
             BlockingNodeClient server,

@@ -74,6 +74,9 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noPr
         if (current.stream().allMatch(entry -> entry.ratio() >= 0.95 && entry.ratio() <= 1.05)) {
             return new LoadReport(current, null, "each node is within 5 % of its target load");
         }
+        if (input.topology().sharding().isPresent()) {
+            return new LoadReport(current, null, "weights do not move the load of unsharded keys");
+        }
         if (!input.usesWeights()) {
             return new LoadReport(current, null, "this placement ignores weights");
         }

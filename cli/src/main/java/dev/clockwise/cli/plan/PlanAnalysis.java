@@ -38,8 +38,7 @@ final class PlanAnalysis {
         this.movement = movement;
         this.counts = counts == null || counts.keys() == 0 ? null : counts;
         this.examples = counts == null ? List.of() : counts.examples();
-        this.unsharded =
-                new UnshardedKeys(movement.before().topology(), movement.after().topology(), counts);
+        this.unsharded = new UnshardedKeys(movement.before(), movement.after(), counts);
         this.changes = changes;
     }
 

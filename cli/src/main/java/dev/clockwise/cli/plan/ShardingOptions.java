@@ -66,6 +66,9 @@ final class ShardingOptions {
                         + "): clockwise topology show lists them");
             }
         }
+        if (added.stream().anyMatch(prefix -> prefix.contains(","))) {
+            throw new CliException("--shard takes one prefix without commas: repeat the option, or use --placement");
+        }
         prefixes.addAll(added);
         for (String prefix : removed) {
             prefixes.stream().filter(prefix::startsWith).findFirst().ifPresent(covering -> {

@@ -1,12 +1,16 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +20,26 @@ import org.jspecify.annotations.Nullable;
  * @param counts the counts from {@code --keys}, or null
  */
 record UnshardedKeys(
-        Topology before, Topology after, @Nullable MovedKeyCounts counts) {
+        Placement oldPlacement,
+        Placement newPlacement,
+        @Nullable MovedKeyCounts counts) {
+
+    private Topology before() {
+        return oldPlacement.topology();
+    }
+
+    private Topology after() {
+        return newPlacement.topology();
+    }
 
     boolean exist() {
-        return before.sharding().isPresent() || after.sharding().isPresent();
+        return before().sharding().isPresent() || after().sharding().isPresent();
     }
 
     /** Returns whether any of these keys may change owner. */
     boolean move() {
-        return !before.sharding().equals(after.sharding())
-                && Stream.concat(before.nodes().stream(), after.nodes().stream())
+        return !before().sharding().equals(after().sharding())
+                && Stream.concat(before().nodes().stream(), after().nodes().stream())
                                 .filter(Node::isActive)
                                 .map(Node::id)
                                 .distinct()
@@ -39,24 +53,33 @@ record UnshardedKeys(
 
     /** Returns the noun for a key that the shares of the plan cover. */
     String keyNoun() {
-        return exist() ? "sharded key" : "key";
+        return !exist()
+                ? "key"
+                : prefixesOf(before()).equals(prefixesOf(after())) ? "sharded key" : "other sharded key";
+    }
+
+    private static Optional<List<String>> prefixesOf(Topology topology) {
+        return topology.sharding().map(Sharding::prefixes);
     }
 
     List<String> describe() {
         List<String> lines = new ArrayList<>();
-        Sharding from = before.sharding().orElse(null);
-        Sharding to = after.sharding().orElse(null);
+        Sharding from = before().sharding().orElse(null);
+        Sharding to = after().sharding().orElse(null);
         if (from != null && to != null) {
             lines.add(
                     from.unshardedNode().equals(to.unshardedNode())
                             ? "Unsharded keys stay on " + to.unshardedNode() + "."
                             : "All unsharded keys move from " + from.unshardedNode() + " to " + to.unshardedNode()
                                     + ".");
-            uncovered(to, from)
-                    .forEach(prefix -> lines.add("Keys that start with " + prefix + " are spread over the nodes."));
-            uncovered(from, to)
-                    .forEach(prefix -> lines.add(
-                            "Keys that start with " + prefix + " join them, unless a longer prefix matches."));
+            uncovered(newPlacement, oldPlacement)
+                    .forEach(prefix -> lines.add("Keys that start with " + prefix + " become sharded."));
+            uncovered(oldPlacement, newPlacement)
+                    .forEach(prefix -> lines.add("Keys that start with " + prefix + " move to the unsharded node."));
+            if (after().replicas() > 1 && !holders(oldPlacement).equals(holders(newPlacement))) {
+                lines.add("The copies of all unsharded keys are on " + holders(newPlacement) + " (were on "
+                        + holders(oldPlacement) + ").");
+            }
         } else if (to != null) {
             lines.add("All keys without a shard prefix are placed on " + to.unshardedNode() + ".");
         } else if (from != null) {
@@ -72,10 +95,18 @@ record UnshardedKeys(
         return lines.stream().map(Formatting::escape).toList();
     }
 
-    /** Returns the prefixes of {@code sharding} that {@code other} does not cover, quoted. */
-    private static Stream<String> uncovered(Sharding sharding, Sharding other) {
-        return sharding.prefixes().stream()
-                .filter(prefix -> other.prefixes().stream().noneMatch(prefix::startsWith))
+    private static String holders(Placement placement) {
+        return placement.unshardedOwners(placement.topology().replicas()).stream()
+                .map(Node::id)
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Returns the shard prefixes and tag prefixes of a placement that are unsharded in another, quoted. */
+    private static Stream<String> uncovered(Placement placement, Placement other) {
+        return Stream.concat(
+                        placement.topology().sharding().orElseThrow().prefixes().stream(),
+                        placement.keyHash().tagPrefixes().stream())
+                .filter(prefix -> !other.isSharded(prefix.getBytes(StandardCharsets.US_ASCII), 0, prefix.length()))
                 .map(Formatting::quoted);
     }
 

@@ -47,6 +47,13 @@ record RebalanceProposal(Verdict verdict, String reason, LoadForecast forecast, 
         if (hotKeyWarning.isPresent()) {
             return new RebalanceProposal(Verdict.HOT_KEY, hotKeyWarning.get(), unchanged, noMovement);
         }
+        if (current.topology().sharding().isPresent()) {
+            return new RebalanceProposal(
+                    Verdict.NO_BETTER_WEIGHTS,
+                    "Weights do not move the load of unsharded keys, and its size is unknown. To relieve the unsharded node, shard more prefixes, or lower its weight in steps.",
+                    unchanged,
+                    noMovement);
+        }
         Movement best;
         try {
             best = WeightSearch.findBest(current, load);

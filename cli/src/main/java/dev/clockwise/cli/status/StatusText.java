@@ -56,10 +56,13 @@ final class StatusText {
         printNodes(items(cluster, "nodes"));
         printProblems(items(health, "problems"));
         if (cluster.find("rejections") != null) { // routers of earlier releases do not send this field
-            items(cluster, "rejections").stream()
+            List<Mapping> rejections = items(cluster, "rejections").stream()
                     .filter(rejection -> !text(rejection, "severity").equals("routine"))
-                    .limit(MAX_REJECTIONS)
-                    .forEach(this::printRejection);
+                    .toList();
+            rejections.stream().limit(MAX_REJECTIONS).forEach(this::printRejection);
+            if (rejections.size() > MAX_REJECTIONS) {
+                terminal.println("use --json to list " + (rejections.size() - MAX_REJECTIONS) + " more");
+            }
         }
         terminal.println();
         List<String> routers = items(cluster, "routers").stream()

@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The placement of a topology with {@link Sharding}. It delegates the sharded keys and all positions to the placement of
- * the rule. The unsharded keys share one preference list: their node, then the following nodes in id order, spread
+ * The placement of a topology with {@link Sharding}. It delegates the sharded keys and all positions to the placement
+ * of the rule. The unsharded keys share one preference list: their node, then the following nodes in id order, spread
  * across zones.
  *
  * @hidden internal

@@ -110,7 +110,8 @@ public final class Peer {
     }
 
     /**
-     * Returns a peer for one of Debian's Ruby packages. It need not be installed. Its path is its documentation directory, because the name of a gem's own directory includes the version.
+     * Returns a peer for one of Debian's Ruby packages. It need not be installed. Its path is its documentation
+     * directory, because the name of a gem's own directory includes the version.
      *
      * @param gem a gem name such as {@code sidekiq}
      */

@@ -63,9 +63,8 @@ public final class ShardingFormat {
         topology.sharding().map(Sharding::unshardedNode).ifPresent(id -> {
             Node node = topology.node(id)
                     .filter(Node::isActive)
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            NODE + " must be a node with a weight above 0 (was " + Formatting.quoted(id)
-                                    + "): keep that node, or move its keys with clockwise move --unsharded-node ID"));
+                    .orElseThrow(() -> new IllegalArgumentException(NODE + " must be a node with a weight above 0 (was "
+                            + Formatting.quoted(id) + "): keep that node, or name another with --unsharded-node ID"));
             if (TopologyReader.isCluster(node)) {
                 throw new IllegalArgumentException(
                         "a Redis Cluster shards every key: remove " + PREFIXES + " and " + NODE);

@@ -1,6 +1,7 @@
 package dev.clockwise.inspect.traffic;
 
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -8,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 final class Evidence {
 
     final BitSet databases = new BitSet();
+    final BitSet databasesWithCommands = new BitSet();
     double bytes;
 
     /** The number of commands. One with several keys counts in part for each. */
     double commands;
 
     boolean hasCollections;
+    boolean hasCollectionCommands;
     boolean hasBatches;
     String example = "";
 
@@ -29,6 +32,8 @@ final class Evidence {
 
     void add(Evidence other) {
         databases.or(other.databases);
+        databasesWithCommands.or(other.databasesWithCommands);
+        hasCollectionCommands |= other.hasCollectionCommands;
         bytes += other.bytes;
         commands += other.commands;
         hasCollections |= other.hasCollections;
@@ -36,6 +41,16 @@ final class Evidence {
         example = example.isEmpty() ? other.example : example;
         untypedBatch = untypedBatch == null ? other.untypedBatch : untypedBatch;
         obstacle = obstacle == null ? other.obstacle : obstacle;
+    }
+
+    /** Describes the keys for whose database or type no command was seen, if there are any. */
+    Optional<String> findIdleKeys() {
+        return databases.stream()
+                .filter(database -> !databasesWithCommands.get(database))
+                .mapToObj(database -> "in database " + database)
+                .findFirst()
+                .or(() -> Optional.of("keys other than strings")
+                        .filter(unused -> hasCollections && !hasCollectionCommands));
     }
 
     void keepTogether(String reason, Supplier<String> cause) {

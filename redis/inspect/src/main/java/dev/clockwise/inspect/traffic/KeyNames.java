@@ -29,6 +29,11 @@ final class KeyNames {
                 && WORD.matcher(segment).matches();
     }
 
+    /** Returns whether a segment is a lasting name with a number, such as {@code v2:}, rather than a date or a hash. */
+    static boolean isVersion(String segment) {
+        return segment.matches("[A-Za-z]*\\d{1,2}[A-Za-z]*[:/_]");
+    }
+
     /** Cuts a key off within three characters of its first id, which may be a secret. */
     static String redact(String key) {
         for (int from = 0, end; from < key.length(); from = end) {

@@ -40,7 +40,7 @@ public record Operation(Kind kind, String command, String client, int database, 
         TRANSACTION,
         /** A transaction with its watched keys. */
         WATCHED,
-        /** Some of the keys of an operation that is unknown, or too large to keep in memory. */
+        /** Some of the keys of an operation that is too large to keep in memory. */
         PARTIAL;
 
         public boolean isBatch() {
@@ -48,7 +48,10 @@ public record Operation(Kind kind, String command, String client, int database, 
         }
     }
 
-    /** Returns whether the operation finds its keys under a placement, whatever the nodes are, with no split transaction. */
+    /**
+     * Returns whether the operation finds its keys under a placement, whatever the nodes are, with no split
+     * transaction.
+     */
     public boolean worksUnder(Placement placement) {
         if (kind == Kind.PATTERN) {
             String start = patternStart();

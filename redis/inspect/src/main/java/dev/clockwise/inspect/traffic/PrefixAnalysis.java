@@ -3,6 +3,7 @@ package dev.clockwise.inspect.traffic;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.clockwise.Placement;
+import dev.clockwise.Topology;
 import dev.clockwise.inspect.traffic.Operation.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +23,8 @@ public final class PrefixAnalysis {
 
     private static final int MAX_PREFIXES = 64;
     private static final int MAX_LINKS = 20_000;
+    private static final double MAX_IDLE_SHARE = 0.1;
+    private static final String IDLE = "covers idle keys";
     private static final String QUEUE = "list or stream";
     private static final Pattern QUEUE_COMMAND = Pattern.compile("(?!lcs)[lx][a-z|]+|rpush.*|rpop.*");
     private static final Pattern COLLECTION_COMMAND = Pattern.compile("(?!set|str|sub)([hsz]|geo).*|.*\\..*");
@@ -114,6 +117,8 @@ public final class PrefixAnalysis {
                 addLink(new Link(first, node, batch), example);
             }
             if (!type.isEmpty()) {
+                evidence.databasesWithCommands.set(Math.min(operation.database(), Topology.MAX_DATABASES));
+                evidence.hasCollectionCommands |= !type.equals("string");
                 evidence.commands += 1.0 / operation.keys().size();
                 evidence.example = evidence.example.isEmpty() ? example.get() : evidence.example;
                 addType(evidence, type, example);
@@ -150,7 +155,7 @@ public final class PrefixAnalysis {
     public List<Row> rows(boolean missedKeys) {
         searches.forEach((node, search) -> keepAllTogether(node, search.start, "searched on one node", search.example));
         if (missedKeys) {
-            keepAllTogether(root, "", "not fully analyzed", "a command has over 100,000 arguments");
+            keepAllTogether(root, "", "not fully analyzed", "a command is unknown or has over 100,000 arguments");
         }
         links.keySet().stream()
                 .filter(Link::batch)
@@ -216,10 +221,13 @@ public final class PrefixAnalysis {
         }
         boolean candidate =
                 node.isFollowedByIds() || (node.hasName() && !rows.isEmpty() && batchPrefixes.contains(node));
-        if (candidate
-                && total.obstacle == null
-                && (rest.commands > 0 || !node.isFollowedByIds())
-                && rows.stream().allMatch(row -> row.commands > 0)) {
+        if (candidate && total.commands > 0) {
+            findIdleKeys(node, total, rest).ifPresent(idle -> {
+                total.keepTogether(IDLE, () -> idle);
+                rest.keepTogether(IDLE, () -> idle);
+            });
+        }
+        if (candidate && total.commands > 0 && total.obstacle == null) {
             return List.of(row(node, total, true, total.hasBatches ? "plain batches" : "independent keys"));
         }
         String reason = candidate ? "covers other keys" : node.prefix.isEmpty() ? "no common prefix" : "too few keys";
@@ -230,6 +238,22 @@ public final class PrefixAnalysis {
                 || rows.stream().anyMatch(Row::sharded)
                 || (rows.size() == 1 && rest.databases.isEmpty());
         return detailed ? rows : List.of(row(node, total, false, reason));
+    }
+
+    /** Describes the keys under a prefix that lack evidence. A sample is expected to miss a small group of strings. */
+    private static Optional<String> findIdleKeys(PrefixTree node, Evidence total, Evidence rest) {
+        if (rest.commands == 0 && node.isFollowedByIds()) {
+            return Optional.of(node.prefix + "…");
+        }
+        for (PrefixTree child : node.children.values()) {
+            Evidence group = child.total();
+            if (node.isGroup(child)
+                    && group.commands == 0
+                    && (group.hasCollections || group.bytes > MAX_IDLE_SHARE * total.bytes)) {
+                return Optional.of(child.prefix + "…");
+            }
+        }
+        return total.findIdleKeys();
     }
 
     private static Row row(PrefixTree node, Evidence evidence, boolean sharded, String reason) {

@@ -122,7 +122,11 @@ final class PrefixTree {
 
     /** Returns whether so many different words follow the prefix that they are ids too, such as user names. */
     private boolean isWide() {
-        return !prefix.isEmpty() && childCount(WORD_SHAPE) >= MANY;
+        long nameParts = children.values().stream()
+                .filter(child ->
+                        child.shape == WORD_SHAPE && (child.prefix.endsWith(".") || child.prefix.endsWith("-")))
+                .count();
+        return !prefix.isEmpty() && (childCount(WORD_SHAPE) >= MANY || nameParts >= SEVERAL);
     }
 
     boolean hasName() {
@@ -132,9 +136,12 @@ final class PrefixTree {
     /** Returns whether a child names a group of keys, as {@code cache:} or {@code v2:} does, rather than one id. */
     boolean isGroup(PrefixTree child) {
         if (child.shape != WORD_SHAPE) {
+            // A date or a hash would soon stop matching, so it is part of a prefix only if a shorter one is unsafe.
+            boolean mayBeInPrefix =
+                    KeyNames.isVersion(child.prefix.substring(prefix.length())) || child.total().obstacle != null;
             return childCount(child.shape) <= FEW
                     && child.keyCount() >= (hasName() ? SEVERAL : FEW)
-                    && (idKeys < SEVERAL || !hasName());
+                    && (!hasName() || (idKeys < SEVERAL && mayBeInPrefix));
         }
         // A random id can start like a word, but several ids share only a very short one.
         boolean isShort = child.prefix.length() - prefix.length() <= FEW;
@@ -151,7 +158,10 @@ final class PrefixTree {
                 children.values().stream().filter(child -> !isGroup(child)).toList();
         boolean hasGroups = others.size() < children.size();
         long ids = idKeys
-                + others.stream().filter(child -> child.shape != WORD_SHAPE).count();
+                + others.stream()
+                        .filter(child -> child.shape != WORD_SHAPE)
+                        .mapToInt(PrefixTree::keyCount)
+                        .sum();
         return hasName()
                 && (ids >= (hasGroups ? SEVERAL : FEW)
                         || keyHashes.length + others.size() >= (hasGroups ? MANY : SEVERAL));

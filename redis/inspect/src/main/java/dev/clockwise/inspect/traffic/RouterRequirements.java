@@ -5,10 +5,12 @@ import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.resp.Request;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,6 +33,13 @@ public final class RouterRequirements {
     private final SortedMap<String, String> unsupported = new TreeMap<>();
     private final SortedSet<String> unknown = new TreeSet<>();
     private final SortedSet<String> calledEarlier = new TreeSet<>();
+
+    /** The addresses of the clients that have been blocked since before the sample. */
+    private final Set<String> blockedClients = new HashSet<>();
+
+    /** A set whose members are key names. */
+    private @Nullable String keyIndex;
+
     private boolean exactSubscribers;
     private boolean unixSocket;
     private long largestValue;
@@ -51,6 +60,13 @@ public final class RouterRequirements {
             return;
         }
         exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
+        blockedClients.remove(line.client());
+        if (keyIndex == null && spec.name().equals("sadd")) {
+            int end = KeyNames.segmentEnd(line.word(1), 0);
+            keyIndex = end > 0 && line.word(2).regionMatches(0, line.word(1), 0, end)
+                    ? KeyNames.redact(line.word(1))
+                    : null;
+        }
         unixSocket |= line.client().startsWith("unix:");
         largestValue = Math.max(largestValue, line.longestWord());
         if (error != null && error.contains(" is refused: ")) {
@@ -74,6 +90,14 @@ public final class RouterRequirements {
         if (unknown.size() < MAX_COMMANDS) {
             unknown.add(Operation.displayName(line.command()));
         }
+    }
+
+    /** Adds the connections that are open at the start of the sample. */
+    public void addClients(List<ClientEntry> clients) {
+        clients.stream()
+                .filter(ClientEntry::isWaitingForKeys)
+                .map(ClientEntry::address)
+                .forEach(blockedClients::add);
     }
 
     /** Records that a database is in use. */
@@ -124,11 +148,21 @@ public final class RouterRequirements {
                 .toList();
         if (!earlier.isEmpty()) {
             notes.add("The server's statistics also count " + Formatting.list(earlier, MAX_COMMANDS)
-                    + ", which routers reject: check that no application sends them.");
+                    + ", which routers reject: check that they came from tools, not from applications.");
         }
         if (!unknown.isEmpty()) {
             notes.add("The keys of " + Formatting.list(List.copyOf(unknown), 5)
                     + " are unknown: pass the address of a server that describes them in its reply to COMMAND.");
+        }
+        if (!blockedClients.isEmpty()) {
+            notes.add(
+                    Formatting.plural(blockedClients.size(), "client was", "clients were")
+                            + " blocked during the whole sample, on unknown keys: give each idle worker a job, and assess again.");
+        }
+        if (keyIndex != null) {
+            notes.add("The set " + keyIndex
+                    + " lists the names of other keys, as cache tags do. A script that follows such names silently"
+                    + " misses sharded keys: make sure that the sample includes a tag invalidation.");
         }
         if (unixSocket) {
             notes.add(

@@ -107,13 +107,7 @@ public final class TrafficAnalyzer {
             CommandSpec spec = table.find(request);
             if (spec == null) {
                 requirements.addUnknown(line);
-                // Most commands start with their key. Unknown subcommands, as of CLIENT, have none.
-                List<String> keys =
-                        table.find(line.command()) == null && !line.word(1).isEmpty()
-                                ? List.of(line.word(1))
-                                : List.of();
-                emit(Kind.PARTIAL, line.command(), keys);
-                addToCaller(Kind.TRANSACTION, keys, inScript);
+                missedKeys |= table.find(line.command()) == null; // unknown subcommands, as of CLIENT, have no keys
             } else if (line.words().size() < Math.abs(spec.arity())) {
                 invalidLines++;
             } else {
@@ -157,10 +151,8 @@ public final class TrafficAnalyzer {
                 boolean untyped = effect == CommandKind.DELETE || EXPIRY_COMMANDS.contains(name);
                 Kind simplest =
                         effect == CommandKind.OVERWRITE ? Kind.SET_BATCH : untyped ? Kind.BATCH : Kind.TRANSACTION;
-                addToCaller(simplest, keys, inScript || spec.isScript());
-                if (spec.isScript() && keys.isEmpty()) {
-                    scriptKeys.add("");
-                }
+                addToCaller(
+                        simplest, spec.isScript() && keys.isEmpty() ? List.of("") : keys, inScript || spec.isScript());
             }
         }
         if (inScript || name.startsWith("sort")) {
@@ -241,7 +233,7 @@ public final class TrafficAnalyzer {
         return invalidLines;
     }
 
-    /** Returns whether a command had so many arguments that some of its keys may not have been reported. */
+    /** Returns whether a command was unknown or too long, so that some of its keys may not have been reported. */
     public boolean missedKeys() {
         return missedKeys;
     }

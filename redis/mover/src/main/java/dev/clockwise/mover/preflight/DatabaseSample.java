@@ -45,7 +45,9 @@ final class DatabaseSample {
     private long conflicting;
     private double meanSmallKeyBytes;
 
-    /** Sampled keys that move for the same reason. Each group has its own mean size, because it holds different data. */
+    /**
+     * Sampled keys that move for the same reason. Each group has its own mean size, because it holds different data.
+     */
     private static final class KeyGroup {
 
         /** The number of keys that move, by target server. */

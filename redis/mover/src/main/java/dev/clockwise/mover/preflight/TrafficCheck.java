@@ -16,8 +16,10 @@ import dev.clockwise.inspect.traffic.Operation.Kind;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.RecentPlacements;
+import dev.clockwise.topology.document.Feature;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +31,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +53,10 @@ public final class TrafficCheck {
     /** The process names of routers and movers, by client address. */
     private final Map<String, String> processes = new HashMap<>();
 
+    /** The ids of the connections whose blocked commands are unknown, by client address. */
+    private final Map<String, Long> blocked = new ConcurrentHashMap<>();
+
+    private final Set<Long> unblocked = new HashSet<>();
     private final Set<String> splittingRouters = new HashSet<>();
     private final Map<String, String> directClients = new TreeMap<>();
     private final Map<Origin, String> separated = new LinkedHashMap<>();
@@ -98,24 +106,47 @@ public final class TrafficCheck {
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options);
                 BlockingNodeClient server = new BlockingNodeClient(factory, node, Long.MAX_VALUE)) {
             TrafficAnalyzer traffic = TrafficAnalyzer.of(server, this::check);
-            LiveMonitor.watch(
+            boolean complete = LiveMonitor.watch(
                     node,
                     options,
-                    clients -> clients.forEach(
-                            client -> identify(client.address(), client.name().toString())),
+                    clients -> {
+                        clients.forEach(client ->
+                                identify(client.address(), client.name().toString()));
+                        clients.stream()
+                                .filter(ClientEntry::isWaitingForKeys)
+                                .forEach(client -> blocked.put(client.address(), client.id()));
+                    },
                     line -> {
                         if (line.command().equals("client") && line.word(1).equals("SETNAME")) {
                             identify(line.client(), line.word(2));
                         } else if (line.word(1).equals(NodeClientFactory.FENCE_KEY)) {
                             processes.putIfAbsent(line.client(), ""); // Redis 6.2 hides CLIENT, but not the fence check
                         }
+                        blocked.remove(line.client());
                         traffic.accept(line);
                     },
-                    elapsed -> elapsed.toSeconds() < (uncheckedReason == null ? SAMPLE_SECONDS : IDLE_SECONDS));
+                    elapsed -> {
+                        resendBlockedCommands(server);
+                        return elapsed.toSeconds() < (uncheckedReason == null ? SAMPLE_SECONDS : IDLE_SECONDS);
+                    });
             traffic.finish();
+            if (!complete || traffic.missedKeys() || !blocked.isEmpty()) {
+                uncheckedReason =
+                        blocked.isEmpty() ? "was only partly sampled" : "has blocked clients whose keys are unknown";
+            }
         } catch (MoveException e) {
             uncheckedReason = "could not be monitored (" + e.getMessage() + ")";
         }
+    }
+
+    /** MONITOR does not show a command that is already blocked. Routers since 1.3 resend it if it is unblocked. */
+    private void resendBlockedCommands(BlockingNodeClient server) {
+        blocked.forEach((address, id) -> {
+            if (Feature.SHARD_PREFIXES.isSupportedBy(processes.getOrDefault(address, "")) && unblocked.add(id)) {
+                CompletableFuture<?> unused =
+                        server.async().execute("CLIENT", "UNBLOCK", id, "ERROR").thenRun(() -> blocked.remove(address));
+            }
+        });
     }
 
     private void identify(String address, String name) {
@@ -141,8 +172,20 @@ public final class TrafficCheck {
         }
         if ((singleNode || operation.worksUnder(before)) && !operation.worksUnder(after)) {
             separated.computeIfAbsent(
-                    new Origin(process, operation.kind(), operation.command()), unused -> operation.example(after));
+                    new Origin(process, operation.kind(), operation.command()),
+                    unused -> operation.example(after) + describePrefix(operation));
         }
+    }
+
+    /** Names the shard prefix if the example, which omits ids, does not show it. */
+    private String describePrefix(Operation operation) {
+        return after.topology().sharding().stream()
+                .flatMap(sharding -> sharding.prefixes().stream())
+                .filter(prefix -> operation.keys().stream().anyMatch(key -> key.startsWith(prefix))
+                        && !operation.example(after).contains(prefix))
+                .findFirst()
+                .map(prefix -> " (prefix " + prefix + ")")
+                .orElse("");
     }
 
     private List<PreflightFinding> findings(Preflight known, Set<String> splitting) {
@@ -157,7 +200,8 @@ public final class TrafficCheck {
                 batches.add(example);
             }
         });
-        String remedy = ": keep these keys unsharded, or give them a common hash tag; see docs/reference/assess.md";
+        String remedy =
+                ": keep these keys unsharded (--unshard PREFIX), or give them a common hash tag; see docs/reference/assess.md";
         List<PreflightFinding> findings = new ArrayList<>();
         findings.addAll(
                 report(RISK, "traffic", " runs ", failing, ", which would fail or miss keys on other nodes" + remedy));
@@ -168,8 +212,8 @@ public final class TrafficCheck {
                         " runs ",
                         batches,
                         ", which would fail with CROSSNODE: restart the routers with \"transactions: split\", or keep these keys unsharded"));
-        findings.addAll(report(
-                WARNING, "traffic", " runs ", notAtomic, ", which would be split and no longer atomic" + remedy));
+        findings.addAll(
+                report(RISK, "traffic", " runs ", notAtomic, ", which would be split and no longer atomic" + remedy));
         if (known.findings().stream()
                 .noneMatch(finding ->
                         finding.name().equals("clients") && finding.nodes().contains(node.id()))) {

@@ -247,7 +247,9 @@ final class ReshardingSimulation {
                 .anyMatch(key -> moving.moves(Workload.nameOf(key).getBytes(ISO_8859_1)));
     }
 
-    /** Returns a topology with random nodes, and occasionally other servers, another placement rule or unsharded keys. */
+    /**
+     * Returns a topology with random nodes, and occasionally other servers, another placement rule or unsharded keys.
+     */
     static Topology randomTopology(Simulator simulator) {
         Topology topology = topology(
                 simulator.chance(15) ? ModuloRule.NATIVE : RING,

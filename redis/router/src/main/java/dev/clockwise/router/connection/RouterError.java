@@ -30,7 +30,9 @@ public final class RouterError extends UnpooledHeapByteBuf {
         return reply;
     }
 
-    /** Encodes the error of a call to a node, which is either the server's reply or the router's report of a failure. */
+    /**
+     * Encodes the error of a call to a node, which is either the server's reply or the router's report of a failure.
+     */
     public static ByteBuf ofCall(String text) {
         return CALL_FAILURE.matcher(text).lookingAt() ? of(text) : RedisProtocol.RESP2.encode(out -> out.error(text));
     }

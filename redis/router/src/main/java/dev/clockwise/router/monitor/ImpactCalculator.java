@@ -72,6 +72,7 @@ final class ImpactCalculator {
             addSlotImpact();
         } else if (table.isRerouting()
                 || table.isOverdue()
+                || (!faults.isEmpty() && !table.placement().mayShard(""))
                 || (membership != null && !(membership.isHealthy() && faults.isEmpty()))) {
             method = Method.COUNTED;
             addSampleImpact();

@@ -18,7 +18,8 @@ public enum Reason {
     UNAVAILABLE(Severity.OUTAGE, "NODEDOWN|TRYAGAIN|BUSY", "see docs/guides/failures.md"),
     OUTCOME_UNKNOWN(Severity.OUTAGE, "OUTCOMEUNKNOWN|ERR unexpected reply", "see docs/guides/failures.md"),
     REPLICATION(Severity.OUTAGE, "NOREPLICAS|OOM", "see docs/reference/replication.md"),
-    AUTH(Severity.ROUTINE, "NOAUTH|WRONGPASS|ERR AUTH", "check the client's user and password"),
+    NO_USERS(Severity.WARNING, "ERR AUTH", "add 'users' to the server document, or remove the client's password"),
+    AUTH(Severity.ROUTINE, "NOAUTH|WRONGPASS", "check the client's user and password"),
     INVALID(
             Severity.ROUTINE,
             "NOPROTO|EXECABORT Transaction discarded because of:|ERR (?i:unknown|wrong number|syntax|invalid|value is"

@@ -9,6 +9,7 @@ import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -34,15 +35,20 @@ public final class CrossNodeErrors {
                 ? "are on one node only by chance (" + locations + "), and a topology change may separate them"
                 : "are on different nodes (" + locations + ")";
         return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + explanation + ": "
-                + remedy(table, IntStream.range(0, keys.size()).mapToObj(i -> request.argument(keys.argumentIndex(i))))
+                + remedy(
+                        table,
+                        IntStream.range(0, keys.size())
+                                .mapToObj(i -> ByteBufUtil.getBytes(request.argument(keys.argumentIndex(i)))))
                 + ", or send a separate command for each key" + DOC_HINT);
     }
 
     /** Returns the error for a command whose keys are not on its transaction's node. */
-    static RefusedException inTransaction(RoutingTable table, CommandSpec spec, Node pinned, Node other) {
+    static RefusedException inTransaction(
+            RoutingTable table, CommandSpec spec, Node pinned, Node other, Stream<byte[]> keys) {
         return new RefusedException("CROSSNODE this transaction runs on " + pinned.id() + ", but a key of '"
-                + spec.name() + "' is on " + other.id() + ": " + remedy(table, Stream.of())
-                + ", or use a pipeline without MULTI (redis-py: transaction=False)" + DOC_HINT);
+                + spec.name() + "' is on " + other.id() + ": " + remedy(table, keys)
+                + ", set \"transactions: split\" for batches without WATCH, or use a pipeline without MULTI (redis-py: transaction=False)"
+                + DOC_HINT);
     }
 
     /** Lists the first keys of a request, each followed by its location. */
@@ -56,15 +62,17 @@ public final class CrossNodeErrors {
     }
 
     /** Returns advice on how to co-locate keys under the current placement. */
-    private static String remedy(RoutingTable table, Stream<ByteBuf> keys) {
+    private static String remedy(RoutingTable table, Stream<byte[]> keys) {
         Sharding sharding = table.topology().sharding().orElse(null);
         if (sharding != null) {
-            String options = keys.map(key -> key.toString(StandardCharsets.ISO_8859_1))
+            String options = keys.map(key -> new String(key, StandardCharsets.ISO_8859_1))
                     .flatMap(key -> sharding.prefixes().stream().filter(key::startsWith))
                     .distinct()
                     .map(prefix -> " --unshard " + Formatting.shellQuote(prefix))
                     .collect(Collectors.joining());
-            return "keep them together with clockwise move" + (options.isEmpty() ? " --unshard PREFIX" : options);
+            return options.isEmpty()
+                    ? "remove their prefix from tagPrefixes with clockwise move --placement"
+                    : "keep them together with clockwise move" + options;
         }
         HashTag tag =
                 table.placement().hasPositions() ? table.placement().keyHash().tag() : null;

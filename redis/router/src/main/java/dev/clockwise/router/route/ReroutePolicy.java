@@ -85,6 +85,9 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         if (!table.isOut(owner)) {
             return table.isReturning(owner) ? returning(owner) : new Route.To(owner, null);
         }
+        if (storesUnshardedKeys(table, owner)) {
+            return refused(owner, "is down, and the unsharded node is not rerouted: nothing was sent");
+        }
         if (use == Use.PINNED) {
             return refused(owner, "is down, and a transaction or blocking command is not rerouted: nothing was sent");
         }
@@ -101,6 +104,9 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         }
         for (Node next :
                 table.placement().owners(key, 0, key.length, table.active().size())) {
+            if (storesUnshardedKeys(table, next)) {
+                continue;
+            }
             if (table.isReturning(next)) {
                 return returning(next);
             }
@@ -108,7 +114,15 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
                 return new Route.To(next, use == Use.READ ? null : fallback -> recordWrite(owner, fallback, key));
             }
         }
-        return refused(owner, "is down, and so is every other node: nothing was sent");
+        return refused(
+                owner,
+                "is down, and so is every other node"
+                        + (table.topology().sharding().isPresent() ? " that may stand in" : "") + ": nothing was sent");
+    }
+
+    /** Unsharded keys may be queues, so their node must never need the deletes or the flush that follow rerouting. */
+    private static boolean storesUnshardedKeys(RoutingTable table, Node node) {
+        return table.placement().unshardedOwners(1).contains(node);
     }
 
     private static Route returning(Node node) {

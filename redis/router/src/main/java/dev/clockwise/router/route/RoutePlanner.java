@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,7 +127,8 @@ public class RoutePlanner {
      * @param pinned the transaction's node so far, or null
      * @return {@code pinned} if the command has no key
      */
-    public @Nullable Node transactionNode(CommandSpec spec, Request request, @Nullable Node pinned) {
+    public @Nullable Node transactionNode(
+            CommandSpec spec, Request request, @Nullable Node pinned, List<byte[]> earlierKeys) {
         if (runsOnAnyNode(spec)) {
             return pinned;
         }
@@ -137,7 +139,12 @@ public class RoutePlanner {
         requireTogether(spec, request, routes, MultiKeyRule.SAME_NODE);
         Node node = routes.isEmpty() ? keylessNode(spec) : routes.get(0).node();
         if (pinned != null && !pinned.id().equals(node.id())) {
-            throw CrossNodeErrors.inTransaction(table, spec, pinned, node);
+            throw CrossNodeErrors.inTransaction(
+                    table,
+                    spec,
+                    pinned,
+                    node,
+                    Stream.concat(earlierKeys.stream().limit(1), keysOf(spec, request).stream()));
         }
         return node;
     }

@@ -56,13 +56,14 @@ class RejectionsTest {
         List<String> keys = router.keysWithDifferentOwners();
         fleet.callAllNodes("CONFIG SET masterauth secret");
         router.openClient().ask("RENAME", "x): secret; secret\u2028", "(secret");
-        send(router, "RENAME x y, KEYS *, MONITOR, SELECT 1, FLUSHDB, CONFIG SET masterauth secret2");
+        send(router, "RENAME x y, KEYS *, AUTH secret, MONITOR, SELECT 1, FLUSHDB, CONFIG SET masterauth secret2");
         send(router, "MULTI, SET " + keys.get(0) + " secret, SET " + keys.get(1) + " secret, EXEC");
 
         assertThat(counts(router))
                 .containsExactlyInAnyOrder(
                         "rename cross-node 2",
                         "keys denied 1",
+                        "auth no-users 1",
                         "monitor unsupported 1",
                         "select database 1",
                         "flushdb database 1",
@@ -79,7 +80,7 @@ class RejectionsTest {
         send(
                 router,
                 "secret secret, SENTINEL MASTERS, CLIENT MAINT_NOTIFICATIONS ON, CLUSTER NODES, CONFIG GET timeout");
-        send(router, "READONLY, HELLO 3 secret, HELLO 4, AUTH secret, GET, PING 1 2, SELECT x, SCAN x, EXEC, EXEC 1");
+        send(router, "READONLY, HELLO 3 secret, HELLO 4, GET, PING 1 2, SELECT x, SCAN x, EXEC, EXEC 1");
         send(
                 router,
                 "EVAL secret -1, FCALL f x, ZUNION 0 k, LMPOP 0 k LEFT, XREAD STREAMS a b 0, MULTI, MULTI, WATCH k");

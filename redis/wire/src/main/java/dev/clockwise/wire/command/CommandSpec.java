@@ -152,7 +152,9 @@ public final class CommandSpec {
         return smallReply;
     }
 
-    /** Returns whether the router can queue the command: it needs one node, and leaves the connection's state unchanged. */
+    /**
+     * Returns whether the router can queue the command: it needs one node, and leaves the connection's state unchanged.
+     */
     public boolean isAllowedInTransaction() {
         return switch (routingMode()) {
             case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;

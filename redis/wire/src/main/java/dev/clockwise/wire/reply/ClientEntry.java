@@ -33,6 +33,11 @@ public record ClientEntry(String line) {
         return ClientName.isDelayed(text("name"));
     }
 
+    /** Returns whether the client is blocked in a command such as BRPOP. */
+    public boolean isWaitingForKeys() {
+        return hasFlag('b') && command().matches("b[lrz].*|xread.*");
+    }
+
     public boolean hasFlag(char flag) {
         return text("flags").indexOf(flag) >= 0;
     }

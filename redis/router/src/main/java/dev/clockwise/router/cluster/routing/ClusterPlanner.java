@@ -62,8 +62,9 @@ public final class ClusterPlanner extends RoutePlanner {
      * is bound to a slot, which can move.
      */
     @Override
-    public @Nullable Node transactionNode(CommandSpec spec, Request request, @Nullable Node pinned) {
-        Node node = super.transactionNode(spec, request, null);
+    public @Nullable Node transactionNode(
+            CommandSpec spec, Request request, @Nullable Node pinned, List<byte[]> earlierKeys) {
+        Node node = super.transactionNode(spec, request, null, earlierKeys);
         return node == null ? pinned : node;
     }
 

@@ -212,9 +212,11 @@ public final class BlockingCommands {
                 connection.close(); // a demoted primary closes the connection after UNBLOCKED
             }
             CompletableFuture<?> released = connection.release();
-            if ((unblockRequested || connection.isDraining())
-                    && RedisProtocol.isError(reply)
-                    && reply.toString(StandardCharsets.UTF_8).startsWith("-UNBLOCKED")) {
+            // The preflight of a move also unblocks commands, so that MONITOR shows them again.
+            String unblocked =
+                    unblockRequested || connection.isDraining() ? "-UNBLOCKED" : "-UNBLOCKED client unblocked";
+            if (RedisProtocol.isError(reply)
+                    && reply.toString(StandardCharsets.UTF_8).startsWith(unblocked)) {
                 reply.release();
                 CompletableFuture<?> unused = released.whenComplete((done, error) -> resend());
             } else if (redirect != null) {

@@ -323,7 +323,7 @@ public final class Transaction {
             planner.requireCompatible(keys.get(0), command.spec(), command.request());
         }
         Node before = resolveNode(planner);
-        return keysMoved ? null : planner.transactionNode(command.spec(), command.request(), before);
+        return keysMoved ? null : planner.transactionNode(command.spec(), command.request(), before, keys);
     }
 
     private void recordKeys(RoutePlanner planner, @Nullable Node target, Command command) {

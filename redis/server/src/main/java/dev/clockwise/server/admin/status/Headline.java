@@ -115,7 +115,9 @@ public record Headline(
         KeyFlows flows = fleet.flows();
         String step = fleet.moveReport().map(MoveReport::step).orElse("");
         String progress = flows != null && flows.moved() > 0
-                ? Formatting.percent(flows.moved()) + " of keys are moving."
+                ? Formatting.percent(flows.moved())
+                        + (fleet.table().topology().sharding().isPresent() ? " of sharded" : " of")
+                        + " keys are moving."
                 : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
         RoutingTable table = fleet.table();
         String title = table.isMoving() ? FleetKind.of(table.afterMove()).incomingMoveTitle(progress) : progress;
