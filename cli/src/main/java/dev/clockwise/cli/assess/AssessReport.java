@@ -45,7 +45,7 @@ record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic
     }
 
     private List<String> notes() {
-        List<String> notes = new ArrayList<>(traffic.requirements().notes());
+        List<String> notes = new ArrayList<>(traffic.requirements().notes(shardPrefixes()));
         if (keyCommands() == 0) {
             notes.add(
                     "No command used a key, so all keys stay together: assess again while the applications are busy.");

@@ -157,7 +157,7 @@ final class PrefixTree {
         List<PrefixTree> others =
                 children.values().stream().filter(child -> !isGroup(child)).toList();
         boolean hasGroups = others.size() < children.size();
-        long ids = idKeys
+        int ids = idKeys
                 + others.stream()
                         .filter(child -> child.shape != WORD_SHAPE)
                         .mapToInt(PrefixTree::keyCount)

@@ -10,8 +10,10 @@ import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.resp.Request;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** What clients need from a router even with one node: settings, and commands that it rejects. Not thread-safe. */
 public final class RouterRequirements {
 
-    private static final int MAX_COMMANDS = 50;
+    private static final int MAX_ENTRIES = 50;
 
     /** The default of {@code limits.request} with a heap of 256 MiB. */
     private static final int LARGE_VALUE_BYTES = 32 << 20;
@@ -37,8 +39,8 @@ public final class RouterRequirements {
     /** The addresses of the clients that have been blocked since before the sample. */
     private final Set<String> blockedClients = new HashSet<>();
 
-    /** A set whose members are key names. */
-    private @Nullable String keyIndex;
+    /** Set members that look like key names: one for each first segment. */
+    private final Map<String, String> indexedKeys = new HashMap<>();
 
     private boolean exactSubscribers;
     private boolean unixSocket;
@@ -61,11 +63,11 @@ public final class RouterRequirements {
         }
         exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
         blockedClients.remove(line.client());
-        if (keyIndex == null && spec.name().equals("sadd")) {
+        if (spec.name().equals("sadd") && indexedKeys.size() < MAX_ENTRIES) {
             int end = KeyNames.segmentEnd(line.word(1), 0);
-            keyIndex = end > 0 && line.word(2).regionMatches(0, line.word(1), 0, end)
-                    ? KeyNames.redact(line.word(1))
-                    : null;
+            if (end > 0 && line.word(2).regionMatches(0, line.word(1), 0, end)) {
+                indexedKeys.put(line.word(1).substring(0, end), line.word(2));
+            }
         }
         unixSocket |= line.client().startsWith("unix:");
         largestValue = Math.max(largestValue, line.longestWord());
@@ -87,7 +89,7 @@ public final class RouterRequirements {
 
     void addUnknown(MonitorLine line) {
         addDatabase(line.database());
-        if (unknown.size() < MAX_COMMANDS) {
+        if (unknown.size() < MAX_ENTRIES) {
             unknown.add(Operation.displayName(line.command()));
         }
     }
@@ -122,7 +124,7 @@ public final class RouterRequirements {
     }
 
     private void reject(String command, String reason) {
-        if (unsupported.size() < MAX_COMMANDS) {
+        if (unsupported.size() < MAX_ENTRIES) {
             unsupported.put(command, reason);
         }
     }
@@ -141,13 +143,13 @@ public final class RouterRequirements {
     }
 
     /** Returns what else the operator should check. */
-    public List<String> notes() {
+    public List<String> notes(List<String> shardPrefixes) {
         List<String> notes = new ArrayList<>();
         List<String> earlier = calledEarlier.stream()
                 .filter(name -> !unsupported.containsKey(name))
                 .toList();
         if (!earlier.isEmpty()) {
-            notes.add("The server's statistics also count " + Formatting.list(earlier, MAX_COMMANDS)
+            notes.add("The server's statistics also count " + Formatting.list(earlier, MAX_ENTRIES)
                     + ", which routers reject: check that they came from tools, not from applications.");
         }
         if (!unknown.isEmpty()) {
@@ -159,11 +161,11 @@ public final class RouterRequirements {
                     Formatting.plural(blockedClients.size(), "client was", "clients were")
                             + " blocked during the whole sample, on unknown keys: give each idle worker a job, and assess again.");
         }
-        if (keyIndex != null) {
-            notes.add("The set " + keyIndex
-                    + " lists the names of other keys, as cache tags do. A script that follows such names silently"
-                    + " misses sharded keys: make sure that the sample includes a tag invalidation.");
-        }
+        shardPrefixes.stream()
+                .filter(prefix -> indexedKeys.values().stream().anyMatch(key -> key.startsWith(prefix)))
+                .forEach(prefix -> notes.add("A set lists the names of other keys under " + prefix
+                        + ", as cache tags do. A script that follows such names"
+                        + " silently misses sharded keys: assess again if the sample had no tag invalidation."));
         if (unixSocket) {
             notes.add(
                     "Clients on the Unix socket cannot be told apart, and routers accept only TCP: switch them to TCP, and assess again.");
