@@ -126,7 +126,10 @@ class UpDocumentTest {
                         .isTrue();
                 // 143 is 128 + SIGTERM.
                 assertThat(process.exitValue()).isEqualTo(143);
+                // The command that outlasts the drain is logged as a rejection.
                 assertThat(Files.readAllLines(folder.resolve("errors.txt")))
+                        .filteredOn(line -> !line.contains(
+                                " INFO could not serve 'blpop' from 127.0.0.1:" + waitingClient.getLocalPort()))
                         .singleElement()
                         .asString()
                         .endsWith(
