@@ -147,6 +147,7 @@ class AssessLogTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.json().get("transactions").asString()).isEqualTo("split");
         assertThat(run.json().get("subscribers").asString()).isEqualTo("exact");
+        assertThat(run.text()).contains("atomic only within each node", "A sample can miss rare commands");
         assertThat(run.json().get("unsupported").findValuesAsString("command"))
                 .containsExactly("FLUSHDB in MULTI", "WAIT");
     }

@@ -179,6 +179,12 @@ class UnshardedKeysTest {
     }
 
     @Test
+    void shardingEveryKeyNeedsForce() {
+        assertThat(operator.run(1, "move --yes --shard-all").text()).contains("risk (tags): the unsharded keys");
+        assertThat(operator.revision().topology().sharding()).isPresent();
+    }
+
+    @Test
     void aRouterThatWouldRejectTheFieldBlocksTheMove() throws Exception {
         fleet.writeTopology(Revision.of(operator.revision().topology().withSharding(null)));
         fleet.add(fleet.server("b").connect()).call("CLIENT SETNAME app/f1/0123abcd,version:1");

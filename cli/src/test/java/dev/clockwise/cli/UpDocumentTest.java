@@ -128,12 +128,13 @@ class UpDocumentTest {
                 assertThat(process.exitValue()).isEqualTo(143);
                 // The command that outlasts the drain is logged as a rejection.
                 assertThat(Files.readAllLines(folder.resolve("errors.txt")))
-                        .filteredOn(line -> !line.contains(
-                                " INFO could not serve 'blpop' from 127.0.0.1:" + waitingClient.getLocalPort()))
-                        .singleElement()
-                        .asString()
-                        .endsWith(
-                                " INFO cluster cache is draining: accepting no new clients and finishing pending replies");
+                        .satisfiesExactly(
+                                line -> assertThat(line)
+                                        .endsWith(
+                                                " INFO cluster cache is draining: accepting no new clients and finishing pending replies"),
+                                line -> assertThat(line)
+                                        .contains(" INFO could not serve 'blpop' from 127.0.0.1:"
+                                                + waitingClient.getLocalPort()));
             }
         }
     }

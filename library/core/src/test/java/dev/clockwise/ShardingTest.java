@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -58,6 +59,14 @@ class ShardingTest {
         assertThat(placement.explain("queue", 3).owners()).containsExactly(written);
         assertThat(placement.minus("b").owner("queue").id()).isEqualTo("c");
         assertThat(placement.minus("a").minus("b").minus("c").owner("queue")).isEqualTo(Node.NONE);
+    }
+
+    /** The expected value is computed from docs/formats/fingerprint-v1.md. */
+    @Test
+    void theFingerprintMatchesItsSpecification() {
+        Topology topology = Topology.of(new RendezvousRule(PositionHash.NATIVE), Node.of("a"))
+                .withSharding(Sharding.of(List.of("y", "x"), "a"));
+        assertThat(topology.placementFingerprint()).hasToString("59de69dc6fcb33f412abc3231632a501");
     }
 
     @Test

@@ -123,7 +123,7 @@ public final class ChangePlan {
 
     /** Returns whether any key changes owner. */
     public boolean changesOwners() {
-        return !report.flows().isEmpty() || report.unsharded().move();
+        return !report.flows().isEmpty() || report.unsharded().mayChangeOwner();
     }
 
     /** Returns whether any copy of a key is created or dropped. */

@@ -112,7 +112,7 @@ final class PlanAnalysis {
         if (!hasOwners(movement.after()) && hasOwners(movement.before())) {
             return "warning: no node with a positive weight remains, so no key has an owner";
         }
-        if (unsharded.move()) {
+        if (unsharded.mayChangeOwner()) {
             return "warning: unsharded keys change owner, and only clockwise move takes their data along";
         }
         return movement.needless().isZero() ? null : needlessMovementWarning();

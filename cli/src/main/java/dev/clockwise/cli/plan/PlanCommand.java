@@ -191,7 +191,7 @@ public final class PlanCommand extends ReportCommand {
                 && (after.replicas() == 1 || before.storedReplicas() > 1)
                 && (!report.flows().isEmpty()
                         || report.changesCopies()
-                        || report.unsharded().move()
+                        || report.unsharded().mayChangeOwner()
                         || report.changes().addressesOnly())
                 && (isCluster()
                         || after.nodes().stream()

@@ -48,7 +48,7 @@ final class PlanPage {
             tables.put("Movement between nodes", PlanTables.flowsTable(report));
         }
         tables.put("What changes", listTable("CHANGE", report.changes().descriptions()));
-        if (report.unsharded().exist()) {
+        if (report.unsharded().isPresent()) {
             tables.put("Unsharded keys", listTable("EFFECT", report.unsharded().describe()));
         }
         CopyChange copies = report.copies();

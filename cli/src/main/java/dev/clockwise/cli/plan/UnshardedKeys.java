@@ -32,12 +32,12 @@ record UnshardedKeys(
         return newPlacement.topology();
     }
 
-    boolean exist() {
+    boolean isPresent() {
         return before().sharding().isPresent() || after().sharding().isPresent();
     }
 
     /** Returns whether any of these keys may change owner. */
-    boolean move() {
+    boolean mayChangeOwner() {
         return !before().sharding().equals(after().sharding())
                 && Stream.concat(before().nodes().stream(), after().nodes().stream())
                                 .filter(Node::isActive)
@@ -53,7 +53,7 @@ record UnshardedKeys(
 
     /** Returns the noun for a key that the shares of the plan cover. */
     String keyNoun() {
-        return !exist()
+        return !isPresent()
                 ? "key"
                 : prefixesOf(before()).equals(prefixesOf(after())) ? "sharded key" : "other sharded key";
     }
@@ -88,7 +88,7 @@ record UnshardedKeys(
         if (to != null && to.prefixes().isEmpty()) {
             lines.add("No prefix is sharded: add one with --shard PREFIX.");
         }
-        if (exist() && counts != null) {
+        if (isPresent() && counts != null) {
             lines.add(Formatting.count(counts.unshardedMoved()) + " of "
                     + Formatting.plural(counts.unsharded(), "unsharded key") + " move (counted).");
         }
@@ -111,10 +111,10 @@ record UnshardedKeys(
     }
 
     void write(Json json) {
-        if (exist()) {
+        if (isPresent()) {
             json.object(
                     "unsharded",
-                    () -> json.bool("moves", move())
+                    () -> json.bool("moves", mayChangeOwner())
                             .numberOrNull("keys", counts == null ? null : counts.unsharded())
                             .numberOrNull("movedKeys", counts == null ? null : counts.unshardedMoved()));
         }

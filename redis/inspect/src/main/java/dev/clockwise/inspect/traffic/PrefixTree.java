@@ -16,9 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrefixTree {
 
-    private static final int FEW = 3;
-    private static final int SEVERAL = 8;
-    private static final int MANY = 32;
+    /** The number of distinct keys that make a group. */
+    private static final int MIN_GROUP_KEYS = 3;
+
+    /** Replaces {@link #MIN_GROUP_KEYS} where a segment could be either a name or an id. */
+    private static final int MIN_AMBIGUOUS_KEYS = 8;
+
+    /** The number of distinct alphabetic segments from which they are treated as ids. */
+    private static final int HIGH_CARDINALITY = 32;
+
+    /** The most sibling segments, such as {@code v1:} and {@code v2:}, that look like ids but can name groups. */
+    private static final int MAX_ID_GROUPS = 3;
+
+    private static final int MAX_SHORT_SEGMENT_LENGTH = 3;
+    private static final int MAX_ROOT_WORDS = 1_024;
     private static final int MAX_ID_LENGTH = 13;
     private static final int MAX_NODES = 40_000;
     private static final int WORD_SHAPE = 0;
@@ -74,7 +85,7 @@ final class PrefixTree {
         boolean word = KeyNames.isWord(segment);
         int childShape =
                 word ? WORD_SHAPE : Character.getType(segment.charAt(0)) << 8 | segment.charAt(segment.length() - 1);
-        int limit = !word ? FEW + 1 : prefix.isEmpty() ? MANY * MANY : 2 * MANY;
+        int limit = !word ? MAX_ID_GROUPS + 1 : prefix.isEmpty() ? MAX_ROOT_WORDS : 2 * HIGH_CARDINALITY;
         if (childCount(childShape) == limit || (!word && segment.length() > MAX_ID_LENGTH)) {
             return null;
         }
@@ -98,7 +109,7 @@ final class PrefixTree {
     }
 
     private void count(String key) {
-        if (keyHashes.length < MANY && Arrays.binarySearch(keyHashes, key.hashCode()) < 0) {
+        if (keyHashes.length < HIGH_CARDINALITY && Arrays.binarySearch(keyHashes, key.hashCode()) < 0) {
             keyHashes = IntStream.concat(IntStream.of(keyHashes), IntStream.of(key.hashCode()))
                     .sorted()
                     .toArray();
@@ -120,13 +131,13 @@ final class PrefixTree {
         return total;
     }
 
-    /** Returns whether so many different words follow the prefix that they are ids too, such as user names. */
-    private boolean isWide() {
+    /** Returns whether the next segment has enough distinct values to be an id, such as a user name. */
+    private boolean hasHighCardinality() {
         long nameParts = children.values().stream()
                 .filter(child ->
                         child.shape == WORD_SHAPE && (child.prefix.endsWith(".") || child.prefix.endsWith("-")))
                 .count();
-        return !prefix.isEmpty() && (childCount(WORD_SHAPE) >= MANY || nameParts >= SEVERAL);
+        return !prefix.isEmpty() && (childCount(WORD_SHAPE) >= HIGH_CARDINALITY || nameParts >= MIN_AMBIGUOUS_KEYS);
     }
 
     boolean hasName() {
@@ -139,17 +150,19 @@ final class PrefixTree {
             // A date or a hash would soon stop matching, so it is part of a prefix only if a shorter one is unsafe.
             boolean mayBeInPrefix =
                     KeyNames.isVersion(child.prefix.substring(prefix.length())) || child.total().obstacle != null;
-            return childCount(child.shape) <= FEW
-                    && child.keyCount() >= (hasName() ? SEVERAL : FEW)
-                    && (!hasName() || (idKeys < SEVERAL && mayBeInPrefix));
+            return childCount(child.shape) <= MAX_ID_GROUPS
+                    && child.keyCount() >= (hasName() ? MIN_AMBIGUOUS_KEYS : MIN_GROUP_KEYS)
+                    && (!hasName() || (idKeys < MIN_AMBIGUOUS_KEYS && mayBeInPrefix));
         }
         // A random id can start like a word, but several ids share only a very short one.
-        boolean isShort = child.prefix.length() - prefix.length() <= FEW;
-        if (prefix.isEmpty() || isWide() || (isShort && idKeys >= SEVERAL)) {
+        boolean isShort = child.prefix.length() - prefix.length() <= MAX_SHORT_SEGMENT_LENGTH;
+        if (prefix.isEmpty() || hasHighCardinality() || (isShort && idKeys >= MIN_AMBIGUOUS_KEYS)) {
             return prefix.isEmpty();
         }
-        return child.keyCount() >= FEW
-                || (!isShort && (keyHashes.length < FEW || (child.total().hasCollections && !own.hasCollections)));
+        return child.keyCount() >= MIN_GROUP_KEYS
+                || (!isShort
+                        && (keyHashes.length < MIN_GROUP_KEYS
+                                || (child.total().hasCollections && !own.hasCollections)));
     }
 
     /** Returns whether the keys vary directly after the prefix, so that no longer prefix describes them. */
@@ -163,7 +176,7 @@ final class PrefixTree {
                         .mapToInt(PrefixTree::keyCount)
                         .sum();
         return hasName()
-                && (ids >= (hasGroups ? SEVERAL : FEW)
-                        || keyHashes.length + others.size() >= (hasGroups ? MANY : SEVERAL));
+                && (ids >= (hasGroups ? MIN_AMBIGUOUS_KEYS : MIN_GROUP_KEYS)
+                        || keyHashes.length + others.size() >= (hasGroups ? HIGH_CARDINALITY : MIN_AMBIGUOUS_KEYS));
     }
 }
