@@ -2,6 +2,7 @@ package dev.clockwise;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.clockwise.hash.NumberText;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.RingRule;
@@ -71,7 +72,7 @@ public final class HashRing<T> {
      * @throws IllegalStateException if the ring has no member with a positive weight
      */
     public T locate(byte[] key) {
-        return snapshot.locate(key);
+        return snapshot.owner(key, key.length);
     }
 
     /** Like {@link #locate(byte[])}, for the UTF-8 bytes of a string. */
@@ -81,12 +82,14 @@ public final class HashRing<T> {
 
     /** Like {@link #locate(String)}, for the decimal text of a number. A {@code char} counts as a number. */
     public T locate(long key) {
-        return locate(Long.toString(key));
+        byte[] text = new byte[NumberText.LONG_CAPACITY];
+        int length = NumberText.write(key, text);
+        return snapshot.owner(text, length);
     }
 
     /** Like {@link #locate(String)}, for the lowercase text of a UUID. */
     public T locate(UUID key) {
-        return locate(key.toString());
+        return locate(NumberText.of(key));
     }
 
     /**
@@ -107,12 +110,12 @@ public final class HashRing<T> {
 
     /** Like {@link #locate(byte[], int)}, for a numeric key. */
     public List<T> locate(long key, int count) {
-        return locate(Long.toString(key), count);
+        return locate(NumberText.of(key), count);
     }
 
     /** Like {@link #locate(byte[], int)}, for a UUID key. */
     public List<T> locate(UUID key, int count) {
-        return locate(key.toString(), count);
+        return locate(NumberText.of(key), count);
     }
 
     /**
@@ -130,12 +133,12 @@ public final class HashRing<T> {
 
     /** Like {@link #locateFirst(byte[], Predicate)}, for a numeric key. */
     public Optional<T> locateFirst(long key, Predicate<? super T> isHealthy) {
-        return locateFirst(Long.toString(key), isHealthy);
+        return locateFirst(NumberText.of(key), isHealthy);
     }
 
     /** Like {@link #locateFirst(byte[], Predicate)}, for a UUID key. */
     public Optional<T> locateFirst(UUID key, Predicate<? super T> isHealthy) {
-        return locateFirst(key.toString(), isHealthy);
+        return locateFirst(NumberText.of(key), isHealthy);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.clockwise;
 
 import dev.clockwise.hash.DirectBytes;
 import dev.clockwise.hash.HashedPart;
+import dev.clockwise.hash.NumberText;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.hash.Utf8;
 import dev.clockwise.placement.ModuloRule;
@@ -232,12 +233,12 @@ public interface Placement {
 
     /** Returns the preference list of a {@linkplain #owner(long) numeric key}; see {@link #owners(String, int)}. */
     default PreferenceList owners(long key, int copies) {
-        return owners(Long.toString(key), copies);
+        return owners(NumberText.of(key), copies);
     }
 
     /** Returns the preference list of a {@linkplain #owner(UUID) UUID key}; see {@link #owners(String, int)}. */
     default PreferenceList owners(UUID key, int copies) {
-        return owners(key.toString(), copies);
+        return owners(NumberText.of(key), copies);
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.clockwise;
 
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.Partition;
+import dev.clockwise.placement.Ownership;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,8 +19,8 @@ final class RingSnapshot<T> {
     private final PositionHash keyHash;
     private final Map<String, T> members;
 
-    /** The table that maps a 64-bit position to a node index, or null if the placement has none. */
-    private final @Nullable Partition table;
+    /** The owners of the 64-bit positions, or null if those do not determine the owners of all keys. */
+    private final @Nullable Ownership ownership;
 
     /** The values of the active nodes by index, which saves a lookup by id. */
     private final Object[] activeValues;
@@ -36,11 +36,10 @@ final class RingSnapshot<T> {
         this.placement = placement;
         keyHash = placement.keyHash();
         members = Collections.unmodifiableMap(values);
-        table = keyHash.space().isNarrow()
-                        && placement.topology().sharding().isEmpty()
-                        && placement.ownership() instanceof Partition cells
-                ? cells
-                : null;
+        ownership =
+                keyHash.space().isNarrow() && placement.topology().sharding().isEmpty() && placement.hasPositions()
+                        ? placement.ownership()
+                        : null;
         activeValues = placement.ownership().nodes().stream()
                 .map(node -> values.get(node.id()))
                 .toArray();
@@ -54,12 +53,13 @@ final class RingSnapshot<T> {
         return members;
     }
 
+    /** Returns the value for the key in the first {@code length} bytes of an array. */
     @SuppressWarnings("unchecked") // the array contains only values of type T
-    T locate(byte[] key) {
-        if (table == null) {
-            return valueOf(placement.owner(key));
+    T owner(byte[] key, int length) {
+        if (ownership == null) {
+            return valueOf(placement.owner(key, 0, length));
         }
-        int index = table.ownerNumberAt(keyHash.positionAsLong(key, 0, key.length));
+        int index = ownership.ownerNumberAt(keyHash.positionAsLong(key, 0, length));
         if (index >= activeValues.length) {
             throw noOwner();
         }
@@ -83,7 +83,7 @@ final class RingSnapshot<T> {
             if (rank > 0 && rank >= candidates.size()) {
                 candidates = placement.owners(key, 3 * rank);
             }
-            T value = rank == 0 ? locate(key) : valueOf(candidates.get(rank));
+            T value = rank == 0 ? owner(key, key.length) : valueOf(candidates.get(rank));
             if (isHealthy.test(value)) {
                 return Optional.of(value);
             }

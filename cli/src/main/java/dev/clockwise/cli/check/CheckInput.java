@@ -6,6 +6,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.planner.Planner;
 import java.math.BigDecimal;
@@ -76,12 +77,12 @@ record CheckInput(
         return "clockwise compare " + topologyArguments + " --within " + maxBalance.toPlainString();
     }
 
-    /** Returns whether weights determine the shares. They do not for jump or for manually assigned points. */
+    /** Returns whether weights determine the shares. They do not for jump, jumpback or manual points. */
     boolean usesWeights() {
         PlacementRule rule = topology().rule();
         boolean hasManualPoints =
                 rule.spaceOfGivenPoints().isPresent() && Planner.of(rule).isEmpty();
-        return !hasManualPoints && !(rule instanceof JumpRule);
+        return !hasManualPoints && !(rule instanceof JumpRule || rule instanceof JumpBackRule);
     }
 
     /** Returns a node's relative capacity, which is its weight unless {@code --size} is given. */

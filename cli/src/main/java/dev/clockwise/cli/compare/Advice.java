@@ -5,6 +5,7 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
+import dev.clockwise.placement.NativeRule;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,7 +64,8 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
                             row.candidate().isPlanned() && evaluator.hasCurrentType(row) && evaluator.isIdeal(row),
                     Evaluator::explainReplan),
             new Criterion(
-                    (evaluator, row) -> evaluator.hasNumberedShards() && hasType(row, "jump"), Evaluator::explainJump),
+                    (evaluator, row) -> evaluator.hasNumberedShards() && hasType(row, evaluator.numberedType()),
+                    Evaluator::explainJump),
             new Criterion(
                     (evaluator, row) -> evaluator.hasFewNodes() && hasType(row, RENDEZVOUS) && evaluator.isIdeal(row),
                     Evaluator::explainRendezvous),
@@ -111,7 +113,9 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         String cost = migrationShare == null
                 ? ""
                 : "; switching moves " + Formatting.percent(migrationShare) + " of keys once";
-        return action + choice.candidate().name() + ": " + reason + cost;
+        boolean needsSalt =
+                !keepsCurrent() && NativeRule.saltOf(choice.candidate().rule()) != null;
+        return action + choice.candidate().name() + (needsSalt ? " with the same salt" : "") + ": " + reason + cost;
     }
 
     private static boolean hasType(ComparisonRow row, String type) {
@@ -226,6 +230,11 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
                     && comparison.scenario().hasEqualWeights()
                     && comparison.scenario().addedNode().scaledWeight()
                             == comparison.scenario().topology().nodes().get(0).scaledWeight();
+        }
+
+        /** Returns the type for numbered shards. Faster lookups do not justify moving the keys of a jump placement. */
+        String numberedType() {
+            return comparison.scenario().topology().rule().type().equals("jump") ? "jump" : "jumpback";
         }
 
         String explainJump(ComparisonRow row) {

@@ -4,12 +4,13 @@ import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.Listing;
+import dev.clockwise.placement.NativeRule;
 import dev.clockwise.placement.SlotsRule;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.topology.text.Formatting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A placement to include in a comparison.
@@ -49,6 +50,13 @@ record Candidate(String name, PlacementRule rule, boolean isCurrent, String draw
                         + "): try it with clockwise plan --placement");
     }
 
+    /** Returns a copy whose rule has the given salt, if it supports one. */
+    Candidate withSalt(@Nullable String salt) {
+        return rule instanceof NativeRule nativeRule
+                ? new Candidate(name, nativeRule.withSalt(salt), isCurrent, drawback)
+                : this;
+    }
+
     /** Returns whether a planner assigns points or slots to the nodes. */
     boolean isPlanned() {
         return Planner.of(rule).isPresent();
@@ -62,16 +70,13 @@ record Candidate(String name, PlacementRule rule, boolean isCurrent, String draw
         if (topology.rule().equals(rule)) {
             return plan(topology, topology);
         }
-        boolean isOrdered = rule.attributes().contains(Listing.ORDER);
-        List<Node> nodes = new ArrayList<>();
-        for (Node node : topology.nodes()) {
-            Node withoutPoints = node.withPoints(List.of());
-            nodes.add(
-                    isOrdered
-                            ? withoutPoints.withAttribute(Listing.ORDER, Integer.toString(nodes.size()))
-                            : withoutPoints);
-        }
-        return plan(Topology.of(rule, List.of()), Topology.of(rule, nodes).withReplicas(topology.replicas()));
+        List<Node> nodes = topology.nodes().stream()
+                .map(node -> node.withPoints(List.of()))
+                .toList();
+        Topology target = Topology.of(rule, nodes).withReplicas(topology.replicas());
+        return plan(
+                Topology.of(rule, List.of()),
+                rule.attributes().contains(Listing.ORDER) ? Listing.numbered(target) : target);
     }
 
     /** Returns the target topology, with points or slots assigned if the rule has a planner. */

@@ -3,10 +3,12 @@ package dev.clockwise.cli.compare;
 import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.placement.NativeRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
@@ -38,7 +40,8 @@ final class Candidates {
         long nodes = topology.nodes().stream().filter(Node::isActive).count();
         List<Candidate> candidates = new ArrayList<>();
         boolean currentIncluded = false;
-        for (Candidate standard : standardCandidates(nodes)) {
+        for (Candidate unsalted : standardCandidates(nodes)) {
+            Candidate standard = unsalted.withSalt(NativeRule.saltOf(currentRule));
             boolean matchesCurrent = standard.rule().equals(currentRule)
                     || (standard.isPlanned() && standard.rule().type().equals(currentRule.type()));
             currentIncluded |= matchesCurrent;
@@ -77,7 +80,8 @@ final class Candidates {
         candidates.add(candidate(
                 SlotTableRule.REDIS_CLUSTER,
                 "for Redis Cluster clients; its slots are stored in the topology document"));
-        candidates.add(candidate(JumpRule.NATIVE, "no weights; only the last node can be removed"));
+        candidates.add(candidate(JumpBackRule.NATIVE, "no weights; only the last node can be removed"));
+        candidates.add(candidate(JumpRule.NATIVE, "like jumpback, but slower"));
         candidates.add(candidate(ModuloRule.NATIVE, "the baseline: a change moves nearly every key"));
         return candidates;
     }

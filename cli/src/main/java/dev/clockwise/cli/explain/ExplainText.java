@@ -43,6 +43,10 @@ final class ExplainText {
         if (bytes != null && digest != null) {
             printHashedPart(explanation.keyHash(), bytes);
             printRow("hash", explanation.keyHash().function() + " = " + hex(digest, ""));
+            String salt = explanation.keyHash().salt();
+            if (salt != null) {
+                printRow("salt", Formatting.quoted(salt) + " is mixed into the hash");
+            }
         }
         Position position = explanation.position();
         if (position != null) {

@@ -12,6 +12,7 @@ import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.mover.cluster.WeightChange;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.planner.Planner;
 import dev.clockwise.topology.document.ShardingFormat;
@@ -148,6 +149,7 @@ public final class ChangeOptions {
 
     /**
      * Returns the topology with a different rule, dropping all points and any attributes that the rule does not use.
+     * Numbers the nodes if the rule requires it.
      */
     private static Topology withRule(PlacementRule rule, Topology topology) {
         List<String> supportedAttributes = rule.attributes();
@@ -159,7 +161,8 @@ public final class ChangeOptions {
             }
             nodes.add(stripped);
         }
-        return topology.withRuleAndNodes(rule, nodes);
+        Topology changed = topology.withRuleAndNodes(rule, nodes);
+        return rule instanceof JumpBackRule ? Listing.numbered(changed) : changed;
     }
 
     private Topology applyNodeChanges(Topology topology, Terminal terminal) {

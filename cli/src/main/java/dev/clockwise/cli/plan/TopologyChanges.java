@@ -6,6 +6,7 @@ import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Change;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.TopologyDocument;
@@ -164,14 +165,14 @@ final class TopologyChanges {
             lines.add("… and " + Formatting.plural(listed.size() - MAX_LISTED_CHANGES, "more change"));
         }
         addDroppedFieldNotes(lines);
-        if (after.rule() instanceof JumpRule
+        if ((after.rule() instanceof JumpRule || after.rule() instanceof JumpBackRule)
                 && after.nodes().stream()
                                 .filter(Node::isActive)
                                 .map(Node::weight)
                                 .distinct()
                                 .count()
                         > 1) {
-            lines.add("note: jump ignores weights; use slots or ring for weighted nodes");
+            lines.add("note: " + after.rule().type() + " ignores weights; use slots or ring for weighted nodes");
         }
         if (willBeWritten && fromOptions) {
             addMissingAddressNote(lines);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and takes the result modulo the size of the space.
  *
  * <p>Optionally, a hash tag or tag prefixes select the part of a key to hash, a fixed prefix is prepended before
- * hashing, and hash values are ordered as signed numbers.
+ * hashing, a salt permutes the hash values, and hash values are ordered as signed numbers.
  *
  * <p>Two placements can be compared exactly only if their position hashes are equal. Hashing does not allocate for a
  * {@linkplain HashFunction#isNumeric() numeric} function with no prefix and a space of at most 2^64. Immutable and
@@ -27,7 +27,7 @@ public final class PositionHash {
 
     /** The default key hash: XXH3-64 of the whole key. */
     public static final PositionHash NATIVE = new PositionHash(
-            HashFunction.XXH3_64, DigestCut.whole(HashFunction.XXH3_64), Space.BITS_64, null, null, "", false);
+            HashFunction.XXH3_64, DigestCut.whole(HashFunction.XXH3_64), Space.BITS_64, null, null, "", false, null);
 
     /** The Redis Cluster slot function: CRC-16 of the hash tag or the whole key, modulo 16384. */
     public static final PositionHash REDIS_CLUSTER =
@@ -43,6 +43,8 @@ public final class PositionHash {
 
     private final String prefix;
     private final boolean signed;
+    private final @Nullable String saltName;
+    private final @Nullable Salt salt;
 
     /** The prefix in UTF-8; empty if there is none. */
     private final byte[] prefixBytes;
@@ -65,7 +67,7 @@ public final class PositionHash {
     private final boolean littleEndian;
 
     /**
-     * Whether a position is the unmodified XXH3-64 hash. That case uses a static call, which stays fast even if the JVM
+     * Whether an unsalted position is the unmodified XXH3-64 hash. That case uses a static call, which stays fast even if the JVM
      * also runs other hash functions.
      */
     private final boolean plainXxh3;
@@ -77,7 +79,12 @@ public final class PositionHash {
             @Nullable HashTag tag,
             @Nullable KeyPrefixes tagPrefixes,
             String prefix,
-            boolean signed) {
+            boolean signed,
+            @Nullable String saltName) {
+        if (saltName != null && !space.isNarrow()) {
+            throw new IllegalArgumentException(
+                    "a salt needs a space of at most 2^64 (was " + space + "): use a smaller space");
+        }
         this.function = function;
         this.cut = cut;
         this.space = space;
@@ -85,6 +92,8 @@ public final class PositionHash {
         this.tagPrefixes = tagPrefixes;
         this.prefix = prefix;
         this.signed = signed;
+        this.saltName = saltName;
+        this.salt = saltName == null ? null : new Salt(saltName, valueBits());
         this.prefixBytes = prefix.getBytes(StandardCharsets.UTF_8);
         int bits = space.last().toBigInteger().bitLength();
         this.signHigh = signed && bits > 64 ? 1L << (bits - 65) : 0;
@@ -112,7 +121,7 @@ public final class PositionHash {
             throw new IllegalArgumentException("digest cut must lie within the " + function.digestBytes() + " bytes of "
                     + function + " (was offset " + cut.offset() + ", bytes " + cut.bytes() + ")");
         }
-        return new PositionHash(function, cut, space, null, null, "", false);
+        return new PositionHash(function, cut, space, null, null, "", false, null);
     }
 
     /** Creates a position hash that uses the entire digest. */
@@ -122,7 +131,7 @@ public final class PositionHash {
 
     /** Returns a copy that uses the given hash tag, or hashes whole keys if it is null. */
     public PositionHash withTag(@Nullable HashTag tag) {
-        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed, saltName);
     }
 
     /**
@@ -140,17 +149,29 @@ public final class PositionHash {
                 tag,
                 prefixes.isEmpty() ? null : KeyPrefixes.of("tag", prefixes, "bull:"),
                 prefix,
-                signed);
+                signed,
+                saltName);
+    }
+
+    /**
+     * Returns a copy whose positions are statistically independent of those with another salt or none. Keys with the
+     * same {@linkplain #hashedPart hashed part} stay together. A salt is not a secret, and does not prevent collisions.
+     *
+     * @param salt 1 to 64 printable ASCII characters without spaces, or null for no salt
+     * @throws IllegalArgumentException if the salt is invalid, or the space is larger than 2^64
+     */
+    public PositionHash withSalt(@Nullable String salt) {
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed, salt);
     }
 
     /** Returns a copy that maps into the given space. */
     public PositionHash withSpace(Space space) {
-        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, false).withSigned(signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, false, saltName).withSigned(signed);
     }
 
     /** Returns a copy that prepends {@code prefix} to the hashed part of each key. An empty string means no prefix. */
     public PositionHash withPrefix(String prefix) {
-        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed, saltName);
     }
 
     /**
@@ -164,7 +185,7 @@ public final class PositionHash {
             throw new IllegalArgumentException(
                     "signed positions need a space whose size is a power of two and at least 2 (was " + space + ")");
         }
-        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed);
+        return new PositionHash(function, cut, space, tag, tagPrefixes, prefix, signed, saltName);
     }
 
     /** Returns the hash function. */
@@ -202,6 +223,11 @@ public final class PositionHash {
         return prefix;
     }
 
+    /** Returns the {@linkplain #withSalt salt}, or null if none is used. */
+    public @Nullable String salt() {
+        return saltName;
+    }
+
     /** Returns whether hash values are ordered as signed numbers. */
     public boolean isSigned() {
         return signed;
@@ -233,10 +259,15 @@ public final class PositionHash {
 
     /**
      * Returns the number of distinct hash values before the modulo is applied. This is 256^n for a cut of n bytes, or
-     * less if the function {@linkplain HashFunction#bits() does not use} the cut's top bits.
+     * less if the function {@linkplain HashFunction#bits() does not use} the cut's top bits. A salt limits it to 2^64.
      */
     public BigInteger range() {
-        return BigInteger.ONE.shiftLeft(8 * cut.bytes() - unusedUpperBits());
+        return BigInteger.ONE.shiftLeft(valueBits());
+    }
+
+    private int valueBits() {
+        int bits = 8 * cut.bytes() - unusedUpperBits();
+        return saltName == null ? bits : Math.min(bits, Long.SIZE);
     }
 
     private int unusedUpperBits() {
@@ -298,7 +329,7 @@ public final class PositionHash {
 
     /**
      * Hashes a ring point's label and passes {@code count} positions, taken from consecutive cuts of the digest, to the
-     * consumer. Hash tags, tag prefixes and the fixed prefix do not apply to labels.
+     * consumer. Hash tags, tag prefixes, the fixed prefix and the salt do not apply to labels.
      */
     public void positions(byte[] bytes, int offset, int length, int count, Consumer<Position> consumer) {
         if (count == 1 && space.isNarrow()) {
@@ -316,8 +347,18 @@ public final class PositionHash {
 
     private long hashWithPrefix(byte[] bytes, int offset, int length) {
         return prefixBytes.length == 0
-                ? hashToLong(bytes, offset, length)
-                : hashToLong(prependPrefix(bytes, offset, length), 0, prefixBytes.length + length);
+                ? hashWithSalt(bytes, offset, length)
+                : hashWithSalt(prependPrefix(bytes, offset, length), 0, prefixBytes.length + length);
+    }
+
+    private long hashWithSalt(byte[] bytes, int offset, int length) {
+        if (salt == null) {
+            return hashToLong(bytes, offset, length);
+        }
+        return reduce(salt.apply(
+                function.isNumeric()
+                        ? applyCut(function.number(bytes, offset, length))
+                        : cut.readLong(function.digest(bytes, offset, length), 0)));
     }
 
     private long hashToLong(byte[] bytes, int offset, int length) {
@@ -372,12 +413,13 @@ public final class PositionHash {
                 && Objects.equals(tag, hash.tag)
                 && tagPrefixes().equals(hash.tagPrefixes())
                 && prefix.equals(hash.prefix)
-                && signed == hash.signed;
+                && signed == hash.signed
+                && Objects.equals(saltName, hash.saltName);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(function, cut, space, tag, tagPrefixes(), prefix, signed);
+        return Objects.hash(function, cut, space, tag, tagPrefixes(), prefix, signed, saltName);
     }
 
     /** Returns the canonical form {@code function[offset:bytes:order] mod size}, followed by any optional settings. */
@@ -387,6 +429,6 @@ public final class PositionHash {
                 + tagPrefixes().stream()
                         .map(tagPrefix -> " tag-prefix " + tagPrefix)
                         .collect(Collectors.joining())
-                + (prefix.isEmpty() ? "" : " prefix " + prefix);
+                + (saltName == null ? "" : " salt " + saltName) + (prefix.isEmpty() ? "" : " prefix " + prefix);
     }
 }

@@ -15,6 +15,11 @@ public final class SplitMix64 {
         return finish(state + GOLDEN_GAMMA);
     }
 
+    /** Returns the generator's output for a seed after it has skipped the given number of outputs. */
+    public static long output(long seed, int skipped) {
+        return first(seed + skipped * GOLDEN_GAMMA);
+    }
+
     /** Applies only the finalizer, which maps 0 to 0. */
     public static long finish(long z) {
         long a = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

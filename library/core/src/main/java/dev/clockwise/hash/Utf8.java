@@ -16,8 +16,7 @@ import java.util.UUID;
 public final class Utf8 {
 
     private static final int MAX_RETAINED_BYTES = 64 << 10;
-    private static final int MAX_LONG_LENGTH = 20;
-    private static final String HEX_DIGITS = "0123456789abcdef";
+
     private static final ThreadLocal<Utf8> THREAD_LOCAL = ThreadLocal.withInitial(Utf8::new);
 
     private byte[] bytes = new byte[256];
@@ -40,32 +39,14 @@ public final class Utf8 {
     /** Encodes the text of {@link Long#toString(long)} into the calling thread's buffer. */
     public static Utf8 of(long number) {
         Utf8 buffer = THREAD_LOCAL.get();
-        int start = MAX_LONG_LENGTH;
-        long rest = number < 0 ? number : -number; // Long.MIN_VALUE has no positive counterpart
-        do {
-            buffer.bytes[--start] = (byte) ('0' - rest % 10);
-            rest /= 10;
-        } while (rest != 0);
-        if (number < 0) {
-            buffer.bytes[--start] = '-';
-        }
-        buffer.length = MAX_LONG_LENGTH - start;
-        System.arraycopy(buffer.bytes, start, buffer.bytes, 0, buffer.length);
+        buffer.length = NumberText.write(number, buffer.bytes);
         return buffer;
     }
 
     /** Encodes the text of {@link UUID#toString()} into the calling thread's buffer. */
     public static Utf8 of(UUID uuid) {
         Utf8 buffer = THREAD_LOCAL.get();
-        int length = 0;
-        for (int digit = 0; digit < 32; digit++) {
-            if (digit == 8 || digit == 12 || digit == 16 || digit == 20) {
-                buffer.bytes[length++] = '-';
-            }
-            long bits = digit < 16 ? uuid.getMostSignificantBits() : uuid.getLeastSignificantBits();
-            buffer.bytes[length++] = (byte) HEX_DIGITS.charAt((int) (bits >>> (60 - 4 * (digit % 16))) & 0xf);
-        }
-        buffer.length = length;
+        buffer.length = NumberText.write(uuid, buffer.bytes);
         return buffer;
     }
 

@@ -3,7 +3,6 @@ package dev.clockwise.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.PlacementRule;
 import dev.clockwise.Position;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Space;
@@ -12,6 +11,7 @@ import dev.clockwise.hash.PositionHash;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Jump consistent hashing over a fixed number of buckets, which nodes list as their {@linkplain Node#points() points}.
@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param keyHash maps keys to positions in a space of at most 2^64
  * @param buckets the number of buckets, from 1 to {@value #MAX_BUCKETS}
  */
-public record BucketJumpRule(PositionHash keyHash, int buckets) implements PlacementRule {
+public record BucketJumpRule(PositionHash keyHash, int buckets) implements NativeRule {
 
     /** The maximum number of buckets. */
     public static final int MAX_BUCKETS = JumpHash.MAX_BUCKETS;
@@ -42,6 +42,11 @@ public record BucketJumpRule(PositionHash keyHash, int buckets) implements Place
             throw new IllegalArgumentException(
                     "the number of jump buckets must be from 1 to " + MAX_BUCKETS + " (was " + buckets + ")");
         }
+    }
+
+    @Override
+    public BucketJumpRule withSalt(@Nullable String salt) {
+        return new BucketJumpRule(keyHash.withSalt(salt), buckets);
     }
 
     @Override

@@ -69,8 +69,13 @@ public final class BucketOwnership implements ExpectedOwnership {
 
     @Override
     public Node ownerAt(long position) {
+        return activeNodes.node(ownerNumberAt(position));
+    }
+
+    @Override
+    public int ownerNumberAt(long position) {
         int owner = owners[JumpHash.bucket(position, owners.length)];
-        return owner < activeNodes.count() ? activeNodes.node(owner) : holes.ownerAt(position);
+        return owner < activeNodes.count() ? owner : holes.ownerNumberAt(position);
     }
 
     @Override

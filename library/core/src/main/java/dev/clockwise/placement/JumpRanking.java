@@ -3,7 +3,6 @@ package dev.clockwise.placement;
 import dev.clockwise.Node;
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Jump consistent hashing over nodes numbered in list order, matching Guava's {@code Hashing.consistentHash}. Weights
@@ -37,25 +36,10 @@ public record JumpRanking() implements Ranking {
         return new JumpRanker(nodeCount);
     }
 
-    /**
-     * Ranks the owner first, followed by the next nodes in the list. As a {@link NodeOrder}, this class expects the
-     * owner's index in the {@code cell} argument.
-     */
-    private record JumpRanker(int nodeCount) implements Ranker, NodeOrder {
-        @Override
-        public int numberAt(int first, int step) {
-            return (first + step) % nodeCount;
-        }
-
+    private record JumpRanker(int nodeCount) implements NumberedRanker {
         @Override
         public int first(long position) {
             return JumpHash.bucket(position, nodeCount);
-        }
-
-        @Override
-        public int[] rank(long position, byte[] key, int offset, int length, int count) {
-            int first = first(position);
-            return IntStream.range(0, count).map(rank -> numberAt(first, rank)).toArray();
         }
     }
 }

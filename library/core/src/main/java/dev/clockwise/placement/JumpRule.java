@@ -6,9 +6,10 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Jump consistent hashing, suited to numbered shards.
+ * Jump consistent hashing, suited to numbered shards. For new data, prefer the faster {@link JumpBackRule}.
  *
  * <p>The {@code order} attribute numbers the nodes (see {@link Listing}). Adding or removing the last node moves no
  * keys between the other nodes. Removing any other node renumbers all later nodes and moves their keys. Weights are
@@ -19,7 +20,7 @@ import java.util.List;
  *
  * @param keyHash maps keys to positions in a space of at most 2^64
  */
-public record JumpRule(PositionHash keyHash) implements PlacementRule {
+public record JumpRule(PositionHash keyHash) implements NativeRule {
 
     /** Jump hashing with the default key hash. */
     public static final JumpRule NATIVE = new JumpRule(PositionHash.NATIVE);
@@ -31,6 +32,11 @@ public record JumpRule(PositionHash keyHash) implements PlacementRule {
      */
     public JumpRule {
         RendezvousRule.requireFitsInLong("jump", keyHash.space());
+    }
+
+    @Override
+    public JumpRule withSalt(@Nullable String salt) {
+        return new JumpRule(keyHash.withSalt(salt));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.clockwise.placement;
 import dev.clockwise.Node;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Topology;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.regex.Pattern;
  * Orders nodes as in another system's server list, for rules whose placement depends on that order. The order comes
  * from each node's {@value #ORDER} attribute, a non-negative integer.
  *
- * <p>Nodes without the attribute come last, and ties are broken by id. Among Clockwise's own placements, only jump uses
- * this order.
+ * <p>Nodes without the attribute come last, and ties are broken by id. Among Clockwise's own placements, only jump and
+ * jumpback use this order.
  */
 public final class Listing {
 
@@ -67,6 +68,21 @@ public final class Listing {
         }
     }
 
+    /** Like {@link #requireDistinct}, but every node must have an order. In id order, n10 would come before n9. */
+    static void requireNumbered(Topology topology) {
+        requireDistinct(topology);
+        for (Node node : topology.nodes()) {
+            if (node.attribute(ORDER) == null) {
+                throw new RefusedNodeException(
+                        node,
+                        ORDER,
+                        "node " + node.quotedId() + " needs an order in a "
+                                + topology.rule().type()
+                                + " placement: number the nodes with the attribute \"order\", as 0, 1, 2 and so on; nothing was built");
+            }
+        }
+    }
+
     /**
      * Returns one more than the highest order in use. O(nodes).
      *
@@ -91,6 +107,22 @@ public final class Listing {
         return topology.rule().attributes().contains(ORDER)
                 ? node.withAttribute(ORDER, Integer.toString(nextOrder(topology)))
                 : node;
+    }
+
+    /**
+     * Returns a copy in which the nodes without an order are numbered after the others. Shorter ids come first, so that
+     * shard-10 follows shard-9.
+     */
+    public static Topology numbered(Topology topology) {
+        List<Node> nodes = new ArrayList<>(topology.nodes());
+        nodes.sort(Comparator.comparingInt(node -> node.id().length()));
+        int order = nextOrder(topology);
+        for (int i = 0; i < nodes.size(); i++) {
+            if (nodes.get(i).attribute(ORDER) == null) {
+                nodes.set(i, nodes.get(i).withAttribute(ORDER, Integer.toString(order++)));
+            }
+        }
+        return topology.withRuleAndNodes(topology.rule(), nodes);
     }
 
     private static int parseOrder(Node node) {

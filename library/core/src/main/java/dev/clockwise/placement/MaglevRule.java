@@ -2,10 +2,10 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Placement;
-import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maglev hashing. Nodes take turns claiming entries in a prime-sized table, each following its own permutation. A key
@@ -27,7 +27,7 @@ import java.util.List;
  * @param keyHash maps keys to positions; XXH3-64 by default
  * @param table the table size, a prime; 65,537 by default
  */
-public record MaglevRule(PositionHash keyHash, int table) implements PlacementRule {
+public record MaglevRule(PositionHash keyHash, int table) implements NativeRule {
 
     /** The default table size, which uses 128 KB. */
     public static final int DEFAULT_TABLE = 65_537;
@@ -76,6 +76,11 @@ public record MaglevRule(PositionHash keyHash, int table) implements PlacementRu
             distance++;
         }
         return isPrime(clamped + distance) ? clamped + distance : clamped - distance;
+    }
+
+    @Override
+    public MaglevRule withSalt(@Nullable String salt) {
+        return new MaglevRule(keyHash.withSalt(salt), table);
     }
 
     @Override

@@ -3,11 +3,11 @@ package dev.clockwise.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import java.math.BigInteger;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns a key by its hash modulo the number of nodes, repeating each node according to its weight. This is the usual
@@ -19,10 +19,15 @@ import java.util.List;
  *
  * @param keyHash maps keys to positions; XXH3-64 by default
  */
-public record ModuloRule(PositionHash keyHash) implements PlacementRule {
+public record ModuloRule(PositionHash keyHash) implements NativeRule {
 
     /** Modulo placement with the default key hash. */
     public static final ModuloRule NATIVE = new ModuloRule(PositionHash.NATIVE);
+
+    @Override
+    public ModuloRule withSalt(@Nullable String salt) {
+        return new ModuloRule(keyHash.withSalt(salt));
+    }
 
     @Override
     public String type() {

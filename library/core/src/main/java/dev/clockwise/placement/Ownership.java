@@ -23,6 +23,9 @@ public sealed interface Ownership permits Partition, ExpectedOwnership {
     /** Returns the owner of a position in a space of at most 2^64, or {@link Node#NONE} if no node is active. */
     Node ownerAt(long position);
 
+    /** Like {@link #ownerAt(long)}, but returns the index in {@link #nodes()}, or 0 if that list is empty. */
+    int ownerNumberAt(long position);
+
     /** Returns the owner of a position, or {@link Node#NONE} if no node is active. */
     Node ownerAt(Position position);
 

@@ -27,7 +27,7 @@ public sealed interface Partition extends Ownership permits Arcs, Residues {
     /** Returns the index of a cell's owner in {@link #nodes()}, or the size of that list if no node is active. */
     int ownerNumber(int cell);
 
-    /** Returns the {@linkplain #ownerNumber owner's index} for an unsigned 64-bit position. */
+    @Override
     default int ownerNumberAt(long position) {
         return ownerNumber(cellAt(position));
     }

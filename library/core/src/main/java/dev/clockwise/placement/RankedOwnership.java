@@ -129,8 +129,13 @@ public final class RankedOwnership implements ExpectedOwnership {
 
     @Override
     public Node ownerAt(long position) {
+        return activeNodes.node(ownerNumberAt(position));
+    }
+
+    @Override
+    public int ownerNumberAt(long position) {
         requirePositions();
-        return activeNodes.node(ranker == null ? 0 : nodeIndexes[ranker.first(position)]);
+        return ranker == null ? 0 : nodeIndexes[ranker.first(position)];
     }
 
     @Override

@@ -60,7 +60,12 @@ public final class RendezvousOwnership implements ExpectedOwnership {
 
     @Override
     public Node ownerAt(long position) {
-        return activeNodes.node(scores.bestNode(position));
+        return activeNodes.node(ownerNumberAt(position));
+    }
+
+    @Override
+    public int ownerNumberAt(long position) {
+        return scores.bestNode(position);
     }
 
     @Override

@@ -2,11 +2,11 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Placement;
-import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Weighted rendezvous (highest random weight) hashing. Each node gets a pseudorandom score for the key's position, and
@@ -21,7 +21,7 @@ import java.util.List;
  *
  * @param keyHash maps keys to positions in a space of at most 2^64; XXH3-64 by default
  */
-public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
+public record RendezvousRule(PositionHash keyHash) implements NativeRule {
 
     /** Rendezvous hashing with the default key hash. */
     public static final RendezvousRule NATIVE = new RendezvousRule(PositionHash.NATIVE);
@@ -40,6 +40,11 @@ public record RendezvousRule(PositionHash keyHash) implements PlacementRule {
             throw new IllegalArgumentException("hash space size for " + type + " must be at most 2^64 (was " + space
                     + "): use fewer bytes of the digest");
         }
+    }
+
+    @Override
+    public RendezvousRule withSalt(@Nullable String salt) {
+        return new RendezvousRule(keyHash.withSalt(salt));
     }
 
     @Override

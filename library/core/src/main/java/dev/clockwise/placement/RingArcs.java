@@ -148,6 +148,16 @@ public final class RingArcs implements Arcs, NodeOrder {
         return activeNodes.writePreferenceList(this, cell, cellCount + loserCount + activeNodes.count(), result);
     }
 
+    /** Returns whether every point divides a cell in two, which a tie or a point at an end of the space may prevent. */
+    boolean hasCellForEachPoint() {
+        return activeNodes.count() > 1 && cellCount == owners.length;
+    }
+
+    /** Like {@link #start}, for a space of at most 2^64. */
+    long startAsLong(int cell) {
+        return starts.low(cell);
+    }
+
     /** Returns the number of points that own nothing because they lost a tie for their position. */
     public int losers() {
         return loserCount;

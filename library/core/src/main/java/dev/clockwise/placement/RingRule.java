@@ -3,7 +3,6 @@ package dev.clockwise.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxPoints the maximum number of points that {@link #place} will build; does not affect ownership
  */
 public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary boundary, Tie tie, int maxPoints)
-        implements PlacementRule {
+        implements NativeRule {
 
     /** The default number of points per unit of weight. */
     public static final int DEFAULT_POINTS = 160;
@@ -83,7 +82,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     }
 
     /**
-     * Creates a ring with default settings that uses the given hash for keys and labels. The hash tag and prefix apply
+     * Creates a ring with default settings that uses the given hash for keys and labels. The hash tag, prefix and salt apply
      * only to keys.
      */
     public static RingRule of(PositionHash hash) {
@@ -108,6 +107,11 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     /** Returns a copy that uses the given hash tag, or hashes whole keys if it is null. */
     public RingRule withTag(@Nullable HashTag tag) {
         return withKeyHash(keyHash.withTag(tag));
+    }
+
+    @Override
+    public RingRule withSalt(@Nullable String salt) {
+        return new RingRule(keyHash.withSalt(salt), pointRule, boundary, tie, maxPoints);
     }
 
     /** Returns a copy with the given hash for point labels. The ring's space is unchanged. */
@@ -182,19 +186,23 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return isNative() ? "ring" : isTokens() ? "tokens" : isRange() ? "range" : "custom-ring";
     }
 
-    /** Returns whether this is {@link #NATIVE}, ignoring the number of points and {@code maxPoints}. */
+    /** Returns whether this is {@link #NATIVE}, ignoring the salt, the number of points and {@code maxPoints}. */
     public boolean isNative() {
-        return hasLabels() && canonical().equals(ofPoints(points()).canonical());
+        return hasLabels() && equalsExceptSalt(ofPoints(points()));
     }
 
-    /** Returns whether this is {@link #TOKENS}, ignoring {@code maxPoints}. */
+    /** Returns whether this is {@link #TOKENS}, ignoring the salt and {@code maxPoints}. */
     public boolean isTokens() {
-        return hasGivenPoints() && canonical().equals(TOKENS.canonical());
+        return hasGivenPoints() && equalsExceptSalt(TOKENS);
     }
 
-    /** Returns whether this is {@link #RANGE}, ignoring {@code maxPoints}. */
+    /** Returns whether this is {@link #RANGE}, ignoring the salt and {@code maxPoints}. */
     public boolean isRange() {
-        return hasGivenPoints() && canonical().equals(RANGE.canonical());
+        return hasGivenPoints() && equalsExceptSalt(RANGE);
+    }
+
+    private boolean equalsExceptSalt(RingRule predefined) {
+        return withSalt(null).canonical().equals(predefined.canonical());
     }
 
     /** Returns the hash that maps a label to its first point. */
@@ -304,11 +312,28 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
 
     @Override
     public Placement place(Topology topology) {
+        return build(topology, null);
+    }
+
+    /** Reuses the points of unchanged nodes, if they do not depend on the other nodes. */
+    @Override
+    public Placement patch(Placement before, Topology after) {
+        boolean patchable = before.topology().rule().equals(this) && RingUpdate.supports(this);
+        return build(after, patchable && before.ownership() instanceof RingArcs arcs ? arcs : null);
+    }
+
+    private Placement build(Topology topology, @Nullable RingArcs previous) {
         Footprint footprint = footprint(topology);
         ActiveNodes activeNodes = new ActiveNodes(topology);
-        RingArcs arcs = activeNodes.count() < 2
-                ? RingArcs.singleOwner(keyHash.space(), activeNodes)
-                : new ArcCompiler(this, new RingPoints(this, topology, activeNodes)).compile(activeNodes);
+        RingArcs arcs = null;
+        if (activeNodes.count() < 2) {
+            arcs = RingArcs.singleOwner(keyHash.space(), activeNodes);
+        } else if (previous != null) {
+            arcs = RingUpdate.tryApply(this, previous, activeNodes, (int) footprint.points());
+        }
+        if (arcs == null) {
+            arcs = new ArcCompiler(this, new RingPoints(this, topology, activeNodes)).compile(activeNodes);
+        }
         return new PositionPlacement(
                 topology, keyHash, arcs, footprint, LookupTracer.ofRing(this, topology, activeNodes));
     }

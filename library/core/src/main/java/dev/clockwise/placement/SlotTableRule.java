@@ -3,7 +3,6 @@ package dev.clockwise.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.PlacementRule;
 import dev.clockwise.Position;
 import dev.clockwise.RefusedNodeException;
 import dev.clockwise.Space;
@@ -14,6 +13,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An explicit slot table, as in Redis Cluster. Each position of the key hash is a slot, and each node lists its slots
@@ -31,7 +31,7 @@ import java.util.Optional;
  *
  * @param keyHash maps keys to slots
  */
-public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
+public record SlotTableRule(PositionHash keyHash) implements NativeRule {
 
     /** The maximum number of slots. */
     public static final int MAX_SLOTS = 1 << 20;
@@ -76,6 +76,11 @@ public record SlotTableRule(PositionHash keyHash) implements PlacementRule {
     /** Returns the number of slots. */
     public int slots() {
         return keyHash.space().size().intValueExact();
+    }
+
+    @Override
+    public SlotTableRule withSalt(@Nullable String salt) {
+        return new SlotTableRule(keyHash.withSalt(salt));
     }
 
     @Override

@@ -3,13 +3,13 @@ package dev.clockwise.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rendezvous hashing precomputed into a table. A key's slot is the top bits of its position, and each slot belongs to
@@ -31,7 +31,7 @@ import java.util.Optional;
  * @param bits the number of position bits that select the slot
  * @param capacity the maximum ratio of a node's share to its ideal share, or empty for no limit
  */
-public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> capacity) implements PlacementRule {
+public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> capacity) implements NativeRule {
 
     /** A table of 2^16 slots (128 KB) with the default key hash and no capacity limit. */
     public static final SlotsRule NATIVE = ofBits(16);
@@ -98,6 +98,11 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
                     + "): a capacity below 1 would leave slots unassigned");
         }
         return normalized;
+    }
+
+    @Override
+    public SlotsRule withSalt(@Nullable String salt) {
+        return new SlotsRule(keyHash.withSalt(salt), bits, capacity);
     }
 
     @Override

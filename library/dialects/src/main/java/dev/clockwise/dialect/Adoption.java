@@ -133,7 +133,8 @@ public final class Adoption {
         requireReducible(hash, count);
         PositionHash slots = PositionHash.of(hash.function(), hash.cut(), Space.modulus(count))
                 .withTag(hash.tag())
-                .withTagPrefixes(hash.tagPrefixes());
+                .withTagPrefixes(hash.tagPrefixes())
+                .withSalt(hash.salt());
         return toSlotTable(topology, slots, (int) count, slot -> residues.owner(residues.cellAt(slot)));
     }
 
@@ -161,10 +162,12 @@ public final class Adoption {
         BigInteger count = after.space().size();
         boolean sameHash = before.withTag(null)
                         .withTagPrefixes(List.of())
+                        .withSalt(null)
                         .equals(PositionHash.of(before.function(), before.cut(), before.space()))
                 && after.equals(PositionHash.of(before.function(), before.cut(), after.space())
                         .withTag(before.tag())
-                        .withTagPrefixes(before.tagPrefixes()));
+                        .withTagPrefixes(before.tagPrefixes())
+                        .withSalt(before.salt()));
         boolean isTable = table.ownership() instanceof Residues residues
                 && count.compareTo(BigInteger.valueOf(SlotTableRule.MAX_SLOTS)) <= 0
                 && count.mod(BigInteger.valueOf(residues.modulus())).signum() == 0;

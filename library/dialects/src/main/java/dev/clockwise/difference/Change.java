@@ -80,7 +80,9 @@ public record Change(Aspect aspect, String name, String left, String right, Side
         /** An option of a rule that is neither a ring nor a table. */
         OPTION("option"),
         /** The shard prefixes and the unsharded node. */
-        SHARDING("sharding");
+        SHARDING("sharding"),
+        /** The salt of the key hash. */
+        SALT("salt");
 
         private final String displayName;
 

@@ -184,7 +184,7 @@ final class RuleChanges {
         PlacementRule of(PositionHash keyHash);
     }
 
-    /** Proposes changes to the hash tag, tag prefixes, key prefix and hash function. */
+    /** Proposes changes to the hash tag, tag prefixes, key prefix, salt and hash function. */
     private void compareKeyHashes(PositionHash before, PositionHash after, RuleFactory factory) {
         if (!Objects.equals(before.tag(), after.tag())) {
             candidates.add(
@@ -199,6 +199,13 @@ final class RuleChanges {
                     "tag prefixes " + before.tagPrefixes(),
                     "tag prefixes " + after.tagPrefixes(),
                     leftWithRule(() -> factory.of(before.withTagPrefixes(after.tagPrefixes()))));
+        }
+        if (!Objects.equals(before.salt(), after.salt())) {
+            candidates.add(
+                    Aspect.SALT,
+                    Objects.toString(before.salt(), "none"),
+                    Objects.toString(after.salt(), "none"),
+                    leftWithRule(() -> factory.of(before.withSalt(after.salt()))));
         }
         if (!before.prefix().equals(after.prefix())) {
             candidates.add(
@@ -216,6 +223,7 @@ final class RuleChanges {
                             .withTag(before.tag())
                             .withTagPrefixes(before.tagPrefixes())
                             .withPrefix(before.prefix())
+                            .withSalt(before.salt())
                             .withSigned(before.isSigned()))));
         }
     }
@@ -248,6 +256,7 @@ final class RuleChanges {
                                     .withTag(keyHash.tag())
                                     .withTagPrefixes(keyHash.tagPrefixes())
                                     .withPrefix(keyHash.prefix())
+                                    .withSalt(keyHash.salt())
                                     .withSigned(keyHash.isSigned()))));
         }
         if (!keyHash.space().equals(keyHashAfter.space())) {

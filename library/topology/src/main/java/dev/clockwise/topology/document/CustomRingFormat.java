@@ -59,7 +59,8 @@ final class CustomRingFormat extends PlacementFormat<RingRule> {
                         "positions",
                         "boundary",
                         "tie",
-                        "maxPoints"));
+                        "maxPoints",
+                        "salt"));
     }
 
     @Override

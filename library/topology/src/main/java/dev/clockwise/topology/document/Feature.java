@@ -1,6 +1,8 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.Topology;
+import dev.clockwise.placement.JumpBackRule;
+import dev.clockwise.placement.NativeRule;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -9,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * A field of the topology document that older releases reject. Each has a feature level. A process announces the
- * highest level that it understands in the names of its connections, as in {@code NAME/f2/ID}. Older releases read the
+ * highest level that it understands in the names of its connections, as in {@code NAME/f3/ID}. Older releases read the
  * level as part of {@code NAME}.
  *
  * @hidden internal
@@ -21,7 +23,13 @@ public enum Feature {
     DATABASES(1, "databases", topology -> topology.databases() > 1),
 
     /** Sharding by key prefix. */
-    SHARD_PREFIXES(2, ShardingFormat.PREFIXES, topology -> topology.sharding().isPresent());
+    SHARD_PREFIXES(2, ShardingFormat.PREFIXES, topology -> topology.sharding().isPresent()),
+
+    /** A salted key hash. */
+    SALT(3, "salt", topology -> NativeRule.saltOf(topology.rule()) != null),
+
+    /** The jumpback placement. */
+    JUMPBACK(3, "type: jumpback", topology -> topology.rule() instanceof JumpBackRule);
 
     private static final Pattern ANNOUNCED_LEVEL = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
 
@@ -57,7 +65,7 @@ public enum Feature {
         return announced.matches() && Integer.parseInt(announced.group(1)) >= level;
     }
 
-    /** Returns the name of the field in a document. */
+    /** Returns the name of the field in a document, with its value if only that is new. */
     public String field() {
         return field;
     }

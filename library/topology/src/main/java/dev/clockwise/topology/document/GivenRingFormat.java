@@ -4,17 +4,14 @@ import dev.clockwise.placement.RingRule;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Reads and writes a predefined ring type whose nodes list their points explicitly. Its only option is
- * {@code maxPoints}.
- */
+/** Reads and writes a predefined ring type whose nodes list their points explicitly. */
 final class GivenRingFormat extends PlacementFormat<RingRule> {
 
     private final RingRule rule;
     private final PointField pointField;
 
     GivenRingFormat(RingRule rule, PointField pointField) {
-        super(rule.type(), RingRule.class, List.of("type", "maxPoints"));
+        super(rule.type(), RingRule.class, List.of("type", "maxPoints", "salt"));
         this.rule = rule;
         this.pointField = pointField;
     }

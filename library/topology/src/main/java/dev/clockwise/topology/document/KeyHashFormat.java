@@ -4,7 +4,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.hash.PositionHash;
 import java.util.function.Function;
 
-/** Reads and writes a placement whose only options describe its key hash: jump, rendezvous or modulo. */
+/** Reads and writes a placement whose only options describe its key hash, such as jump or rendezvous. */
 final class KeyHashFormat<R extends PlacementRule> extends PlacementFormat<R> {
     private final Function<PositionHash, R> factory;
     private final Function<R, PositionHash> keyHash;

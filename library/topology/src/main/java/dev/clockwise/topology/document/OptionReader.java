@@ -1,11 +1,13 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.PlacementRule;
 import dev.clockwise.Space;
 import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.NativeRule;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.document.Value.Scalar;
 import java.math.BigDecimal;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Provides typed access to the options of a placement. The counterpart of {@link OptionWriter}. */
 final class OptionReader {
 
-    private static final List<String> KEY_HASH_OPTIONS = List.of("hash", "cut", "space", "tag", "tagPrefixes");
+    private static final List<String> KEY_HASH_OPTIONS = List.of("hash", "cut", "space", "tag", "tagPrefixes", "salt");
 
     private static final List<String> CUT_FIELDS = List.of("offset", "bytes", "order");
 
@@ -98,7 +100,7 @@ final class OptionReader {
                 .orElseThrow();
     }
 
-    /** Reads the key hash options, defaulting to {@link PositionHash#NATIVE}. */
+    /** Reads the key hash options except the salt, defaulting to {@link PositionHash#NATIVE}. */
     PositionHash positionHash() {
         HashFunction function = hashFunction("hash", HashFunction.XXH3_64);
         return withTagPrefixes(
@@ -115,6 +117,15 @@ final class OptionReader {
                 .map(item -> item.text("a tag prefix"))
                 .toList();
         return wrapErrors("tagPrefixes", () -> hash.withTagPrefixes(prefixes));
+    }
+
+    /** Applies the {@code salt} option, if present, to a rule. */
+    PlacementRule withSalt(PlacementRule rule) {
+        if (!has("salt") || !(rule instanceof NativeRule nativeRule)) {
+            return rule;
+        }
+        String salt = text("salt", "");
+        return wrapErrors("salt", () -> nativeRule.withSalt(salt));
     }
 
     /** Reads the {@code tag} option, or returns null if it is absent. */

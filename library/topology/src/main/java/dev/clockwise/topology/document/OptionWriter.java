@@ -52,7 +52,7 @@ final class OptionWriter {
         }
     }
 
-    /** Writes the key hash options that differ from {@link PositionHash#NATIVE}. */
+    /** Writes the key hash options that differ from {@link PositionHash#NATIVE}, except the salt. */
     void positionHash(PositionHash hash) {
         choice("hash", hash.function(), HashFunction.XXH3_64);
         cutUnlessWhole("cut", hash);

@@ -5,8 +5,10 @@ import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.dialect.Dialects;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.placement.NativeRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.topology.document.Value.Mapping;
@@ -25,6 +27,7 @@ final class PlacementFormats {
             new GivenRingFormat(RingRule.RANGE, PointListField.POINTS),
             new SlotTableFormat(),
             new KeyHashFormat<>("jump", JumpRule.class, JumpRule::new, JumpRule::keyHash),
+            new KeyHashFormat<>("jumpback", JumpBackRule.class, JumpBackRule::new, JumpBackRule::keyHash),
             new KeyHashFormat<>("rendezvous", RendezvousRule.class, RendezvousRule::new, RendezvousRule::keyHash),
             new SlotsFormat(),
             new MaglevFormat(),
@@ -123,6 +126,10 @@ final class PlacementFormats {
             PlacementFormat<R> placement, PlacementRule rule, DocumentFormat format) {
         MappingWriter options = new MappingWriter(format).text(placement.typeField(), placement.type());
         placement.write(placement.ruleClass().cast(rule), new OptionWriter(format, options));
+        String salt = NativeRule.saltOf(rule);
+        if (salt != null) {
+            options.text("salt", salt);
+        }
         return options;
     }
 }

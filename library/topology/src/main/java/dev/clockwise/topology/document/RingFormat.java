@@ -7,7 +7,7 @@ import java.util.List;
 final class RingFormat extends PlacementFormat<RingRule> {
 
     RingFormat() {
-        super("ring", RingRule.class, List.of("type", "points", "maxPoints"));
+        super("ring", RingRule.class, List.of("type", "points", "maxPoints", "salt"));
     }
 
     @Override

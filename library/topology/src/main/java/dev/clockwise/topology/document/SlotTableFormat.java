@@ -15,7 +15,7 @@ import java.util.Optional;
 final class SlotTableFormat extends PlacementFormat<SlotTableRule> {
 
     SlotTableFormat() {
-        super("slot-table", SlotTableRule.class, List.of("type", "slots", "hash", "cut", "tag", "tagPrefixes"));
+        super("slot-table", SlotTableRule.class, List.of("type", "slots", "hash", "cut", "tag", "tagPrefixes", "salt"));
     }
 
     @Override

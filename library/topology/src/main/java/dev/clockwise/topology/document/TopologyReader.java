@@ -161,7 +161,8 @@ final class TopologyReader {
 
     private void readPlacement(Mapping placement) {
         format = PlacementFormats.of(placement);
-        rule = format.read(new OptionReader(format, placement));
+        OptionReader options = new OptionReader(format, placement);
+        rule = options.withSalt(format.read(options));
         sharding = ShardingFormat.read(placement);
     }
 

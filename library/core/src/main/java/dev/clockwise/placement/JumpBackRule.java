@@ -1,0 +1,74 @@
+package dev.clockwise.placement;
+
+import dev.clockwise.Footprint;
+import dev.clockwise.Placement;
+import dev.clockwise.PlacementRule;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.PositionHash;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JumpBack hashing, for numbered shards: perfect balance and O(1) lookups without a table.
+ *
+ * <p>Every node needs an {@code order} attribute (see {@link Listing}). Add and remove nodes only at the end: removing
+ * or draining another node renumbers the later nodes and moves their keys. Weights are ignored, and replicas go to the
+ * following nodes in the list.
+ *
+ * <p>Matches hash4j's {@code jumpBackHash(splitMix64_V1())} of the key's position, which is a different mapping from
+ * {@link JumpRule}. See Ertl, arXiv 2403.18682. Immutable and thread-safe.
+ *
+ * @param keyHash maps keys to positions in a space of at most 2^64
+ */
+public record JumpBackRule(PositionHash keyHash) implements NativeRule {
+
+    /** JumpBack hashing with the default key hash. */
+    public static final JumpBackRule NATIVE = new JumpBackRule(PositionHash.NATIVE);
+
+    /** Throws {@link IllegalArgumentException} if the space is larger than 2^64. */
+    public JumpBackRule {
+        RendezvousRule.requireFitsInLong("jumpback", keyHash.space());
+    }
+
+    @Override
+    public JumpBackRule withSalt(@Nullable String salt) {
+        return new JumpBackRule(keyHash.withSalt(salt));
+    }
+
+    @Override
+    public String type() {
+        return "jumpback";
+    }
+
+    @Override
+    public List<String> canonical() {
+        return List.of("key-hash=" + keyHash);
+    }
+
+    @Override
+    public List<String> attributes() {
+        return List.of(Listing.ORDER);
+    }
+
+    @Override
+    public PlacementRule resolve(Topology topology) {
+        return new RankedRule(keyHash, new JumpBackRanking());
+    }
+
+    @Override
+    public Footprint footprint(Topology topology) {
+        Listing.requireNumbered(topology);
+        return resolve(topology).footprint(topology);
+    }
+
+    @Override
+    public Placement place(Topology topology) {
+        Listing.requireNumbered(topology);
+        return resolve(topology).place(topology);
+    }
+
+    @Override
+    public String toString() {
+        return type() + " " + canonical();
+    }
+}
