@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A member is a {@link Node} and its value. Only the nodes and the rule determine a key's owner, so processes with
  * the same nodes agree, whatever the order of their changes. The ring neither moves your data nor closes its values.
  *
+ * <p><b>Two rings make correlated choices for the same key.</b> To choose a database and then a table, give the second
+ * ring a {@linkplain dev.clockwise.placement.NativeRule#withSalt salt}.
+ *
  * <p>Thread-safe. Each lookup reads one immutable snapshot without locking, and may allocate. Changes are serialized
  * and atomic; a change that throws has no effect. Each change of the nodes builds a new {@link Placement}, so use
  * {@link #replaceAll(Map)} to change many members.
@@ -173,7 +176,10 @@ public final class HashRing<T> {
         return before.get(id);
     }
 
-    /** Replaces all members at once. Ids that remain keep their weight and zone, and new ids get weight 1. */
+    /**
+     * Replaces all members at once. Ids that remain keep their weight and zone. All others get weight 1 and no zone, even
+     * if they were members earlier.
+     */
     public synchronized void replaceAll(Map<String, ? extends T> members) {
         Topology before = placement().topology();
         List<Node> nodes =

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
+import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.MaglevRule;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
@@ -193,6 +195,16 @@ class LookupAllocationTest {
     @Test
     void jumpLookupDoesNotAllocate() {
         assertNothingAllocated(Placement.of(Topology.of(JumpRule.NATIVE, NODES)));
+    }
+
+    @Test
+    void jumpBackLookupDoesNotAllocate() {
+        assertNothingAllocated(Placement.of(Listing.numbered(Topology.of(JumpBackRule.NATIVE, NODES))));
+    }
+
+    @Test
+    void saltedLookupDoesNotAllocate() {
+        assertNothingAllocated(Placement.of(Topology.of(RingRule.NATIVE.withSalt("tables"), NODES)));
     }
 
     @Test

@@ -27,6 +27,16 @@ class NumericKeysTest {
                 random -> assertMapsLikeText(random.nextLong() >> random.nextInt(64)));
     }
 
+    @Test
+    void everyGroupOfDigitsAndEveryLengthIsEncodedCorrectly() {
+        LongStream groups = LongStream.rangeClosed(0, 10_000).flatMap(n -> LongStream.of(n, n * 10_000));
+        LongStream powers = LongStream.iterate(1, n -> n * 10).limit(19);
+        assertThat(LongStream.concat(groups, powers)
+                        .flatMap(n -> LongStream.of(n - 1, n, -n, 1 - n))
+                        .filter(n -> !new String(Utf8.of(n).toArray(), UTF_8).equals(Long.toString(n))))
+                .isEmpty();
+    }
+
     private void assertMapsLikeText(long key) {
         String text = Long.toString(key);
         assertThat(Utf8.of(key).toArray()).isEqualTo(text.getBytes(UTF_8));

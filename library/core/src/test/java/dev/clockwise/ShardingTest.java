@@ -33,6 +33,7 @@ class ShardingTest {
             }
             for (String key : List.of("", "sess", "queue:" + i, "{sess:" + i + "}", "\0sess:" + i)) {
                 assertThat(some.owner(key).id()).isEqualTo("b");
+                assertThat(HashRing.of(some.topology(), Node::id).locate(key)).isEqualTo("b");
                 assertThat(some.affinity(key.getBytes(UTF_8))).isEmpty();
             }
         }

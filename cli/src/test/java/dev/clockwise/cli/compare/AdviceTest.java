@@ -119,8 +119,8 @@ class AdviceTest {
         assertThat(strictAdvice.choice().candidate().isPlanned()).isTrue();
         assertThat(strictAdvice.reason()).contains("(slots 2^18 has 1.", "stores its map in the topology document");
         Advice fallbackAdvice = advice(comparison, new Thresholds(0.9, 0.1, 16, 0.1));
-        // Two rows are more even. Rendezvous is too slow here, and jump moves keys needlessly.
-        assertThat(fallbackAdvice.choice()).isEqualTo(comparison.rows().get(2));
+        // Three rows are more even. Rendezvous is too slow here, and jump and jumpback move keys needlessly.
+        assertThat(fallbackAdvice.choice()).isEqualTo(comparison.rows().get(3));
         assertThat(fallbackAdvice.reason()).contains("none is within 0.9");
     }
 
@@ -189,12 +189,12 @@ class AdviceTest {
     }
 
     @Test
-    void recommendsJumpForEqualNumberedShards() {
+    void recommendsJumpBackForEqualNumberedShards() {
         Advice advice = adviceForIds("shard-1", "shard-2", "shard-3");
-        assertThat(advice.choice().type()).isEqualTo("jump");
+        assertThat(advice.choice().type()).isEqualTo("jumpback");
         assertThat(advice.reason()).startsWith("the nodes are numbered shards of equal weight");
         assertThat(adviceForIds("bucket0", "bucket2", "bucket1").choice().type())
-                .isEqualTo("jump");
+                .isEqualTo("jumpback");
         for (String[] nonShardIds : new String[][] {
             {"shard-1", "shard-3"}, {"shard-2", "shard-3"}, {"cache-1", "cache-2"}, {"shard-1", "shard-01"}
         }) {

@@ -4,10 +4,11 @@
  *
  * <ul>
  *   <li>{@code RingRule} compiles {@code RingPoints} into {@code RingArcs}, which {@code ArcIndex} indexes.
+ *       {@code RingUpdate} derives them from the previous ring.
  *   <li>{@code SlotsRule} and {@code SlotTableRule} build {@code Slots}, an array of owners.
  *   <li>{@code ModuloRule}, {@code MaglevRule} and {@code TableRule} build {@code Residues}, indexed by remainder.
- *   <li>{@code RendezvousRule} ranks nodes with {@code RendezvousScores}; {@code JumpRule} and {@code RankedRule} use a
- *       {@code Ranking}.
+ *   <li>{@code RendezvousRule} ranks nodes with {@code RendezvousScores}; {@code JumpRule}, {@code JumpBackRule} and
+ *       {@code RankedRule} use a {@code Ranking}.
  *   <li>{@code BucketJumpRule} maps jump hash buckets to nodes with {@code BucketOwnership}.
  * </ul>
  *

@@ -27,7 +27,7 @@ class JumpContractTest extends PlacementContract {
     @Test
     @Override
     public void aWeightChangeMovesKeysOnlyToOrFromThatNode() {
-        Placement before = JumpRuleTest.jump(5);
+        Placement before = Placement.of(JumpRuleTest.jump(5).topology().withRule(rule()));
         Placement after = before.with(before.topology().nodes().get(1).withWeight(3));
         assertThat(Movement.of(before, after).flows()).isEmpty();
         for (long position = 0; position < 200; position++) {

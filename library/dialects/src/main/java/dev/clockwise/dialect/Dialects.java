@@ -87,7 +87,7 @@ public final class Dialects {
                 "Pulsar, sticky keys with consistent hashing",
                 "not verified, and the owner of a shared point depends on the order in which consumers joined"));
         refused.add(new Refused(
-                "hash4j: jumpHash, jumpBackHash, ConsistentWeightedSampling",
+                "hash4j: jumpHash, ConsistentWeightedSampling",
                 "they depend on a caller-chosen 64-bit hash and random generator, and were not"
                         + " reimplemented independently, so a change in a newer version would go unnoticed"));
         refused.addAll(Nginx.unsupported());

@@ -1,0 +1,86 @@
+package dev.clockwise.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Space;
+import dev.clockwise.Topology;
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.testkit.Property;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class RingUpdateTest {
+
+    private static final RingRule SMALL = RingRule.ofPoints(2);
+
+    /** The small spaces cause ties, and points at both ends. The last rules cannot reuse points. */
+    static Stream<RingRule> rules() {
+        return Stream.of(
+                RingRule.ofPoints(10),
+                SMALL.withSalt("a"),
+                SMALL.withSpace(Space.bits(5)),
+                SMALL.withSpace(Space.modulus(100)).withTie(Tie.HIGHEST_ID),
+                SMALL.withLabel("{id}*{weight}-{i}"),
+                SMALL.withKeyHash(PositionHash.NATIVE.withSigned(true)),
+                SMALL.withLabel("{index}-{i}"),
+                RingRule.ofPoints(10).withCount(WeightCount.SHARE),
+                SMALL.withBoundary(Boundary.STRICTLY_AFTER),
+                SMALL.withSpace(Space.bits(128)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rules")
+    void updatedRingEqualsOneBuiltFromScratch(RingRule rule) {
+        Property.check("an updated ring equals a new one", 60, random -> {
+            Placement updated = Placement.of(Topology.of(SMALL, Node.of("a"), Node.of("b")));
+            for (int step = 0; step < 20; step++) {
+                Topology topology = updated.topology().withRule(rule);
+                for (int changes = random.nextInt(4); changes > 0; changes--) {
+                    topology = change(topology, random);
+                }
+                updated = updated.changedTo(topology);
+                assertThat(describe(updated)).isEqualTo(describe(Placement.of(topology)));
+            }
+        });
+    }
+
+    private static Topology change(Topology topology, SplittableRandom random) {
+        int index = random.nextInt(8);
+        if (index >= topology.nodes().size()) {
+            return topology.plus("n" + random.nextLong());
+        }
+        Node node = topology.nodes().get(index);
+        return random.nextBoolean()
+                ? topology.minus(node.id())
+                : topology.with(node.withWeight(random.nextInt(3)).withZone("z" + random.nextInt(2)));
+    }
+
+    private static List<List<Object>> describe(Placement placement) {
+        RingArcs arcs = (RingArcs) placement.ownership();
+        return IntStream.range(0, arcs.cells())
+                .mapToObj(cell -> List.<Object>of(
+                        arcs.start(cell),
+                        arcs.owners(cell, 3),
+                        arcs.ownerAt(arcs.start(cell).low()),
+                        arcs.ownerAt(arcs.end(cell).low()),
+                        arcs.losers()))
+                .toList();
+    }
+
+    @Test
+    void defaultRingIsUpdatedWithoutCompiling() {
+        Placement before = Placement.ring("a", "b", "c");
+        ActiveNodes after = new ActiveNodes(
+                before.topology().minus("a").plus("d").with(Node.of("b").withWeight(2)));
+        assertThat(RingUpdate.supports(RingRule.NATIVE)).isTrue();
+        assertThat(RingUpdate.tryApply(RingRule.NATIVE, (RingArcs) before.ownership(), after, 4 * 160))
+                .isNotNull();
+    }
+}
