@@ -29,6 +29,7 @@ class FaultProxyTest {
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicInteger echoedBytes = new AtomicInteger();
     private ServerSocket target;
+    private Thread acceptor;
     private FaultProxy proxy;
 
     /** Starts an echo server and its proxy. */
@@ -36,7 +37,7 @@ class FaultProxyTest {
     void start() throws IOException {
         target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         proxy = FaultProxy.start(target.getLocalPort());
-        runInBackground(() -> {
+        acceptor = runInBackground(() -> {
             while (true) {
                 Socket socket = target.accept();
                 runInBackground(() -> echo(socket));
@@ -48,7 +49,7 @@ class FaultProxyTest {
         void run() throws IOException;
     }
 
-    private void runInBackground(Task task) {
+    private Thread runInBackground(Task task) {
         Thread thread = new Thread(() -> {
             try {
                 task.run();
@@ -60,6 +61,7 @@ class FaultProxyTest {
             threads.add(thread);
         }
         thread.start();
+        return thread;
     }
 
     private void echo(Socket socket) throws IOException {
@@ -77,13 +79,19 @@ class FaultProxyTest {
     @AfterEach
     void close() throws Exception {
         proxy.close();
-        target.close();
+        closeTarget();
         for (Thread thread : List.copyOf(threads)) {
             thread.join();
         }
         assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
                 .doesNotContain("fault-proxy-" + proxy.port());
+    }
+
+    /** A closed server socket keeps listening until the thread that is blocked in {@code accept} has returned. */
+    private void closeTarget() throws IOException, InterruptedException {
+        target.close();
+        acceptor.join();
     }
 
     private Socket connect() throws IOException {
@@ -137,7 +145,7 @@ class FaultProxyTest {
 
     @Test
     void unreachableTargetResetsClient() throws Exception {
-        target.close();
+        closeTarget();
         try (Socket socket = connect()) {
             assertReset(socket);
         }
