@@ -22,6 +22,7 @@
  * <h2>Assign partitions to workers</h2>
  *
  * <p>{@link dev.clockwise.Partitions} gives each worker an even share, however few partitions there are.
+ * {@link dev.clockwise.Assignment} does the same for named items, such as the partitions of several topics.
  *
  * <pre>{@code
  * Partitions previous = Partitions.assign(12, List.of("worker-1", "worker-2", "worker-3"));

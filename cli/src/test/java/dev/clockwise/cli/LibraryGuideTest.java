@@ -3,9 +3,9 @@ package dev.clockwise.cli;
 import static dev.clockwise.cli.ManualExamples.blocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Assignment;
 import dev.clockwise.HashRing;
 import dev.clockwise.Movement;
-import dev.clockwise.Partitions;
 import dev.clockwise.Placement;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,10 +71,11 @@ class LibraryGuideTest {
     @Test
     void partitionExampleGivesTheDocumentedResults() throws Exception {
         String java = examples.get(3) + "\n" + examples.get(4);
-        Object[] values = run(java, "mine, toStop, toStart, next, restored, weighted");
-        assertThat(java).containsSubsequence("// " + values[0], "// " + values[1], "// " + values[2]);
-        assertThat(values[4]).isEqualTo(values[3]);
-        assertThat(((Partitions) values[5]).ownedBy("worker-1")).hasSize(9);
+        Object[] values = run(java, "mine, toStop, toStart, gained, after, restored, weighted");
+        assertThat(java)
+                .containsSubsequence("// " + values[0], "// " + values[1], "// " + values[2], "// " + values[3]);
+        assertThat(values[5]).isEqualTo(values[4]);
+        assertThat(((Assignment) values[6]).ownedBy("worker-1")).hasSize(3);
     }
 
     @Test

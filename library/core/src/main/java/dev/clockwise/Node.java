@@ -259,7 +259,7 @@ public final class Node {
                 .toString();
     }
 
-    private static void requireText(Supplier<String> label, String text) {
+    static void requireText(Supplier<String> label, String text) {
         if (text.isEmpty()) {
             throw new IllegalArgumentException(label.get() + " must not be empty");
         }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * An assignment of partitions, numbered from 0, to workers. {@code assign} and {@code rebalance} give each worker its
@@ -17,6 +18,9 @@ import java.util.stream.IntStream;
  * Partitions next = previous.rebalance(List.of("worker-1", "worker-2", "worker-3", "worker-4"));
  * List<Integer> toStop = next.lostBy("worker-1", previous);
  * }</pre>
+ *
+ * <p><b>Do not call {@code assign} once per topic.</b> Every topic with the same count gets the same owners, so small
+ * topics overload a few workers and leave the others idle. Put all their partitions in one {@link Assignment}.
  *
  * <p><b>An assignment is not a lock.</b> Workers learn of a change at different times, so two of them can briefly
  * process the same partition. Use a lease or a fencing token if that is unsafe.
@@ -99,26 +103,31 @@ public final class Partitions {
         return compute(count, workers(weights), owners);
     }
 
-    private static Topology workers(Collection<String> ids) {
+    static Topology workers(Collection<String> ids) {
         return Topology.of(ids.stream().map(Node::of).toArray(Node[]::new));
     }
 
-    private static Topology workers(Map<String, Integer> weights) {
+    static Topology workers(Map<String, Integer> weights) {
         return Topology.of(weights.entrySet().stream()
                 .map(worker ->
                         Node.of(worker.getKey()).withWeight(worker.getValue().longValue()))
                 .toArray(Node[]::new));
     }
 
-    private static Partitions compute(int count, Topology workers, List<String> previousOwners) {
+    private static Partitions compute(int count, Topology workers, List<String> previous) {
         checkCount(count);
+        checkWorkers(workers, count + " partitions");
+        return new Partitions(PartitionAssignor.assign(
+                LongStream.range(0, count).toArray(), workers, i -> i < previous.size() ? previous.get(i) : null));
+    }
+
+    static void checkWorkers(Topology workers, String work) {
         if (workers.nodes().stream().noneMatch(Node::isActive)) {
-            throw new IllegalArgumentException("cannot assign " + count + " partitions "
+            throw new IllegalArgumentException("cannot assign " + work + " "
                     + (workers.nodes().isEmpty()
                             ? "without workers: pass at least one worker id"
                             : "to workers that all have weight 0: give one a positive weight"));
         }
-        return new Partitions(PartitionAssignor.assign(count, workers, previousOwners));
     }
 
     private static void checkCount(int count) {

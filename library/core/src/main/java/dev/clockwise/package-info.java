@@ -3,7 +3,8 @@
  *
  * <ul>
  *   <li>A {@link dev.clockwise.HashRing} maps keys to your own objects while the nodes change.
- *   <li>{@link dev.clockwise.Partitions} divides numbered partitions evenly among workers.
+ *   <li>{@link dev.clockwise.Partitions} divides numbered partitions evenly among workers, and an
+ *       {@link dev.clockwise.Assignment} does so for named items.
  *   <li>A {@link dev.clockwise.Topology} is a set of {@linkplain dev.clockwise.Node nodes} with a placement rule.
  *   <li>A {@link dev.clockwise.Placement} finds the owner of a key. The {@code hash} package maps the key to a
  *       position, and the {@code placement} package maps the position to a node.

@@ -1,5 +1,9 @@
 package dev.clockwise;
 
+import static dev.clockwise.TestWorkers.ids;
+import static dev.clockwise.TestWorkers.maxKept;
+import static dev.clockwise.TestWorkers.randomWeights;
+import static dev.clockwise.TestWorkers.totalWeight;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIndexOutOfBoundsException;
@@ -67,7 +71,8 @@ class PartitionsTest {
             Partitions next = previous.rebalance(count, weights);
 
             assertEven(next, weights);
-            assertThat(countUnmoved(previous, next)).isEqualTo(maxKept(previous, count, weights));
+            assertThat(countUnmoved(previous, next))
+                    .isEqualTo(maxKept(previous.owners().stream().limit(count).toList(), count, weights));
             assertThat(next.rebalance(weights)).isEqualTo(next);
         });
     }
@@ -169,49 +174,13 @@ class PartitionsTest {
         });
     }
 
-    /** Tries every way to round the shares, and returns the most partitions that can stay with their workers. */
-    private static long maxKept(Partitions previous, int count, Map<String, Integer> weights) {
-        List<String> previousOwners = previous.owners().stream().limit(count).toList();
-        long total = totalWeight(weights);
-        long max = 0;
-        for (int roundUps = 0; roundUps < 1 << weights.size(); roundUps++) {
-            long assigned = 0;
-            long kept = 0;
-            int bit = 0;
-            for (Map.Entry<String, Integer> worker : weights.entrySet()) {
-                long quota = ((long) count * worker.getValue() + ((roundUps >> bit++) & 1) * (total - 1)) / total;
-                assigned += quota;
-                kept += Math.min(quota, Collections.frequency(previousOwners, worker.getKey()));
-            }
-            max = assigned == count ? Math.max(max, kept) : max;
-        }
-        return max;
-    }
-
     private static long countUnmoved(Partitions previous, Partitions next) {
         return IntStream.range(0, Math.min(previous.count(), next.count()))
                 .filter(partition -> previous.owner(partition).equals(next.owner(partition)))
                 .count();
     }
 
-    private static long totalWeight(Map<String, Integer> weights) {
-        return weights.values().stream().mapToLong(Integer::longValue).sum();
-    }
-
     private static int randomCount(SplittableRandom random) {
         return 1 + random.nextInt(random.nextBoolean() ? 15 : 200);
-    }
-
-    private static Map<String, Integer> randomWeights(SplittableRandom random, int maxWorkers) {
-        int maxWeight = List.of(1, 5, 1_000_000_000).get(random.nextInt(3));
-        Map<String, Integer> weights = new LinkedHashMap<>();
-        random.ints(random.nextInt(2 * maxWorkers), 0, maxWorkers)
-                .forEach(i -> weights.put("w" + i, random.nextInt(maxWeight + 1)));
-        weights.put("w" + random.nextInt(maxWorkers), 1);
-        return weights;
-    }
-
-    private static List<String> ids(int count) {
-        return IntStream.range(0, count).mapToObj(i -> "w" + i).toList();
     }
 }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the mapping of {@code docs/formats/partitions-v1.md}: it visits pairs of a partition and a worker in
@@ -23,30 +25,34 @@ public final class PartitionAssignor {
 
     private static final int UNASSIGNED = -1;
 
-    private record Pair(int partition, int worker, long draw) {}
+    /** Caches the logarithm, because queued costs are too close for its cheap bounds. */
+    private record Pair(int partition, int worker, long draw, long log) {}
 
     private final ActiveNodes workers;
     private final RendezvousScores scores;
+    private final long[] numbers;
     private final int[] owners;
     private final PartitionQuotas quotas;
 
-    private PartitionAssignor(int count, Topology topology) {
+    private PartitionAssignor(long[] numbers, Topology topology) {
+        this.numbers = numbers;
         workers = new ActiveNodes(topology);
         scores = new RendezvousScores(workers);
-        owners = new int[count];
+        owners = new int[numbers.length];
         Arrays.fill(owners, UNASSIGNED);
-        quotas = new PartitionQuotas(count, workers.active());
+        quotas = new PartitionQuotas(numbers.length, workers.active());
     }
 
     /**
      * Returns the worker id of each partition.
      *
-     * @param workers a topology with at least one active node; its rule and zones are ignored
-     * @param previousOwners the worker ids to preserve where possible, by partition; may have any size
+     * @param numbers the input of each partition's draws: its own number, or the hash of a named item
+     * @param workers a topology with an active node, unless there is no partition; its rule and zones are ignored
+     * @param previousOwner the worker id to preserve where possible, or null, for an index into {@code numbers}
      */
-    public static List<String> assign(int count, Topology workers, List<String> previousOwners) {
-        PartitionAssignor assignor = new PartitionAssignor(count, workers);
-        assignor.keepPreviousOwners(previousOwners);
+    public static List<String> assign(long[] numbers, Topology workers, IntFunction<@Nullable String> previousOwner) {
+        PartitionAssignor assignor = new PartitionAssignor(numbers, workers);
+        assignor.keepPreviousOwners(previousOwner);
         assignor.assignRemaining();
         return IntStream.of(assignor.owners)
                 .mapToObj(worker -> assignor.workers.node(worker).id())
@@ -54,14 +60,14 @@ public final class PartitionAssignor {
     }
 
     /** Runs first, so that every round-up that can prevent a move does so. This makes the movement minimal. */
-    private void keepPreviousOwners(List<String> previousOwners) {
+    private void keepPreviousOwners(IntFunction<@Nullable String> previousOwner) {
         Map<String, Integer> indexById = new HashMap<>();
         workers.active().forEach(node -> indexById.put(node.id(), indexById.size()));
         Queue<Pair> pairs = new PriorityQueue<>(this::compare);
-        for (int partition = 0; partition < Math.min(owners.length, previousOwners.size()); partition++) {
-            Integer worker = indexById.get(previousOwners.get(partition));
+        for (int partition = 0; partition < owners.length; partition++) {
+            Integer worker = indexById.get(previousOwner.apply(partition));
             if (worker != null) {
-                pairs.add(new Pair(partition, worker, scores.draw(partition, worker)));
+                pairs.add(pair(partition, worker));
             }
         }
         while (!pairs.isEmpty()) {
@@ -90,18 +96,28 @@ public final class PartitionAssignor {
         long bestDraw = 0;
         for (int worker = 0; worker < workers.count(); worker++) {
             if (quotas.hasCapacity(worker)) {
-                long draw = scores.draw(partition, worker);
+                long draw = scores.draw(numbers[partition], worker);
                 if (best == UNASSIGNED || scores.compare(draw, worker, bestDraw, best) < 0) {
                     best = worker;
                     bestDraw = draw;
                 }
             }
         }
-        return new Pair(partition, best, bestDraw);
+        return pair(partition, best);
+    }
+
+    private Pair pair(int partition, int worker) {
+        long draw = scores.draw(numbers[partition], worker);
+        return new Pair(partition, worker, draw, scores.log(draw));
     }
 
     private int compare(Pair a, Pair b) {
-        return scores.compare(a.draw(), a.worker(), b.draw(), b.worker());
+        int order = RendezvousScores.compareProducts(
+                a.log(), scores.weight(b.worker()), b.log(), scores.weight(a.worker()));
+        if (order == 0) {
+            order = scores.compare(a.draw(), a.worker(), b.draw(), b.worker());
+        }
+        return order != 0 ? order : Integer.compare(a.partition(), b.partition());
     }
 
     private boolean tryAssign(Pair pair) {

@@ -68,6 +68,11 @@ final class RendezvousScores {
         return SplitMix64.first(input ^ seeds[node]);
     }
 
+    /** Returns the numerator of a draw's cost, or 0 if all weights are equal and the draw alone decides. */
+    long log(long draw) {
+        return equalWeights ? 0 : Log2.negativeLog(draw | 1);
+    }
+
     /**
      * Returns the index of the best node. If no node is active, returns 0, which then represents {@link Node#NONE}.
      * O(nodes).
@@ -163,7 +168,7 @@ final class RendezvousScores {
     }
 
     /** Compares a * b with c * d without overflow. All arguments must be non-negative. */
-    private static int compareProducts(long a, long b, long c, long d) {
+    static int compareProducts(long a, long b, long c, long d) {
         int order = Long.compare(Math.multiplyHigh(a, b), Math.multiplyHigh(c, d));
         return order != 0 ? order : Long.compareUnsigned(a * b, c * d);
     }

@@ -2,6 +2,7 @@ package dev.clockwise.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Assignment;
 import dev.clockwise.Json;
 import dev.clockwise.Partitions;
 import java.util.List;
@@ -39,6 +40,27 @@ class PartitionVectorsTest {
         assertThat(previous.rebalance(Vectors.number(vector, "count"), weights(vector))
                         .owners())
                 .isEqualTo(ids(vector, "owners"));
+    }
+
+    static Stream<Object> namedItems() {
+        return VECTORS.list("items");
+    }
+
+    @ParameterizedTest
+    @MethodSource("namedItems")
+    void namedItemsMatchVector(Object vector) {
+        Map<String, String> expected = owners(vector, "owners");
+        Assignment assignment = Vectors.has(vector, "previous")
+                ? Assignment.restore(owners(vector, "previous")).rebalance(expected.keySet(), weights(vector))
+                : Assignment.assign(expected.keySet(), weights(vector));
+        assertThat(assignment.owners()).isEqualTo(expected);
+    }
+
+    private static Map<String, String> owners(Object vector, String name) {
+        Map<?, ?> owners = Json.member(vector, name, Map.class);
+        return owners.keySet().stream()
+                .map(String.class::cast)
+                .collect(Collectors.toMap(item -> item, item -> Json.text(owners, item)));
     }
 
     private static Map<String, Integer> weights(Object vector) {
