@@ -27,6 +27,9 @@ public final class Comparison {
 
     private static final String STRING_LOOKUP = "TextLookupBenchmark.owner";
     private static final String BYTES_LOOKUP = "BytesLookupBenchmark.owner";
+    private static final String LONG_LOOKUP = "IdLookupBenchmark.longKey";
+    private static final String DECIMAL_LOOKUP = "IdLookupBenchmark.decimalKey";
+    private static final String UUID_LOOKUP = "IdLookupBenchmark.uuidKey";
     private static final String HASH_LOOKUP = "HashLookupBenchmark.owner";
     private static final String HASH_LATENCY = "HashLookupBenchmark.ownerLatency";
     private static final String ARRAY_BY_HASH = "ListBenchmark.fillArrayByHash";
@@ -103,6 +106,9 @@ public final class Comparison {
                 profile.nodeCounts,
                 STRING_LOOKUP,
                 BYTES_LOOKUP,
+                LONG_LOOKUP,
+                DECIMAL_LOOKUP,
+                UUID_LOOKUP,
                 HASH_LOOKUP,
                 HASH_LATENCY,
                 ARRAY_BY_HASH,
@@ -131,6 +137,9 @@ public final class Comparison {
                 String.format(Locale.ROOT, "%,d nodes", nodes),
                 "String key (ns)",
                 "byte[] key (ns)",
+                "long key (ns)",
+                "long as String (ns)",
+                "UUID key (ns)",
                 "hash (ns)",
                 "hash latency (ns)",
                 "bytes allocated per String lookup",
@@ -149,7 +158,8 @@ public final class Comparison {
         for (ContenderType contender : ContenderType.values()) {
             List<String> cells = new ArrayList<>();
             cells.add(contender.title());
-            for (String benchmark : List.of(STRING_LOOKUP, BYTES_LOOKUP, HASH_LOOKUP, HASH_LATENCY)) {
+            for (String benchmark : List.of(
+                    STRING_LOOKUP, BYTES_LOOKUP, LONG_LOOKUP, DECIMAL_LOOKUP, UUID_LOOKUP, HASH_LOOKUP, HASH_LATENCY)) {
                 cells.add(timingCell(benchmark, 1, contender, nodes));
             }
             cells.add(results.find(STRING_LOOKUP, contender, nodes)
@@ -179,7 +189,7 @@ public final class Comparison {
     private List<String> precomputedListsRow(ContenderType contender, int nodes) {
         List<String> cells = new ArrayList<>();
         cells.add(contender.title() + ", precomputed lists");
-        cells.addAll(List.of("", "", "", "", ""));
+        cells.addAll(List.of("", "", "", "", "", "", "", ""));
         addPreferenceListCells(cells, contender, true, nodes);
         cells.addAll(List.of("", "", "", "", "", "", "", "", ""));
         return cells;

@@ -15,6 +15,7 @@ public class HashLookupBenchmark extends LookupState {
     @Param({
         "RING",
         "SLOTS",
+        "CLOCKWISE_JUMP_BACK",
         "SPYMEMCACHED",
         "XMEMCACHED",
         "GRPC",

@@ -16,7 +16,7 @@ import org.openjdk.jmh.util.ListStatistics;
 /** Measures string lookups with error margins. The implementations take turns, so a slow period affects them all. */
 public final class LookupTable {
     private static final String BENCHMARK = "TextLookupBenchmark.owner";
-    private static final List<Integer> NODE_COUNTS = List.of(10, 100, 1000);
+    private static final List<Integer> NODE_COUNTS = List.of(10, 100, 1000, 10_000);
     private static final int ROUNDS = 7;
     private static final BenchmarkResults.RunSettings ONE_FORK = new BenchmarkResults.RunSettings(1, 14, 12, 50);
     private static final ContenderType[] CONTENDERS = {
@@ -24,6 +24,7 @@ public final class LookupTable {
         ContenderType.SLOTS,
         ContenderType.HASH_RING,
         ContenderType.HASH_RING_SLOTS,
+        ContenderType.HASH_RING_JUMP_BACK,
         ContenderType.JUMP_BACK,
         ContenderType.JUMP_BACK_ON_BYTES,
         ContenderType.JUMP_BACK_ON_CHARS,
@@ -59,7 +60,7 @@ public final class LookupTable {
 
     private static void print(BenchmarkResults results, Map<Cell, ListStatistics> times) {
         MarkdownTable table = new MarkdownTable(List.of(
-                "ns per lookup", "10 nodes", "100 nodes", "1,000 nodes", "Bytes allocated", "KiB at 1,000 nodes"));
+                "ns per lookup", "10 nodes", "100", "1,000", "10,000", "Bytes allocated", "KiB at 1,000 nodes"));
         for (ContenderType contender : CONTENDERS) {
             List<String> row = new ArrayList<>(List.of(contender.title()));
             for (int nodes : NODE_COUNTS) {

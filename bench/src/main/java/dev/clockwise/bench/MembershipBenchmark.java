@@ -24,10 +24,12 @@ public class MembershipBenchmark {
     @Param({"10", "100", "1000", "10000"})
     public int nodes;
 
-    /** The implementations that have a data structure to build. */
+    /** The implementation under test. Guava only copies its array of nodes. */
     @Param({
         "RING",
         "SLOTS",
+        "HASH_RING",
+        "HASH_RING_JUMP_BACK",
         "SPYMEMCACHED",
         "XMEMCACHED",
         "JEDIS",
@@ -35,7 +37,8 @@ public class MembershipBenchmark {
         "GRPC",
         "TREE_MAP",
         "SORTED_ARRAY",
-        "JUMP_BACK_ANCHOR"
+        "JUMP_BACK_ANCHOR",
+        "GUAVA"
     })
     public ContenderType contender = ContenderType.RING;
 

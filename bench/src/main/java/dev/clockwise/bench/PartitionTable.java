@@ -1,7 +1,10 @@
 package dev.clockwise.bench;
 
+import dev.clockwise.Assignment;
 import dev.clockwise.Partitions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Measures the time of {@link Partitions#assign}, and the partitions that move when a worker joins. */
@@ -11,8 +14,12 @@ public final class PartitionTable {
 
     private PartitionTable() {}
 
-    /** Runs the benchmark. */
+    /** Runs the benchmark. Given a maximum weight, it times the first {@link Assignment} of this JVM instead. */
     public static void main(String[] arguments) {
+        if (arguments.length > 0) {
+            timeNamedItems(Integer.parseInt(arguments[0]));
+            return;
+        }
         List<String> ids = workers(0, 1000);
         long start = System.nanoTime();
         int count = Partitions.assign(10_000, ids).count();
@@ -25,6 +32,16 @@ public final class PartitionTable {
             table.addRow(measure(size[0], size[1]));
         }
         System.out.print(table);
+    }
+
+    private static void timeNamedItems(int maxWeight) {
+        List<String> items = List.of(Keys.randomStrings(100_000));
+        Map<String, Integer> weights = new HashMap<>();
+        workers(0, 100).forEach(id -> weights.put(id, 1 + weights.size() % maxWeight));
+        long start = System.nanoTime();
+        int count = Assignment.assign(items, weights).count();
+        System.out.println("First call, " + count + " items on 100 workers with weights up to " + maxWeight + ": "
+                + (System.nanoTime() - start) / 1_000_000 + " ms");
     }
 
     private static List<String> measure(int count, int workerCount) {

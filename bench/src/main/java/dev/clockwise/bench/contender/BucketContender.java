@@ -42,6 +42,11 @@ abstract class BucketContender extends HashBasedContender {
         }
 
         @Override
+        public Object owner(long key) {
+            return ownerOfHash(key);
+        }
+
+        @Override
         BucketContender withCount(List<Node> allNodes, int count) {
             return new Guava(allNodes, count);
         }

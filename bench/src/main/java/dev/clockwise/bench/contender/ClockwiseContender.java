@@ -6,9 +6,11 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
 import java.util.OptionalDouble;
+import java.util.UUID;
 
 /** Adapts a Clockwise placement for the benchmarks. */
 public final class ClockwiseContender implements Contender {
@@ -16,19 +18,21 @@ public final class ClockwiseContender implements Contender {
     /** The limit on ring points, raised to fit the largest benchmarked ring. */
     private static final int MAX_POINTS = 1 << 22;
 
+    final Members<Node> members;
     private final Placement placement;
     private final Topology afterJoin;
     private final Topology afterLeave;
 
-    private ClockwiseContender(Placement placement, Topology afterJoin, Topology afterLeave) {
+    private ClockwiseContender(Members<Node> members, Placement placement, Topology afterJoin, Topology afterLeave) {
+        this.members = members;
         this.placement = placement;
         this.afterJoin = afterJoin;
         this.afterLeave = afterLeave;
     }
 
-    private static ClockwiseContender of(PlacementRule rule, int nodes) {
-        Members<Node> members = Members.of(nodes, Ids::node);
+    private static ClockwiseContender of(PlacementRule rule, Members<Node> members) {
         return new ClockwiseContender(
+                members,
                 Placement.of(Topology.of(rule, members.nodes())),
                 Topology.of(rule, members.afterJoin()),
                 Topology.of(rule, members.afterLeave()));
@@ -36,12 +40,16 @@ public final class ClockwiseContender implements Contender {
 
     /** Creates Clockwise's default ring, with 160 points per node. */
     public static ClockwiseContender ring(int nodes) {
-        return of(RingRule.NATIVE.withMaxPoints(MAX_POINTS), nodes);
+        return of(RingRule.NATIVE.withMaxPoints(MAX_POINTS), Members.of(nodes, Ids::node));
     }
 
     /** Creates a slots placement with 2^16 slots for up to 10 nodes, 2^18 for up to 100, and 2^20 otherwise. */
     public static ClockwiseContender slots(int nodes) {
-        return of(SlotsRule.ofBits(nodes <= 10 ? 16 : nodes <= 100 ? 18 : 20), nodes);
+        return of(SlotsRule.ofBits(nodes <= 10 ? 16 : nodes <= 100 ? 18 : 20), Members.of(nodes, Ids::node));
+    }
+
+    static ClockwiseContender jumpBack(int nodes) {
+        return of(JumpBackRule.NATIVE, Members.of(nodes, i -> Ids.node(i).withAttribute("order", Integer.toString(i))));
     }
 
     public Placement placement() {
@@ -59,6 +67,16 @@ public final class ClockwiseContender implements Contender {
     }
 
     @Override
+    public Object owner(long key) {
+        return placement.owner(key);
+    }
+
+    @Override
+    public Object owner(UUID key) {
+        return placement.owner(key);
+    }
+
+    @Override
     public Object ownerOfHash(long hash) {
         return placement.ownerAt(hash);
     }
@@ -69,17 +87,17 @@ public final class ClockwiseContender implements Contender {
     }
 
     @Override
-    public ClockwiseContender addNode() {
+    public Contender addNode() {
         return withPlacement(placement.changedTo(afterJoin));
     }
 
     @Override
-    public ClockwiseContender removeNode() {
+    public Contender removeNode() {
         return withPlacement(placement.changedTo(afterLeave));
     }
 
     private ClockwiseContender withPlacement(Placement other) {
-        return new ClockwiseContender(other, afterJoin, afterLeave);
+        return new ClockwiseContender(members, other, afterJoin, afterLeave);
     }
 
     @Override

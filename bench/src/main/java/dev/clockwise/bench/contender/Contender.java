@@ -1,6 +1,7 @@
 package dev.clockwise.bench.contender;
 
 import java.util.OptionalDouble;
+import java.util.UUID;
 import org.openjdk.jol.info.GraphStats;
 
 /**
@@ -14,6 +15,16 @@ public interface Contender {
 
     /** Returns the owner of a string key. */
     Object owner(String key);
+
+    /** Returns the owner of a numeric key. */
+    default Object owner(long key) {
+        return owner(Long.toString(key));
+    }
+
+    /** Returns the owner of a UUID key. */
+    default Object owner(UUID key) {
+        return owner(key.toString());
+    }
 
     /** Returns the owner of a binary key. */
     default Object owner(byte[] key) {

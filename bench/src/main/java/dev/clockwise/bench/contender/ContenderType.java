@@ -7,8 +7,11 @@ import java.util.function.IntFunction;
 public enum ContenderType {
     RING("Clockwise ring", ClockwiseContender::ring),
     SLOTS("Clockwise slots", ClockwiseContender::slots),
+    CLOCKWISE_JUMP_BACK("Clockwise jumpback", ClockwiseContender::jumpBack),
     HASH_RING("Clockwise ring, `HashRing`", nodes -> new HashRingContender(ClockwiseContender.ring(nodes))),
     HASH_RING_SLOTS("Clockwise slots, `HashRing`", nodes -> new HashRingContender(ClockwiseContender.slots(nodes))),
+    HASH_RING_JUMP_BACK(
+            "Clockwise jumpback, `HashRing`", nodes -> new HashRingContender(ClockwiseContender.jumpBack(nodes))),
     SPYMEMCACHED("spymemcached ketama", SpymemcachedContender::new),
     XMEMCACHED("xmemcached ketama", XmemcachedContender::new),
     JEDIS("Jedis 3 sharded", JedisContender::new),

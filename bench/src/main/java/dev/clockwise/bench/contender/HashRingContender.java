@@ -2,12 +2,14 @@ package dev.clockwise.bench.contender;
 
 import dev.clockwise.HashRing;
 import dev.clockwise.Node;
+import java.util.UUID;
 
-/** Looks up keys through a {@link HashRing} that has the topology of another Clockwise contender. */
+/** A {@link HashRing} that starts with the topology of another Clockwise contender. Changes are made in place. */
 final class HashRingContender implements Contender {
 
     private final ClockwiseContender source;
     private final HashRing<Node> ring;
+    private Runnable undo = () -> {};
 
     HashRingContender(ClockwiseContender source) {
         this.source = source;
@@ -20,18 +22,40 @@ final class HashRingContender implements Contender {
     }
 
     @Override
+    public Object owner(long key) {
+        return ring.locate(key);
+    }
+
+    @Override
+    public Object owner(UUID key) {
+        return ring.locate(key);
+    }
+
+    @Override
     public Contender rebuild() {
         return new HashRingContender(source);
     }
 
     @Override
     public Contender addNode() {
-        return new HashRingContender(source.addNode());
+        Node node = source.members.addedNode();
+        ring.put(node, node);
+        undo = () -> ring.remove(node.id());
+        return this;
     }
 
     @Override
     public Contender removeNode() {
-        return new HashRingContender(source.removeNode());
+        Node node = source.members.removedNode();
+        ring.remove(node.id());
+        undo = () -> ring.put(node, node);
+        return this;
+    }
+
+    @Override
+    public void undo() {
+        undo.run();
+        undo = () -> {};
     }
 
     @Override
