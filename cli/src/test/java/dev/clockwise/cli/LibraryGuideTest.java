@@ -27,6 +27,7 @@ class LibraryGuideTest {
             import java.util.*;
             record DataSource(String id) {}
             DataSource first = new DataSource("db-1"), second = new DataSource("db-2"), third = new DataSource("db-3");
+            var dataSources = java.util.stream.IntStream.range(0, 16).mapToObj(i -> new DataSource("db-" + i)).toList();
             long userId = 42;
             record CacheClient(String id, boolean isHealthy) {}
             var clientsById = Map.of(
@@ -63,14 +64,14 @@ class LibraryGuideTest {
     void cacheExampleSkipsTheUnhealthyOwner() throws Exception {
         assertThat(Placement.ring("cache-1", "cache-2").owner("user:42").id()).isEqualTo("cache-2");
         assertThat(run(
-                        examples.get(1) + "\n" + examples.get(2),
+                        examples.get(3) + "\n" + examples.get(4),
                         "cache.get().id(), replicas.size(), removed.id(), caches.toString()"))
                 .containsExactly("cache-1", 2, "cache-1", "HashRing[cache-4=2@east]");
     }
 
     @Test
     void partitionExampleGivesTheDocumentedResults() throws Exception {
-        String java = examples.get(3) + "\n" + examples.get(4);
+        String java = examples.get(5) + "\n" + examples.get(6);
         Object[] values = run(java, "mine, toStop, toStart, gained, after, restored, weighted");
         assertThat(java)
                 .containsSubsequence("// " + values[0], "// " + values[1], "// " + values[2], "// " + values[3]);
@@ -80,8 +81,8 @@ class LibraryGuideTest {
 
     @Test
     void previewExampleGivesTheDocumentedResults() throws Exception {
-        Object[] values = run(examples.get(5), "owner, movement");
-        assertThat(examples.get(5)).contains("// \"" + values[0] + "\"");
+        Object[] values = run(examples.get(7), "owner, movement");
+        assertThat(examples.get(7)).contains("// \"" + values[0] + "\"");
         assertThat(((Movement) values[1]).flows())
                 .extracting(flow -> flow.to().id())
                 .containsOnly("cache-4");
