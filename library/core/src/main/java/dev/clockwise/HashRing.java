@@ -2,7 +2,7 @@ package dev.clockwise;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.clockwise.hash.NumberText;
+import dev.clockwise.hash.Utf8;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.RingRule;
@@ -85,14 +85,12 @@ public final class HashRing<T> {
 
     /** Like {@link #locate(String)}, for the decimal text of a number. A {@code char} counts as a number. */
     public T locate(long key) {
-        byte[] text = new byte[NumberText.LONG_CAPACITY];
-        int length = NumberText.write(key, text);
-        return snapshot.owner(text, length);
+        Utf8 text = Utf8.of(key); return snapshot.owner(text.bytes(), text.length());
     }
 
     /** Like {@link #locate(String)}, for the lowercase text of a UUID. */
     public T locate(UUID key) {
-        return locate(NumberText.of(key));
+        Utf8 text = Utf8.of(key); return snapshot.owner(text.bytes(), text.length());
     }
 
     /**
@@ -113,12 +111,12 @@ public final class HashRing<T> {
 
     /** Like {@link #locate(byte[], int)}, for a numeric key. */
     public List<T> locate(long key, int count) {
-        return locate(NumberText.of(key), count);
+        return locate(Utf8.of(key).toArray(), count);
     }
 
     /** Like {@link #locate(byte[], int)}, for a UUID key. */
     public List<T> locate(UUID key, int count) {
-        return locate(NumberText.of(key), count);
+        return locate(Utf8.of(key).toArray(), count);
     }
 
     /**
@@ -136,12 +134,12 @@ public final class HashRing<T> {
 
     /** Like {@link #locateFirst(byte[], Predicate)}, for a numeric key. */
     public Optional<T> locateFirst(long key, Predicate<? super T> isHealthy) {
-        return locateFirst(NumberText.of(key), isHealthy);
+        return locateFirst(Utf8.of(key).toArray(), isHealthy);
     }
 
     /** Like {@link #locateFirst(byte[], Predicate)}, for a UUID key. */
     public Optional<T> locateFirst(UUID key, Predicate<? super T> isHealthy) {
-        return locateFirst(NumberText.of(key), isHealthy);
+        return locateFirst(Utf8.of(key).toArray(), isHealthy);
     }
 
     /**

@@ -2,12 +2,12 @@ package dev.clockwise;
 
 import dev.clockwise.hash.DirectBytes;
 import dev.clockwise.hash.HashedPart;
-import dev.clockwise.hash.NumberText;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.hash.Utf8;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.PartialPlacement;
+import dev.clockwise.placement.Slots;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
@@ -233,12 +233,12 @@ public interface Placement {
 
     /** Returns the preference list of a {@linkplain #owner(long) numeric key}; see {@link #owners(String, int)}. */
     default PreferenceList owners(long key, int copies) {
-        return owners(NumberText.of(key), copies);
+        return owners(Utf8.of(key).toArray(), copies);
     }
 
     /** Returns the preference list of a {@linkplain #owner(UUID) UUID key}; see {@link #owners(String, int)}. */
     default PreferenceList owners(UUID key, int copies) {
-        return owners(NumberText.of(key), copies);
+        return owners(Utf8.of(key).toArray(), copies);
     }
 
     /**

@@ -1,51 +1,29 @@
 package dev.clockwise.hash;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
  * Writes the text of {@link Long#toString(long)} and {@link UUID#toString()} as ASCII, eight digits at a time. In each
- * word of digits, the lowest byte is the first digit. Stateless.
- *
- * @hidden internal
+ * word of digits, the lowest byte is the first digit. The bytes after a short text may be overwritten with ASCII.
+ * Stateless.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
-public final class NumberText {
+final class NumberText {
 
-    /** The array size needed to write any {@code long}. */
-    public static final int LONG_CAPACITY = 20;
+    
 
     private static final int UUID_LENGTH = 36;
     private static final long EIGHT_DIGITS = 100_000_000;
     private static final long ASCII_ZEROS = 0x3030303030303030L;
-    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle HALF_WORDS =
-            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private NumberText() {}
 
-    /** Returns the text of a number. */
-    public static byte[] of(long number) {
-        byte[] text = new byte[LONG_CAPACITY];
-        return Arrays.copyOf(text, write(number, text));
-    }
-
-    /** Returns the text of a UUID. */
-    public static byte[] of(UUID uuid) {
-        byte[] text = new byte[UUID_LENGTH];
-        write(uuid, text);
-        return text;
-    }
-
-    /** Writes a number to the start of an array, and returns its length. May overwrite later bytes with ASCII. */
-    public static int write(long number, byte[] target) {
+    /** Writes a number to the start of a little-endian buffer, and returns its length. */
+    static int write(long number, ByteBuffer target) {
         if (number >= 0 && number < EIGHT_DIGITS) {
             return writeLeading(number, target, 0);
         }
-        target[0] = '-'; // a digit replaces it if the number is positive
+        target.put(0, (byte) '-'); // a digit replaces it if the number is positive
         int length = (int) (number >>> 63);
         // Dividing first avoids negating Long.MIN_VALUE.
         long upper = Math.abs(number / EIGHT_DIGITS);
@@ -59,25 +37,25 @@ public final class NumberText {
         return writePadded(lower, target, length);
     }
 
-    /** Writes a UUID to the start of an array, and returns its length. */
-    static int write(UUID uuid, byte[] target) {
-        WORDS.set(target, 0, hexText(uuid.getMostSignificantBits() >>> 32));
+    /** Writes a UUID to the start of a little-endian buffer, and returns its length. */
+    static int write(UUID uuid, ByteBuffer target) {
+        target.putLong(0, hexText(uuid.getMostSignificantBits() >>> 32));
         writeTwoGroups(hexText(uuid.getMostSignificantBits() & 0xffffffffL), target, 8);
         writeTwoGroups(hexText(uuid.getLeastSignificantBits() >>> 32), target, 18);
-        WORDS.set(target, 28, hexText(uuid.getLeastSignificantBits() & 0xffffffffL));
+        target.putLong(28, hexText(uuid.getLeastSignificantBits() & 0xffffffffL));
         return UUID_LENGTH;
     }
 
     /** Writes up to eight digits without leading zeros, and returns the next offset. */
-    private static int writeLeading(long value, byte[] target, int offset) {
+    private static int writeLeading(long value, ByteBuffer target, int offset) {
         long digits = decimalDigits(value);
         int leadingZeros = Long.numberOfTrailingZeros(digits | (1L << 56)) >>> 3; // at most 7
-        WORDS.set(target, offset, (digits >>> (8 * leadingZeros)) | ASCII_ZEROS);
+        target.putLong(offset, (digits >>> (8 * leadingZeros)) | ASCII_ZEROS);
         return offset + Long.BYTES - leadingZeros;
     }
 
-    private static int writePadded(long value, byte[] target, int offset) {
-        WORDS.set(target, offset, decimalDigits(value) | ASCII_ZEROS);
+    private static int writePadded(long value, ByteBuffer target, int offset) {
+        target.putLong(offset, decimalDigits(value) | ASCII_ZEROS);
         return offset + Long.BYTES;
     }
 
@@ -92,11 +70,11 @@ public final class NumberText {
     }
 
     /** Writes eight characters as {@code -xxxx-xxxx}. */
-    private static void writeTwoGroups(long text, byte[] target, int offset) {
-        target[offset] = '-';
-        HALF_WORDS.set(target, offset + 1, (int) text);
-        target[offset + 5] = '-';
-        HALF_WORDS.set(target, offset + 6, (int) (text >>> 32));
+    private static void writeTwoGroups(long text, ByteBuffer target, int offset) {
+        target.put(offset, (byte) '-');
+        target.putInt(offset + 1, (int) text);
+        target.put(offset + 5, (byte) '-');
+        target.putInt(offset + 6, (int) (text >>> 32));
     }
 
     /** Returns the eight hexadecimal characters of a value below 2^32. */

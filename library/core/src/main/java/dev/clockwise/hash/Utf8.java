@@ -39,14 +39,14 @@ public final class Utf8 {
     /** Encodes the text of {@link Long#toString(long)} into the calling thread's buffer. */
     public static Utf8 of(long number) {
         Utf8 buffer = THREAD_LOCAL.get();
-        buffer.length = NumberText.write(number, buffer.bytes);
+        buffer.length = NumberText.write(number, buffer.view);
         return buffer;
     }
 
     /** Encodes the text of {@link UUID#toString()} into the calling thread's buffer. */
     public static Utf8 of(UUID uuid) {
         Utf8 buffer = THREAD_LOCAL.get();
-        buffer.length = NumberText.write(uuid, buffer.bytes);
+        buffer.length = NumberText.write(uuid, buffer.view);
         return buffer;
     }
 
