@@ -76,8 +76,8 @@ public final class Dialects {
                         + " address and a fixed port 11211"));
         refused.add(new Refused(
                 "redis-rb, Redis::Distributed with keys that begin with {",
-                "not verified; its source hashes only the part in braces, whereas the redis-rb dialect"
-                        + " hashes the whole key"));
+                "not verified; its source hashes only the part in braces, whereas the redis-rb dialects"
+                        + " hash the whole key"));
         refused.add(new Refused(
                 "npm consistent-hash",
                 "it places its control points with Math.random(); distribution: \"uniform\" is not verified"));

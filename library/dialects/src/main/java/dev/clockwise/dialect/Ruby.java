@@ -12,6 +12,7 @@ import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.Tie;
 import dev.clockwise.placement.WeightCount;
 import java.util.List;
+import java.util.zip.CRC32;
 
 /** Defines the dialects (compatible placement rules) for the Ruby clients Dalli (memcached) and redis-rb (Redis). */
 final class Ruby {
@@ -20,6 +21,7 @@ final class Ruby {
 
     private static final PositionHash SHA1 = PositionHash.of(HashFunction.SHA1, DigestCut.first(4), Space.bits(32));
 
+    private static final PositionHash MD5 = PositionHash.of(HashFunction.MD5, DigestCut.first(4), Space.bits(32));
     private static final PositionHash CRC32 = KeyHashes.of(HashFunction.CRC32);
 
     private Ruby() {}
@@ -48,15 +50,33 @@ final class Ruby {
                         "160 CRC-32 points per server; a key belongs to the preceding point; weights are ignored",
                         Proof.RUN,
                         List.of(),
-                        List.of(
-                                Attribute.SERVER,
-                                new Attribute("name", "the client's id; defaults to redis://SERVER/0", false),
-                                Attribute.TIE_ORDER),
-                        values -> RingRule.of(CRC32)
-                                .withLabel(LabelTemplate.firstOf("{name}:{i}", "redis://{server}/0:{i}"))
-                                .withPoints(POINTS)
-                                .withCount(WeightCount.FIXED)
-                                .withBoundary(Boundary.AT_OR_BEFORE)
-                                .withTie(Tie.LAST_LISTED)));
+                        List.of(Attribute.SERVER, clientId("redis://SERVER/0"), Attribute.TIE_ORDER),
+                        values -> redisRing(CRC32, "/0")),
+                new Dialect(
+                        "redis-rb-5",
+                        "redis-rb 5: the HashRing of Redis::Distributed",
+                        "like redis-rb, but with MD5 points",
+                        Proof.RUN,
+                        List.of(Dialect.Parameter.choice(
+                                "url",
+                                "whether a default id ends in /0, as it does before redis-client 0.21",
+                                "without-database",
+                                "with-database")),
+                        List.of(Attribute.SERVER, clientId("redis://SERVER"), Attribute.TIE_ORDER),
+                        values -> redisRing(MD5, values.is("url", "with-database") ? "/0" : "")));
+    }
+
+    private static Attribute clientId(String defaultId) {
+        return new Attribute("name", "the client's id; defaults to " + defaultId, false);
+    }
+
+    private static RingRule redisRing(PositionHash pointHash, String database) {
+        return RingRule.of(pointHash)
+                .withKeyHash(CRC32)
+                .withLabel(LabelTemplate.firstOf("{name}:{i}", "redis://{server}" + database + ":{i}"))
+                .withPoints(POINTS)
+                .withCount(WeightCount.FIXED)
+                .withBoundary(Boundary.AT_OR_BEFORE)
+                .withTie(Tie.LAST_LISTED);
     }
 }

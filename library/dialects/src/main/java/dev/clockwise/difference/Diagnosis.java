@@ -95,7 +95,7 @@ public record Diagnosis(
      * placements.
      *
      * <p>It first varies one parameter of the current dialect, then tries every dialect with at most one non-default
-     * parameter. The first rule that matches all owners is the cause.
+     * parameter, and then modulo over each hash. The first rule that matches all owners is the cause.
      *
      * @param keys hundreds or thousands of keys; with fewer than {@value #LEAST_OWNERS}, no cause is reported
      * @param owners the id of each key's recorded owner
@@ -103,9 +103,11 @@ public record Diagnosis(
     public static Diagnosis of(Topology left, List<byte[]> keys, List<String> owners) {
         List<Cause> causes = List.of();
         if (keys.size() >= LEAST_OWNERS && !matchesOwners(left, keys, owners)) {
-            causes = Stream.concat(
-                            ParameterChanges.alternativeValues(left).stream(),
-                            ParameterChanges.alternativeDialects(left).stream())
+            causes = Stream.of(
+                            ParameterChanges.alternativeValues(left),
+                            ParameterChanges.alternativeDialects(left),
+                            ParameterChanges.moduloRules(left, keys, owners))
+                    .flatMap(List::stream)
                     .filter(change -> matchesOwners(change.changed(), keys, owners))
                     .limit(1)
                     .map(change -> new Cause(change, Share.of(0, keys.size()), false))

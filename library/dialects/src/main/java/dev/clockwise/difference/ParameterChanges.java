@@ -1,12 +1,20 @@
 package dev.clockwise.difference;
 
+import dev.clockwise.Node;
 import dev.clockwise.PlacementRule;
+import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.dialect.Dialects;
+import dev.clockwise.dialect.ListFill;
+import dev.clockwise.dialect.hash.DialectHashes;
 import dev.clockwise.difference.Change.Aspect;
+import dev.clockwise.hash.HashFunction;
+import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.Listing;
+import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.TableRule;
 import java.util.HashMap;
@@ -15,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Proposes changes to the dialect (another system's placement rule) or dialect parameters of the left-hand topology in
@@ -117,6 +126,35 @@ final class ParameterChanges {
                     if (!value.equals(parameter.standard())) {
                         addDialect(candidates, topology, before, dialect, Map.of(parameter.name(), value));
                     }
+                }
+            }
+        }
+        return candidates.changes();
+    }
+
+    /** Returns modulo placements over each known hash, in id order and in the order that the owners imply. */
+    static List<Change> moduloRules(Topology topology, List<byte[]> keys, List<String> owners) {
+        CandidateChanges candidates = new CandidateChanges();
+        String type = topology.rule().type();
+        List<Node> nodes = topology.nodes().stream().filter(Node::isActive).toList();
+        ListFill list = new ListFill(ListFill.Order.LISTED, ListFill.Repeats.ONCE);
+        for (HashFunction function : DialectHashes.all()) {
+            PositionHash plain = PositionHash.of(function, Space.BITS_64);
+            for (PositionHash hash : List.of(plain, plain.withTag(HashTag.BRACES))) {
+                String rule = "{ type: modulo, hash: " + function + (hash.tag() == null ? " }" : ", tag: \"{}\" }");
+                candidates.add(Aspect.DIALECT, type, rule, () -> Topology.of(new ModuloRule(hash), nodes));
+                Map<Long, Node> listed = new TreeMap<>();
+                for (int i = 0; i < keys.size() && listed.size() < nodes.size(); i++) {
+                    byte[] key = keys.get(i);
+                    long order = Long.remainderUnsigned(hash.positionAsLong(key, 0, key.length), nodes.size());
+                    topology.node(owners.get(i))
+                            .ifPresent(node -> listed.put(order, node.withAttribute(Listing.ORDER, "" + order)));
+                }
+                rule += " with equal weights and ids that sort as "
+                        + listed.values().stream().map(Node::id).toList();
+                if (listed.size() == nodes.size()) {
+                    candidates.add(
+                            Aspect.DIALECT, type, rule, () -> Topology.of(new TableRule(hash, list), listed.values()));
                 }
             }
         }

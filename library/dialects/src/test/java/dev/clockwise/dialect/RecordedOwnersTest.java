@@ -21,6 +21,7 @@ class RecordedOwnersTest {
             "npm.txt.gz",
             "dalli.txt.gz",
             "redis-rb.txt.gz",
+            "redis-rb-5.txt.gz",
             "python.txt.gz",
             "php.txt.gz",
             "perl.txt.gz",
