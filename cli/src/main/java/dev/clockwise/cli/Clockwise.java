@@ -28,12 +28,14 @@ import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.cli.topology.TopologyCommand;
 import dev.clockwise.cli.up.UpCommand;
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Spelling;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -62,6 +64,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "To enable completion in bash or zsh: source <(clockwise completion)"
         })
 public final class Clockwise implements Runnable {
+
+    /** The commands that other tools' names correspond to. */
+    private static final Map<String, String> SYNONYMS =
+            Map.of("reshard", "move", "migrate", "move", "serve", "up", "start", "up", "locate", "owner");
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -204,9 +210,11 @@ public final class Clockwise implements Runnable {
         String commandName = command.getCommandSpec().qualifiedName();
         Optional<String> replacement = thrown instanceof UnmatchedArgumentException unmatched
                 ? RemovedArguments.message(commandName, unmatched.getUnmatched())
+                        .or(() -> unknownCommand(command, unmatched.getUnmatched()))
                 : Optional.empty();
         if (replacement.isPresent()) {
-            terminal.printErr(commandName + ": " + replacement.get());
+            terminal.printErr(commandName + ": "
+                    + withoutSecrets(replacement.get(), arguments).replaceAll("\\R", " "));
             return ExitCodes.ERROR;
         }
         String line =
@@ -217,13 +225,24 @@ public final class Clockwise implements Runnable {
         return ExitCodes.ERROR;
     }
 
+    private static Optional<String> unknownCommand(CommandLine parent, List<String> unmatched) {
+        Map<String, CommandLine> commands = parent.getSubcommands();
+        if (commands.isEmpty() || unmatched.isEmpty() || unmatched.get(0).startsWith("-")) {
+            return Optional.empty();
+        }
+        String name = unmatched.get(0);
+        String nearest = Spelling.nearest(SYNONYMS.getOrDefault(name, name), List.copyOf(commands.keySet()));
+        return Optional.of("unknown command '" + name + "'" + (nearest == null ? "" : ": did you mean " + nearest + "?")
+                + " (see " + parent.getCommandSpec().qualifiedName() + " --help)");
+    }
+
     private static String suggestion(RuntimeException thrown) {
         if (!(thrown instanceof UnmatchedArgumentException unmatched)) {
             return "";
         }
         CommandSpec command = unmatched.getCommandLine().getCommandSpec();
         for (String argument : unmatched.getUnmatched()) {
-            if (new File(argument).isFile()) {
+            if (command.subcommands().isEmpty() && new File(argument).isFile()) {
                 return command.findOption("-t") != null
                         ? ": did you mean -t " + argument + "?"
                         : ": did you mean " + command.qualifiedName() + " " + argument + "?";

@@ -271,4 +271,15 @@ class BadInputTest {
                 .isEqualTo("clockwise: could not write to standard output (No space left on device): the"
                         + " output is incomplete\n");
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+                    reshard        | clockwise: unknown command 'reshard': did you mean move? (see clockwise --help)
+                    blance         | clockwise: unknown command 'blance': did you mean balance? (see clockwise --help)
+                    frobnicate     | clockwise: unknown command 'frobnicate' (see clockwise --help)
+                    topology aply  | clockwise topology: unknown command 'aply': did you mean apply? (see clockwise topology --help)
+                    """)
+    void unknownCommandIsReportedEvenIfAFileFollows(String command, String message) {
+        assertThat(CommandRun.expecting(2, command + " -t pom.xml").err()).isEqualTo(message + "\n");
+    }
 }

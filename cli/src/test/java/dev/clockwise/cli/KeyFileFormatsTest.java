@@ -91,7 +91,7 @@ class KeyFileFormatsTest {
     }
 
     @Test
-    void everyVerbReadsTheKeysOfAMonitorLog(@TempDir Path folder) throws IOException {
+    void everyVerbRecognizesFormats(@TempDir Path folder) throws IOException {
         Path left = Files.writeString(folder.resolve("left.yaml"), "clockwise: 1\nnodes: [{ id: a }, { id: b }]\n");
         Path right = Files.writeString(
                 folder.resolve("right.yaml"), Files.readString(left) + "placement: { type: modulo }\n");
@@ -103,6 +103,9 @@ class KeyFileFormatsTest {
                 "compare --nodes a,b --json --keys -",
                 "diff " + left + " " + right + " --json --keys -")) {
             assertReadsAs(command, LOG.getBytes(UTF_8), KEYS);
+            assertThat(run(command, "Connecting...\nFound 2 keys\n[\"a\",\"b\"]\n")
+                            .err())
+                    .contains("appears to be JSON");
         }
     }
 
@@ -219,6 +222,12 @@ class KeyFileFormatsTest {
                 Arguments.of("JSON", "[\r\n  \"a\",\r\n  \"b\"\r\n]\r\n"),
                 Arguments.of("JSON", "{\n  \"keys\": []\n}\n"),
                 Arguments.of("JSON", "{\"key\":\"a\"}\n{\"key\":\"b\"}\n"),
+                Arguments.of("JSON", "Connecting...\r\nFound 2 keys\r\n  [\r\n  \"a\",\r\n  \"b\"\r\n]\r\nDone\r\n"),
+                Arguments.of("JSON", "Connecting...\n[ 'a', 'b' ]\n"),
+                Arguments.of("JSON", "Connecting...\n[b'a', b'b']\n"),
+                Arguments.of("JSON", "Connecting...\n[17, 18, 19]\n"),
+                Arguments.of("CSV", "Exported keys\n\nkey,hits\na,1\n"),
+                Arguments.of("Redis error", "Warning: Using a password\nNOAUTH Authentication required.\n"),
                 Arguments.of("RDB", "REDIS0010\372\tredis-ver\0067.0.15\372\nredis-bits\300@"),
                 Arguments.of("AOF", "*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n"),
                 Arguments.of("AOF", "#TS:1798688312\r\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n"));

@@ -18,9 +18,12 @@ final class FormatDetector {
     /** The number of lines searched for a command, which may follow a shell prompt, messages of redis-cli and OK. */
     private static final int MONITOR_PROBE_LINES = 10;
 
+    /** Matches the messages that a script may print before its result. */
+    private static final String PREAMBLE = "(?:[^\n]*+\n\\s*+){0,40}?";
+
     private static final String SCAN = "save the output of redis-cli --scan";
 
-    /** A format whose regex matches the start of the input, after any whitespace. */
+    /** A format whose regex matches the start of the input, after any {@link #PREAMBLE}. */
     private record Format(String name, String regex, String remedy) {}
 
     private static final List<Format> FORMATS = List.of(
@@ -28,20 +31,20 @@ final class FormatDetector {
             new Format("an AOF or RESP file", "(#TS:\\d+\\s+)?\\*\\d+\\s+\\$\\d+\\s", "load it and " + SCAN),
             new Format(
                     "a redis-cli --bigkeys, --memkeys or --hotkeys report",
-                    "(?s).*(# Scanning the entire keyspace|hot key found with counter|Biggest +\\w+ +found )",
+                    "(?s)\\A.*(# Scanning the entire keyspace|hot key found with counter|Biggest +\\w+ +found )",
                     SCAN + " or redis-cli monitor"),
             new Format(
                     "quoted or prefixed MONITOR output",
-                    "(?s).*\\d\\.\\d{6} \\[\\d+ \\S+] \\\\?\"",
+                    "(?s)\\A.*\\d\\.\\d{6} \\[\\d+ \\S+] \\\\?\"",
                     "save the plain output of redis-cli monitor"),
-            new Format("an empty MONITOR log", "OK\\s*\\z", "record while clients send commands"),
+            new Format("an empty MONITOR log", "\\AOK\\s*\\z", "record while clients send commands"),
             new Format("a redis-cli session", "\\S+:\\d+(\\[\\d+])?> ", SCAN),
             new Format("the output of INFO", "# \\w+\\s+(redis_version:|db\\d+:keys=)", SCAN),
             new Format("a Redis error", "(\\(error\\)|ERR|NOAUTH|NOPERM|WRONGPASS) \\w+ ", "fix it and " + SCAN),
             // The end of the line distinguishes JSON from a key with a hash tag, such as {"id":1}:cart.
             new Format(
                     "JSON",
-                    "(?d)(?=\\[\\s*[\"{]|\\{\\s*\"[^\"]*\"\\s*:)(.*[\\[\\]{},]\\s*(\n|\\z)|.{1000})",
+                    "(?d)(?=\\[\\s*([\"{]|b?'|(\\d+,\\s*){2})|\\{\\s*\"[^\"]*\"\\s*:)(.*[\\[\\]{},]\\s*(\n|\\z)|.{1000})",
                     "extract the keys with jq -r"),
             // Keys may contain commas, so CSV needs a header row.
             new Format(
@@ -86,7 +89,7 @@ final class FormatDetector {
     Optional<String> warning() {
         return FORMATS.stream()
                 .filter(format -> !monitorLog
-                        && Pattern.compile(format.regex())
+                        && Pattern.compile(PREAMBLE + format.regex())
                                 .matcher(head.stripLeading())
                                 .lookingAt())
                 .findFirst()
