@@ -347,4 +347,14 @@ class MoveCommandTest {
         Files.createSymbolicLink(file, Files.move(file, mount.resolve("t.yaml")));
         assertThat(run(2, "move --yes " + replaceOption).err()).contains("ConfigMap");
     }
+
+    @Test
+    void renamingANodeAnnouncesNoMovement() throws Exception {
+        assertThat(run(0, "move --yes --remove a --add x --address x=redis://127.0.0.1:" + firstServer.port())
+                        .text())
+                .contains("x joined (same server as a)", "To copy: 0 keys")
+                .doesNotContain("100.0 %");
+        assertThat(ask(firstServer, "KEYS k*")).startsWith("*100");
+        assertThat(run(0, "topology history").text()).doesNotContain("100.0 %");
+    }
 }

@@ -117,7 +117,7 @@ public final class KeyMovement {
                 flows.add(new Flow(row.from, count.to, Share.of(count.keys, keys)));
             }
         }
-        return new Movement(before, after, Method.COUNTED, flows, List.of());
+        return new Movement(before, after, Method.COUNTED, flows, List.of(), Map.of());
     }
 
     /** Returns the balance of the counted keys before the change. */

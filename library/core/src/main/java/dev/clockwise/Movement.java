@@ -3,8 +3,8 @@ package dev.clockwise;
 import dev.clockwise.movement.CopySweep;
 import dev.clockwise.movement.ExactMovement;
 import dev.clockwise.movement.ExpectedMovement;
+import dev.clockwise.movement.ModuloPlacements;
 import dev.clockwise.placement.Arcs;
-import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -45,8 +45,16 @@ public final class Movement {
     private final Method method;
     private final List<Flow> flows;
     private final List<Arc> arcs;
+    private final Map<String, String> newIds;
 
-    Movement(Placement before, Placement after, Method method, List<Flow> flows, List<Arc> arcs) {
+    Movement(
+            Placement before,
+            Placement after,
+            Method method,
+            List<Flow> flows,
+            List<Arc> arcs,
+            Map<String, String> newIds) {
+        this.newIds = newIds;
         this.before = before;
         this.after = after;
         this.method = method;
@@ -110,7 +118,7 @@ public final class Movement {
         requireSameKeyHash(before, after);
         requireMethod(Method.EXACT, before, after);
         ExactMovement exact = ExactMovement.of(before, after);
-        return new Movement(before, after, Method.EXACT, exact.flows(), exact.arcs());
+        return new Movement(before, after, Method.EXACT, exact.flows(), exact.arcs(), Map.of());
     }
 
     /**
@@ -121,7 +129,7 @@ public final class Movement {
      */
     public static Movement expected(Placement before, Placement after) {
         requireMethod(Method.EXPECTED, before, after);
-        return new Movement(before, after, Method.EXPECTED, ExpectedMovement.of(before, after), List.of());
+        return new Movement(before, after, Method.EXPECTED, ExpectedMovement.of(before, after), List.of(), Map.of());
     }
 
     private static void requireMethod(Method requested, Placement before, Placement after) {
@@ -166,6 +174,19 @@ public final class Movement {
     /** Returns a counter that measures the movement of the keys added to it. Works for any two placements. */
     public static KeyMovement counting(Placement before, Placement after) {
         return new KeyMovement(before, after);
+    }
+
+    /**
+     * Returns this movement without the keys that pass from a node's old id to its new id. If any node is renamed, the
+     * result has no {@link #arcs}. {@link #copies} still matches nodes by id.
+     *
+     * @param newIds maps the id of a removed node to that of the added node that has its data
+     */
+    public Movement withRenamed(Map<String, String> newIds) {
+        List<Flow> remaining = flows.stream()
+                .filter(flow -> !flow.to().id().equals(newIds.get(flow.from().id())))
+                .toList();
+        return newIds.isEmpty() ? this : new Movement(before, after, method, remaining, List.of(), Map.copyOf(newIds));
     }
 
     /** Returns the placement before the change. */
@@ -271,6 +292,7 @@ public final class Movement {
      */
     public Share ideal() {
         Map<String, Share> oldShares = idealShares(before.topology());
+        newIds.forEach((oldId, newId) -> oldShares.put(newId, oldShares.getOrDefault(oldId, Share.ZERO)));
         Share sum = Share.ZERO;
         for (Map.Entry<String, Share> newShare : idealShares(after.topology()).entrySet()) {
             sum = sum.plus(newShare.getValue().minusOrZero(oldShares.getOrDefault(newShare.getKey(), Share.ZERO)));
@@ -279,16 +301,15 @@ public final class Movement {
     }
 
     /**
-     * Returns, as a baseline, the exact share that a {@code modulo} placement would move for the same nodes and the new
-     * key hash. Empty if the weights are too large for modulo placement or the common period of the two moduli exceeds
-     * 2^24.
+     * Returns, as a baseline, the exact share that modulo hashing would move for the same nodes and the new key hash.
+     * Added and removed nodes are last in its server list, unless the new placement is itself {@code modulo}. Empty if
+     * nodes are {@linkplain #withRenamed renamed}, the weights are too large for modulo placement, or the common period
+     * of the two moduli exceeds 2^24.
      */
     public Optional<Share> modulo() {
-        ModuloRule rule = new ModuloRule(after.keyHash());
-        if (!rule.canPlace(before.topology()) || !rule.canPlace(after.topology())) {
-            return Optional.empty();
-        }
-        return ExactMovement.movedShare(rule.place(before.topology()), rule.place(after.topology()));
+        return ModuloPlacements.of(before, after)
+                .filter(modulo -> newIds.isEmpty())
+                .flatMap(modulo -> ExactMovement.movedShare(modulo.before(), modulo.after()));
     }
 
     private static Map<String, Share> idealShares(Topology topology) {

@@ -8,6 +8,7 @@ import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.TrialKeys;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.json.Json;
@@ -62,8 +63,9 @@ public final class ChangePlan {
             BiFunction<Movement, Long, StaleValues> staleValueCheck,
             Terminal terminal) {
         return BusyIndicator.run(terminal, "computing the movement", () -> {
-            Movement movement =
-                    computeMovement(RecentPlacements.of(before.topology()), RecentPlacements.of(after.topology()));
+            Movement movement = computeMovement(
+                            RecentPlacements.of(before.topology()), RecentPlacements.of(after.topology()))
+                    .withRenamed(RenamedNodes.of(before.topology(), after.topology()));
             PlanAnalysis analysis = new PlanAnalysis(movement, null, new TopologyChanges(before, after).report(false));
             return new ChangePlan(analysis.report(
                     before,

@@ -6,6 +6,7 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.placement.Arcs;
 import dev.clockwise.topology.document.Revision;
 import java.util.HashSet;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The copies of keys that a topology change creates, keeps and drops.
  *
  * @param before the replication factor before the change
- * @param method exact if both placements consist of comparable hash ranges; otherwise estimated from sample keys
+ * @param method exact if both placements consist of comparable hash ranges and no node is renamed; otherwise
+ *     estimated from sample keys
  */
 record CopyChange(int before, CopyMovement movement, Method method) {
 
@@ -50,27 +52,30 @@ record CopyChange(int before, CopyMovement movement, Method method) {
         if (factors.before() == 1 && factors.after() == 1) {
             return null;
         }
-        if (Movement.isExact(before, after)
+        Map<String, String> newIds = RenamedNodes.of(before.topology(), after.topology());
+        boolean hasArcs = Movement.isExact(before, after)
                 && before.ownership() instanceof Arcs
-                && after.ownership() instanceof Arcs) {
+                && after.ownership() instanceof Arcs;
+        if (hasArcs && newIds.isEmpty()) {
             return new CopyChange(factors.before(), movement.copies(factors.before(), factors.after()), Method.EXACT);
         }
         boolean unchanged = factors.before() == factors.after()
                 && before.topology()
                         .placementFingerprint()
                         .equals(after.topology().placementFingerprint());
-        return factors.stored() && !unchanged
-                ? new CopyChange(factors.before(), estimateFromSample(before, after, factors), Method.COUNTED)
+        return hasArcs || (factors.stored() && !unchanged)
+                ? new CopyChange(factors.before(), estimateFromSample(before, after, factors, newIds), Method.COUNTED)
                 : null;
     }
 
-    private static CopyMovement estimateFromSample(Placement before, Placement after, ReplicationFactors factors) {
+    private static CopyMovement estimateFromSample(
+            Placement before, Placement after, ReplicationFactors factors, Map<String, String> newIds) {
         Map<String, CopyCounts> byId = new TreeMap<>(Node.ID_ORDER);
         Function<Node, CopyCounts> countsOf = node -> byId.computeIfAbsent(node.id(), id -> new CopyCounts(node));
         for (int i = 0; i < CopyCounts.SAMPLE_KEYS; i++) {
             String key = "user:" + i;
             Set<String> previousOwners = before.fullySharded().owners(key, factors.before()).stream()
-                    .map(Node::id)
+                    .map(node -> newIds.getOrDefault(node.id(), node.id()))
                     .collect(Collectors.toCollection(HashSet::new));
             for (Node node : after.fullySharded().owners(key, factors.after())) {
                 if (previousOwners.remove(node.id())) {
@@ -79,8 +84,11 @@ record CopyChange(int before, CopyMovement movement, Method method) {
                     countsOf.apply(node).created++;
                 }
             }
-            previousOwners.forEach(
-                    id -> countsOf.apply(before.topology().node(id).orElseThrow()).dropped++);
+            previousOwners.forEach(id -> countsOf.apply(before.topology()
+                            .node(id)
+                            .or(() -> after.topology().node(id))
+                            .orElseThrow())
+                    .dropped++);
         }
         return new CopyMovement(
                 factors.after(), byId.values().stream().map(CopyCounts::shares).toList(), List.of());

@@ -2,9 +2,8 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
-import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.movement.ModuloPlacements;
 import dev.clockwise.placement.Partition;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,8 +18,8 @@ final class ModuloBaseline {
         /** The owner index of each cell (modulo bucket). A node id has the same index before and after the change. */
         private final int[] owners;
 
-        ModuloTable(ModuloRule rule, Topology topology, Map<String, Integer> indexById) {
-            partition = (Partition) rule.place(topology).ownership();
+        ModuloTable(Placement placement, Map<String, Integer> indexById) {
+            partition = (Partition) placement.ownership();
             owners = new int[partition.cells()];
             for (int cell = 0; cell < owners.length; cell++) {
                 owners[cell] = indexById.computeIfAbsent(partition.owner(cell).id(), id -> indexById.size());
@@ -34,19 +33,17 @@ final class ModuloBaseline {
     private final ModuloTable after;
     private long moved;
 
-    private ModuloBaseline(ModuloRule rule, Topology before, Topology after) {
-        this.keyHash = rule.keyHash();
+    private ModuloBaseline(ModuloPlacements modulo) {
+        this.keyHash = modulo.after().keyHash();
         this.fitsInLong = keyHash.space().isNarrow();
         Map<String, Integer> indexById = new HashMap<>();
-        this.before = new ModuloTable(rule, before, indexById);
-        this.after = new ModuloTable(rule, after, indexById);
+        this.before = new ModuloTable(modulo.before(), indexById);
+        this.after = new ModuloTable(modulo.after(), indexById);
     }
 
     /** Creates an empty counter, or returns null if modulo cannot represent the weights. */
     static @Nullable ModuloBaseline of(Placement before, Placement after) {
-        ModuloRule rule = new ModuloRule(after.keyHash());
-        boolean supported = rule.canPlace(before.topology()) && rule.canPlace(after.topology());
-        return supported ? new ModuloBaseline(rule, before.topology(), after.topology()) : null;
+        return ModuloPlacements.of(before, after).map(ModuloBaseline::new).orElse(null);
     }
 
     /** Counts the key in the given byte range. */

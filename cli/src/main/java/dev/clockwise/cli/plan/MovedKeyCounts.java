@@ -11,6 +11,7 @@ import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.TsvEscaping;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,6 +69,7 @@ record MovedKeyCounts(
         private final Placement before;
         private final Placement after;
         private final KeyMovement keyMovement;
+        private final Map<String, String> newIds;
         private final @Nullable ModuloBaseline moduloBaseline;
         private final List<Example> examples = new ArrayList<>();
         private final @Nullable AtomicOutputFile movedKeysFile;
@@ -83,6 +85,7 @@ record MovedKeyCounts(
             this.before = before;
             this.after = after;
             this.movedKeysFile = movedKeysFile;
+            this.newIds = RenamedNodes.of(before.topology(), after.topology());
             this.keyMovement = Movement.counting(before, after);
             this.moduloBaseline = ModuloBaseline.of(before, after);
         }
@@ -133,7 +136,8 @@ record MovedKeyCounts(
                 }
             }
             for (int i = 0; i < batch.count(); i++) {
-                boolean moves = isSharded(batch, i) ? keyMovement.add(from[i], to[i]) : addUnsharded(from[i], to[i]);
+                Node target = to[i].id().equals(newIds.get(from[i].id())) ? from[i] : to[i];
+                boolean moves = isSharded(batch, i) ? keyMovement.add(from[i], target) : addUnsharded(from[i], target);
                 if (moves && (movedKeysFile != null || examples.size() < MAX_EXAMPLES)) {
                     recordMovedKey(batch, i);
                 }

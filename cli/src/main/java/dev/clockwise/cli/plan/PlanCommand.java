@@ -22,6 +22,7 @@ import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.cluster.WeightChange;
@@ -218,11 +219,12 @@ public final class PlanCommand extends ReportCommand {
             MovedKeyCounts counts = keyFile == null
                     ? null
                     : MovedKeyCounts.of(KeySource.of(keyFile, raw), files.writerFor("--cold"), terminal, from, to);
-            Movement movement =
+            Movement byId =
                     BusyIndicator.run(terminal, "computing the movement", () -> computeMovement(from, to, counts));
             if (loadOptions.isGiven()) {
-                forecast = LoadForecast.of(loadOptions.measure(before.topology(), terminal), movement);
+                forecast = LoadForecast.of(loadOptions.measure(before.topology(), terminal), byId);
             }
+            Movement movement = byId.withRenamed(RenamedNodes.of(before.topology(), after.topology()));
             PlanReport.Changes changes =
                     new TopologyChanges(before, after).report(saveFile != null || applyOptions.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);

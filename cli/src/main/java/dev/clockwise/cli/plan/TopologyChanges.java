@@ -6,12 +6,14 @@ import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.plan.PlanReport.Change;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -157,12 +159,19 @@ final class TopologyChanges {
         List<Change> listed = allChanges.stream()
                 .filter(change -> !isPlannerAssignment(change) && !isDroppedByRule(change))
                 .toList();
+        Map<String, String> notes = new HashMap<>();
+        RenamedNodes.of(before, after).forEach((oldId, id) -> notes.put(id, " (same server as " + oldId + ")"));
         for (Change change : listed.subList(0, Math.min(MAX_LISTED_CHANGES, listed.size()))) {
-            lines.add(describe(change));
+            lines.add(describe(change) + notes.getOrDefault(change.subject(), ""));
         }
         if (listed.size() > MAX_LISTED_CHANGES) {
             lines.add("… and " + Formatting.plural(listed.size() - MAX_LISTED_CHANGES, "more change"));
         }
+        RenamedNodes.includingReusedIds(before, after).entrySet().stream()
+                .filter(ids -> !notes.containsKey(ids.getValue()))
+                .limit(MAX_LISTED_CHANGES)
+                .forEach(ids -> lines.add("note: " + ids.getValue() + " takes over the address of " + ids.getKey()
+                        + ", but this plan assumes that each node's data follows its id"));
         addDroppedFieldNotes(lines);
         if (after.rule() instanceof JumpRule
                 && after.nodes().stream()

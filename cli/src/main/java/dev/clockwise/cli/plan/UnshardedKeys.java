@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.nio.charset.StandardCharsets;
@@ -38,13 +39,25 @@ record UnshardedKeys(
 
     /** Returns whether any of these keys may change owner. */
     boolean mayChangeOwner() {
-        return !before().sharding().equals(after().sharding())
+        Sharding from = before().sharding().orElse(null);
+        Sharding to = after().sharding().orElse(null);
+        boolean changed = (from == null || to == null)
+                ? isPresent()
+                : !isSameServer(from, to)
+                        || uncovered(oldPlacement, newPlacement).findAny().isPresent()
+                        || uncovered(newPlacement, oldPlacement).findAny().isPresent();
+        return changed
                 && Stream.concat(before().nodes().stream(), after().nodes().stream())
                                 .filter(Node::isActive)
                                 .map(Node::id)
                                 .distinct()
                                 .count()
                         > 1;
+    }
+
+    private boolean isSameServer(Sharding from, Sharding to) {
+        String id = from.unshardedNode();
+        return RenamedNodes.of(before(), after()).getOrDefault(id, id).equals(to.unshardedNode());
     }
 
     long movedCount() {
@@ -68,7 +81,7 @@ record UnshardedKeys(
         Sharding to = after().sharding().orElse(null);
         if (from != null && to != null) {
             lines.add(
-                    from.unshardedNode().equals(to.unshardedNode())
+                    isSameServer(from, to)
                             ? "Unsharded keys stay on " + to.unshardedNode() + "."
                             : "All unsharded keys move from " + from.unshardedNode() + " to " + to.unshardedNode()
                                     + ".");

@@ -13,6 +13,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.movement.SmallWorld.Side;
 import dev.clockwise.placement.Boundary;
+import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Tie;
 import dev.clockwise.testkit.Property;
 import java.util.HashMap;
@@ -124,10 +125,24 @@ class ExhaustiveMovementTest {
                 .isEqualTo(movement.arcs().stream().filter(Arc::isMoved).toList());
     }
 
+    /** Renames the nodes that only one side uses so that they sort last, unless the placement is modulo. */
+    private static List<Node> baselineNodes(Movement movement, Placement side, Placement other) {
+        boolean isModulo = movement.after().topology().rule() instanceof ModuloRule;
+        return side.topology().nodes().stream()
+                .map(node -> {
+                    boolean stays = other.topology()
+                            .node(node.id())
+                            .filter(Node::isActive)
+                            .isPresent();
+                    return Node.of((isModulo || stays ? "0" : "1") + node.id()).withWeight(node.weight());
+                })
+                .toList();
+    }
+
     /** Asserts that the baseline equals the movement of modulo placement over the same nodes. */
     private static void assertBaseline(SmallWorld world, Movement movement) {
-        Side before = world.modulo(movement.before().topology().nodes());
-        Side after = world.modulo(movement.after().topology().nodes());
+        Side before = world.modulo(baselineNodes(movement, movement.before(), movement.after()));
+        Side after = world.modulo(baselineNodes(movement, movement.after(), movement.before()));
         Share moved = world.flows(before, after).values().stream().reduce(Share.ZERO, Share::plus);
         assertThat(movement.modulo()).contains(moved);
     }

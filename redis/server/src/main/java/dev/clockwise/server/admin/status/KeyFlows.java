@@ -4,6 +4,7 @@ import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.json.Json;
 import java.util.List;
@@ -26,7 +27,8 @@ public record KeyFlows(double moved, Method method, List<Transfer> transfers) {
         if (Movement.bestMethod(before, after) == Method.COUNTED) {
             return new KeyFlows(0, Method.COUNTED, List.of());
         }
-        Movement movement = Movement.of(before, after);
+        Movement movement =
+                Movement.of(before, after).withRenamed(RenamedNodes.of(before.topology(), after.topology()));
         return new KeyFlows(
                 movement.moved().toDouble(),
                 movement.method(),
