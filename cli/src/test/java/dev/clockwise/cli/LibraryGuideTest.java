@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +60,31 @@ class LibraryGuideTest {
                             .text()
                             .lines())
                     .containsExactly(id + "\t" + ring.locate(id), uuid + "\t" + ring.locate(uuid));
+        }
+    }
+
+    @Test
+    void saltExampleFillsEveryTableAndAgreesWithTheOwnerCommand() throws Exception {
+        Object[] values = run(examples.get(1) + "\n" + examples.get(2), "databases, tables");
+        HashRing<?> databases = (HashRing<?>) values[0];
+        HashRing<?> tables = (HashRing<?>) values[1];
+        Map<List<Object>, Long> rows = LongStream.range(0, 256_000)
+                .boxed()
+                .collect(Collectors.groupingBy(
+                        id -> List.of(databases.locate(id), tables.locate(id)), Collectors.counting()));
+        assertThat(rows.values()).hasSize(256).allMatch(count -> count > 850 && count < 1150);
+
+        String nodes = IntStream.range(0, 16).mapToObj(i -> "orders_" + i).collect(Collectors.joining(","));
+        for (long id = 0; id < 8; id++) {
+            assertThat(CommandRun.of(
+                                    "owner",
+                                    "--nodes",
+                                    nodes,
+                                    "--placement",
+                                    "{ type: jumpback, salt: tables }",
+                                    Long.toString(id))
+                            .lines())
+                    .containsExactly(id + "\t" + tables.locate(id));
         }
     }
 

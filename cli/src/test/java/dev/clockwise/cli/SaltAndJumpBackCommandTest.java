@@ -39,7 +39,8 @@ class SaltAndJumpBackCommandTest {
         String file = write("t.yaml", ModuloRule.NATIVE.withSalt("tables"));
         assertThat(CommandRun.of("compare", "-t", file).text()).contains("change to jumpback with the same salt");
         CommandRun.expecting(
-                0, "plan -t " + file + " --placement {\"type\":jumpback,\"salt\":tables} --add shard-12 --apply --force");
+                0,
+                "plan -t " + file + " --placement {\"type\":jumpback,\"salt\":tables} --add shard-12 --apply --force");
         assertThat(TopologyDocument.read(Path.of(file)).nodes())
                 .hasSize(13)
                 .allMatch(node -> node.id().equals("shard-" + node.attribute("order")));

@@ -79,7 +79,8 @@ public final class Assignment {
 
     /**
      * Returns an even assignment of the given items to equal workers that moves as few items as possible. The result
-     * depends on this assignment, so workers agree only if they all start from the same one. Throws like {@code assign}.
+     * depends on this assignment, so workers agree only if they all start from the same one. Throws like
+     * {@code assign}.
      */
     public Assignment rebalance(Collection<String> items, Collection<String> workerIds) {
         return compute(sorted(items), Partitions.workers(workerIds), owners);

@@ -85,12 +85,14 @@ public final class HashRing<T> {
 
     /** Like {@link #locate(String)}, for the decimal text of a number. A {@code char} counts as a number. */
     public T locate(long key) {
-        Utf8 text = Utf8.of(key); return snapshot.owner(text.bytes(), text.length());
+        Utf8 text = Utf8.of(key);
+        return snapshot.owner(text.bytes(), text.length());
     }
 
     /** Like {@link #locate(String)}, for the lowercase text of a UUID. */
     public T locate(UUID key) {
-        Utf8 text = Utf8.of(key); return snapshot.owner(text.bytes(), text.length());
+        Utf8 text = Utf8.of(key);
+        return snapshot.owner(text.bytes(), text.length());
     }
 
     /**
@@ -175,8 +177,8 @@ public final class HashRing<T> {
     }
 
     /**
-     * Replaces all members at once. Ids that remain keep their weight and zone. All others get weight 1 and no zone, even
-     * if they were members earlier.
+     * Replaces all members at once. Ids that remain keep their weight and zone. All others get weight 1 and no zone,
+     * even if they were members earlier.
      */
     public synchronized void replaceAll(Map<String, ? extends T> members) {
         Topology before = placement().topology();

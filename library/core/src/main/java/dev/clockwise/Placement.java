@@ -7,7 +7,6 @@ import dev.clockwise.hash.Utf8;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.PartialPlacement;
-import dev.clockwise.placement.Slots;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;

@@ -10,8 +10,6 @@ import java.util.UUID;
  */
 final class NumberText {
 
-    
-
     private static final int UUID_LENGTH = 36;
     private static final long EIGHT_DIGITS = 100_000_000;
     private static final long ASCII_ZEROS = 0x3030303030303030L;
@@ -20,14 +18,14 @@ final class NumberText {
 
     /** Writes a number to the start of a little-endian buffer, and returns its length. */
     static int write(long number, ByteBuffer target) {
-        if (number >= 0 && number < EIGHT_DIGITS) {
-            return writeLeading(number, target, 0);
+        long upper = number / EIGHT_DIGITS;
+        long lower = number - upper * EIGHT_DIGITS;
+        int length = 0;
+        if (number < 0) { // dividing first avoids negating Long.MIN_VALUE
+            target.put(length++, (byte) '-');
+            upper = -upper;
+            lower = -lower;
         }
-        target.put(0, (byte) '-'); // a digit replaces it if the number is positive
-        int length = (int) (number >>> 63);
-        // Dividing first avoids negating Long.MIN_VALUE.
-        long upper = Math.abs(number / EIGHT_DIGITS);
-        long lower = Math.abs(number % EIGHT_DIGITS);
         if (upper == 0) {
             return writeLeading(lower, target, length);
         }
@@ -59,14 +57,17 @@ final class NumberText {
         return offset + Long.BYTES;
     }
 
-    /** Splits a value below 10^8 into two, four and eight lanes. Each multiplication and shift divides all lanes. */
+    /**
+     * Splits a value below 10^8 into two, four and then eight lanes. Each step divides all lanes with a reciprocal, and
+     * leaves the quotient in the lower half of the lane and the remainder in the upper half.
+     */
     private static long decimalDigits(long value) {
         long tenThousands = (value * 109_951_163) >>> 40;
-        long fours = tenThousands | ((value - 10_000 * tenThousands) << 32);
+        long fours = (value << 32) - tenThousands * ((10_000L << 32) - 1);
         long hundreds = ((fours * 10_486) >>> 20) & 0x0000007f0000007fL;
-        long twos = hundreds | ((fours - 100 * hundreds) << 16);
+        long twos = (fours << 16) - hundreds * ((100 << 16) - 1);
         long tens = ((twos * 103) >>> 10) & 0x000f000f000f000fL;
-        return tens | ((twos - 10 * tens) << 8);
+        return (twos << 8) - tens * ((10 << 8) - 1);
     }
 
     /** Writes eight characters as {@code -xxxx-xxxx}. */

@@ -67,8 +67,8 @@ public final class PositionHash {
     private final boolean littleEndian;
 
     /**
-     * Whether an unsalted position is the unmodified XXH3-64 hash. That case uses a static call, which stays fast even if the JVM
-     * also runs other hash functions.
+     * Whether an unsalted position is the unmodified XXH3-64 hash. That case uses a static call, which stays fast even
+     * if the JVM also runs other hash functions.
      */
     private final boolean plainXxh3;
 

@@ -2,7 +2,6 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Space;
-import java.util.Arrays;
 
 /**
  * An index that finds the owner of a position, or its cell (range of positions with one owner), in a ring of at most
@@ -48,9 +47,6 @@ final class ArcIndex {
      * nodes for this width, every lookup falls back to searching.
      */
     private static final int MAX_CODE_BITS = 15;
-
-    /** The minimum number of buckets to fill per arc. Most arcs cover no more than this. */
-    private static final int MIN_FILL_BUCKETS = 16;
 
     /** The memory used by buckets and blocks per point, rounded up. */
     static final int BYTES_PER_POINT = 22;
@@ -178,19 +174,27 @@ final class ArcIndex {
         }
     }
 
+    /** Avoids a fill per cell, whose unpredictable length would take most of the time of a ring update. */
     private void writeBuckets(int cellCount) {
-        int next = 0;
+        // Record the changes of owner as differences. Their running sum is the owner at the end of each bucket.
+        for (int cell = 1; cell < cellCount; cell++) {
+            buckets[bucket(upperBits(starts[cell]))] +=
+                    singleOwnerBucket(owners[cell]) - singleOwnerBucket(owners[cell - 1]);
+        }
+        int sum = singleOwnerBucket(owners[0]);
+        for (int bucket = 0; bucket < buckets.length; bucket++) {
+            sum += buckets[bucket];
+            buckets[bucket] = sum;
+        }
+        int previous = -1;
         for (int cell = 1; cell < cellCount; cell++) {
             if (owners[cell] != owners[cell - 1]) {
                 long upper = upperBits(starts[cell]);
                 int bucket = bucket(upper);
-                // Filling a constant length is faster. Later cells overwrite any excess.
-                int end = Math.max(bucket, Math.min(next + MIN_FILL_BUCKETS, buckets.length));
-                Arrays.fill(buckets, next, end, singleOwnerBucket(owners[cell - 1]));
-                buckets[bucket] = bucket < next ? NEEDS_SEARCH : splitBucket(owners[cell - 1], owners[cell], upper);
-                next = bucket + 1;
+                int searchIfRepeated = (bucket - previous - 1) >> 31; // NEEDS_SEARCH or 0, without a branch
+                buckets[bucket] = splitBucket(owners[cell - 1], owners[cell], upper) | searchIfRepeated;
+                previous = bucket;
             }
         }
-        Arrays.fill(buckets, next, buckets.length, singleOwnerBucket(owners[cellCount - 1]));
     }
 }

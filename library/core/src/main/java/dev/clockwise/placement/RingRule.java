@@ -82,8 +82,8 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
     }
 
     /**
-     * Creates a ring with default settings that uses the given hash for keys and labels. The hash tag, prefix and salt apply
-     * only to keys.
+     * Creates a ring with default settings that uses the given hash for keys and labels. The hash tag, prefix and salt
+     * apply only to keys.
      */
     public static RingRule of(PositionHash hash) {
         return new RingRule(hash, LabeledPoints.of(hash), Boundary.AT_OR_AFTER, Tie.LOWEST_ID, DEFAULT_MAX_POINTS);

@@ -2,7 +2,6 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Node;
 import dev.clockwise.Position;
-import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -15,13 +14,28 @@ import org.jspecify.annotations.Nullable;
  * with the others in one pass.
  *
  * <p>This class handles the usual layout, in which point i is the last position of cell i, and one more cell wraps
- * around to point 0. It leaves ties and a point at the end of the space to {@link ArcCompiler}.
+ * around to point 0. It leaves ties and a point at the end of the space to {@link ArcCompiler}. Single-use.
  */
 final class RingUpdate {
 
     private static final int REMOVED = -1;
 
-    private RingUpdate() {}
+    private final RingArcs previous;
+
+    /** Maps a node's previous index to its new one, or to {@link #REMOVED} if the node was removed or changed. */
+    private final int[] keptIndexes;
+
+    private final Positions starts;
+    private final int[] owners;
+    private int pointsRead;
+    private int pointsWritten;
+
+    private RingUpdate(RingArcs previous, int[] keptIndexes, int pointCount) {
+        this.previous = previous;
+        this.keptIndexes = keptIndexes;
+        starts = new Positions(previous.space(), pointCount + 1);
+        owners = new int[pointCount + 1];
+    }
 
     /** Returns whether a rule has the usual layout, and a node's points do not depend on the other nodes. */
     static boolean supports(RingRule rule) {
@@ -49,34 +63,39 @@ final class RingUpdate {
         Topology addition = Topology.of(rule, addedNodes.keySet());
         RingPoints added = new RingPoints(rule, addition, new ActiveNodes(addition));
 
-        Space space = previous.space();
-        Positions positions = new Positions(space, pointCount + 1);
-        long[] starts = positions.leadingWords();
-        int[] owners = new int[pointCount + 1];
-        int previousCount = previous.cells() - 1;
-        int read = 0;
-        int written = 0;
-        for (int rank = 0; rank <= added.count(); rank++) {
-            int end = rank < added.count() ? previous.cellAt(added.position(rank)) : previousCount;
-            for (; read < end; read++) {
-                int owner = keptIndexes[previous.ownerNumber(read)];
-                if (owner != REMOVED) {
-                    owners[written++] = owner;
-                    starts[written] = previous.startAsLong(read + 1);
-                }
+        return new RingUpdate(previous, keptIndexes, pointCount).merge(added, addedIndexes, nodes);
+    }
+
+    private @Nullable RingArcs merge(RingPoints added, int[] addedIndexes, ActiveNodes nodes) {
+        int wrappingCell = previous.cells() - 1;
+        for (int rank = 0; rank < added.count(); rank++) {
+            Position point = added.position(rank);
+            int cell = previous.cellAt(point);
+            boolean collides = point.equals(previous.end(cell))
+                    && (cell == wrappingCell || keptIndexes[previous.ownerNumber(cell)] != REMOVED);
+            if (collides || added.winner(rank) != rank) {
+                return null;
             }
-            if (rank < added.count()) {
-                Position point = added.position(rank);
-                boolean collides = point.equals(previous.end(end))
-                        && (end == previousCount || keptIndexes[previous.ownerNumber(end)] != REMOVED);
-                if (collides || added.winner(rank) != rank) {
-                    return null;
-                }
-                owners[written++] = addedIndexes[added.owner(rank)];
-                starts[written] = point.low() + 1;
+            copyPointsBefore(cell);
+            append(addedIndexes[added.owner(rank)], point.low() + 1);
+        }
+        copyPointsBefore(wrappingCell);
+        owners[pointsWritten] = owners[0];
+        return new RingArcs(previous.space(), nodes, starts, owners, owners.length, 0, false);
+    }
+
+    private void copyPointsBefore(int cell) {
+        for (int point = pointsRead; point < cell; point++) {
+            int owner = keptIndexes[previous.ownerNumber(point)];
+            if (owner != REMOVED) {
+                append(owner, previous.startAsLong(point + 1));
             }
         }
-        owners[pointCount] = owners[0];
-        return new RingArcs(space, nodes, positions, owners, pointCount + 1, 0, false);
+        pointsRead = cell;
+    }
+
+    private void append(int owner, long nextStart) {
+        owners[pointsWritten++] = owner;
+        starts.leadingWords()[pointsWritten] = nextStart;
     }
 }

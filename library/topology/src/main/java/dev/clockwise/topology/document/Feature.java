@@ -29,7 +29,10 @@ public enum Feature {
     SALT(3, "salt", topology -> NativeRule.saltOf(topology.rule()) != null),
 
     /** The jumpback placement. */
-    JUMPBACK(3, "type: jumpback", topology -> topology.rule() instanceof JumpBackRule);
+    JUMPBACK(3, "type: jumpback", topology -> topology.rule() instanceof JumpBackRule),
+
+    /** The dialect of redis-rb 5. */
+    REDIS_RB_5(3, "dialect: redis-rb-5", topology -> topology.rule().type().equals("redis-rb-5"));
 
     private static final Pattern ANNOUNCED_LEVEL = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
 

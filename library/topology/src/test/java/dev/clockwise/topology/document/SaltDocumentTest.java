@@ -44,7 +44,9 @@ class SaltDocumentTest {
     }
 
     @Test
-    void olderRoutersSupportNeitherSaltNorJumpBack() {
+    void newPlacementsNeedFeatureLevelThree() {
+        assertThat(Feature.introduced(read("dialect: redis-rb"), read("dialect: redis-rb-5")))
+                .containsExactly(Feature.REDIS_RB_5);
         assertThat(Feature.introduced(read("type: jump"), read("type: jumpback, salt: a")))
                 .containsExactly(Feature.SALT, Feature.JUMPBACK)
                 .noneMatch(feature -> feature.isSupportedBy("app/f2/0123abcd"))
