@@ -455,7 +455,7 @@ class CompareCommandTest {
         assertThat(Clockwise.run(terminal, "compare", "--nodes", "a,b,c")).isZero();
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .doesNotContain("building rendezvous")
-                .contains("building modulo (9 of 9)…", "measuring rendezvous (1 of 9)…")
+                .contains("building modulo (10 of 10)…", "measuring rendezvous (1 of 10)…")
                 .endsWith("\r\u001b[K");
     }
 }

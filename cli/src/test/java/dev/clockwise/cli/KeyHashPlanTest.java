@@ -6,12 +6,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tag prefixes are the only part of the key hash that affects unsharded keys. */
+/** Plans that change the key hash. */
 class KeyHashPlanTest {
+    @Test
+    void shareIsAnUpperBoundIfOnlyTagsChange(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("t.yaml"), "clockwise: 1\nnodes: [{ id: a }, { id: b }]\nplacement: { type: slots }");
+        for (String option : List.of("tagPrefixes: [job]", "tag: '{}'", "salt: a")) {
+            String warning = CommandRun.of(
+                            "plan", "-t", file.toString(), "--placement", "{ type: slots, " + option + " }")
+                    .err();
+            assertThat(warning).contains(option.startsWith("tag") ? "upper bound" : "the key hash changes");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

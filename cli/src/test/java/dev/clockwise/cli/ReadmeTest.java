@@ -134,7 +134,7 @@ class ReadmeTest {
             assertThat(run("import dev.clockwise.placement.*;", ruleConstant.group(1))[0])
                     .isInstanceOf(PlacementRule.class);
         }
-        assertThat(rules).isEqualTo(9);
+        assertThat(rules).isEqualTo(10);
     }
 
     /**
@@ -198,7 +198,7 @@ class ReadmeTest {
         assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adoptedFile)
                         .code())
                 .isZero();
-        String java = blocks(LIBRARY, "java").get(6).replace("topology.yaml", adoptedFile);
+        String java = blocks(LIBRARY, "java").get(8).replace("topology.yaml", adoptedFile);
         Node server = (Node) run(java, "server")[0];
         assertThat(CommandRun.of("owner", "-t", ExampleFiles.path("sessions.yaml"), "user:42")
                         .text())

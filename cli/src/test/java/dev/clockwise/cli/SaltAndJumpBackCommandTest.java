@@ -37,7 +37,12 @@ class SaltAndJumpBackCommandTest {
     @Test
     void adviceKeepsTheSaltAndPlanNumbersTheShards() throws IOException {
         String file = write("t.yaml", ModuloRule.NATIVE.withSalt("tables"));
-        assertThat(CommandRun.of("compare", "-t", file).text()).contains("change to jumpback with the same salt");
+        assertThat(CommandRun.of("compare", "-t", file).text())
+                .contains("change to jumpback with the same salt")
+                .doesNotContain("needs an order", "Redis Cluster clients");
+        assertThat(CommandRun.expecting(1, "plan -t " + file + " --placement slots")
+                        .text())
+                .contains("note: the salt \"tables\" is removed");
         CommandRun.expecting(
                 0,
                 "plan -t " + file + " --placement {\"type\":jumpback,\"salt\":tables} --add shard-12 --apply --force");
@@ -47,7 +52,27 @@ class SaltAndJumpBackCommandTest {
     }
 
     @Test
+    void replacementTakesTheVacatedOrderAndRenumberingIsExplained() {
+        String plan = "plan --nodes a,b,c,d,e --placement jumpback --remove b";
+        assertThat(CommandRun.expecting(0, plan + " --add x").text()).contains("20.0 % of keys move");
+        assertThat(CommandRun.expecting(1, plan).err()).contains("renumbers");
+    }
+
+    @Test
+    void adviceKeepsJumpBackWhateverTheIds() {
+        assertThat(CommandRun.expecting(0, "compare --nodes db-0,db-1,db-2 --placement jumpback")
+                        .text())
+                .contains("keep jumpback");
+    }
+
+    @Test
     void diffAndExplainNameTheSalt() throws IOException {
+        assertThat(CommandRun.of(
+                                "diff",
+                                write("a.yaml", ModuloRule.NATIVE),
+                                write("b.yaml", ModuloRule.NATIVE.withSalt("tables")))
+                        .text())
+                .containsPattern("salt.*none.*tables");
         String salted = write("b.yaml", RingRule.NATIVE.withSalt("tables"));
         assertThat(CommandRun.expecting(1, "diff " + write("a.yaml", RingRule.NATIVE) + " " + salted)
                         .text())

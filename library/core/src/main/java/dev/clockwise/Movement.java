@@ -7,6 +7,7 @@ import dev.clockwise.movement.ModuloPlacements;
 import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.Partition;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -181,12 +182,29 @@ public final class Movement {
      * result has no {@link #arcs}. {@link #copies} still matches nodes by id.
      *
      * @param newIds maps the id of a removed node to that of the added node that has its data
+     * @throws IllegalArgumentException if an entry is not such a pair, or a node is in two pairs
      */
     public Movement withRenamed(Map<String, String> newIds) {
+        Map<String, String> all = new HashMap<>(this.newIds);
+        Set<String> paired = new HashSet<>(all.values());
+        newIds.forEach((oldId, newId) -> {
+            if (!isOnlyIn(before, after, oldId)
+                    || !isOnlyIn(after, before, newId)
+                    || !paired.add(newId)
+                    || all.put(oldId, newId) != null) {
+                throw new IllegalArgumentException("cannot rename " + Node.quoted(oldId) + " to " + Node.quoted(newId)
+                        + ": pair one removed node with one added node");
+            }
+        });
         List<Flow> remaining = flows.stream()
                 .filter(flow -> !flow.to().id().equals(newIds.get(flow.from().id())))
                 .toList();
-        return newIds.isEmpty() ? this : new Movement(before, after, method, remaining, List.of(), Map.copyOf(newIds));
+        return newIds.isEmpty() ? this : new Movement(before, after, method, remaining, List.of(), all);
+    }
+
+    private static boolean isOnlyIn(Placement placement, Placement other, String id) {
+        return placement.topology().node(id).isPresent()
+                && other.topology().node(id).isEmpty();
     }
 
     /** Returns the placement before the change. */

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /**
  * An assignment of partitions, numbered from 0, to workers. {@code assign} and {@code rebalance} give each worker its
@@ -117,8 +116,7 @@ public final class Partitions {
     private static Partitions compute(int count, Topology workers, List<String> previous) {
         checkCount(count);
         checkWorkers(workers, count + " partitions");
-        return new Partitions(PartitionAssignor.assign(
-                LongStream.range(0, count).toArray(), workers, i -> i < previous.size() ? previous.get(i) : null));
+        return new Partitions(PartitionAssignor.assign(count, workers, previous));
     }
 
     static void checkWorkers(Topology workers, String work) {

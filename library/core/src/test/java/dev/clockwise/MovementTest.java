@@ -2,6 +2,7 @@ package dev.clockwise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
@@ -11,6 +12,7 @@ import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -332,5 +334,17 @@ class MovementTest {
         assertThat(Movement.of(Placement.of(orderedTopology), Placement.of(reorderedTopology))
                         .isUnchanged("a"))
                 .isFalse();
+    }
+
+    @Test
+    void renamesAccumulateAndMustPairRemovedNodesWithAddedOnes() {
+        Movement movement = Movement.of(Placement.ring("a", "b", "c"), Placement.ring("x", "y", "c"));
+        assertThat(movement.withRenamed(Map.of("a", "x"))
+                        .withRenamed(Map.of("b", "y"))
+                        .ideal())
+                .isEqualTo(Share.ZERO);
+        for (Map<String, String> newIds : List.of(Map.of("c", "x"), Map.of("a", "c"), Map.of("a", "x", "b", "x"))) {
+            assertThatThrownBy(() -> movement.withRenamed(newIds)).hasMessageStartingWith("cannot rename");
+        }
     }
 }

@@ -5,6 +5,7 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.NativeRule;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
@@ -212,8 +213,15 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
             return compareWithCurrent(row) + "; the placement type stays the same";
         }
 
-        /** Returns whether the nodes are equally weighted shards, numbered consecutively from 0 or 1. */
+        /** Returns whether the nodes are equally weighted shards, numbered by jumpback or by their ids. */
         boolean hasNumberedShards() {
+            Scenario scenario = comparison.scenario();
+            return (scenario.topology().rule() instanceof JumpBackRule || hasConsecutiveShardIds())
+                    && scenario.hasEqualWeights()
+                    && scenario.addedNode().weight().compareTo(Scenario.meanWeight(scenario.topology())) == 0;
+        }
+
+        private boolean hasConsecutiveShardIds() {
             List<Long> numbers = new ArrayList<>();
             for (Node node : comparison.scenario().topology().nodes()) {
                 Matcher id = SHARD.matcher(node.id());
@@ -225,11 +233,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
             long first = Collections.min(numbers);
             boolean consecutive = Collections.max(numbers) - first == numbers.size() - 1
                     && numbers.stream().distinct().count() == numbers.size();
-            return first <= 1
-                    && consecutive
-                    && comparison.scenario().hasEqualWeights()
-                    && comparison.scenario().addedNode().scaledWeight()
-                            == comparison.scenario().topology().nodes().get(0).scaledWeight();
+            return first <= 1 && consecutive;
         }
 
         /** Returns the type for numbered shards. Faster lookups do not justify moving the keys of a jump placement. */

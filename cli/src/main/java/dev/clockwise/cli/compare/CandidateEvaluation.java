@@ -8,6 +8,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.ComparisonRow.KeyCounts;
 import dev.clockwise.cli.compare.NodeRemovals.Removal;
+import dev.clockwise.placement.Listing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -38,7 +39,9 @@ final class CandidateEvaluation {
         this.placement = Placement.of(topology);
         this.balance = Balance.of(placement);
         this.afterJoin = tryCompute(
-                "join", () -> placement.changedTo(candidate.plan(topology, topology.plus(scenario.addedNode()))));
+                "join",
+                () -> placement.changedTo(
+                        candidate.plan(topology, topology.plus(Listing.joining(scenario.addedNode(), topology)))));
         this.keyMovement = Movement.counting(placement, afterJoin == null ? placement : afterJoin);
     }
 

@@ -45,9 +45,8 @@ final class Candidates {
             boolean matchesCurrent = standard.rule().equals(currentRule)
                     || (standard.isPlanned() && standard.rule().type().equals(currentRule.type()));
             currentIncluded |= matchesCurrent;
-            Candidate candidate = matchesCurrent
-                    ? new Candidate(name(currentRule), currentRule, true, drawback(currentRule, standard))
-                    : standard;
+            PlacementRule rule = matchesCurrent ? currentRule : standard.rule();
+            Candidate candidate = new Candidate(name(rule), rule, matchesCurrent, drawback(rule, standard));
             candidates.add(candidate);
             if (matchesCurrent && standard.isPlanned()) {
                 candidates.add(
@@ -60,9 +59,8 @@ final class Candidates {
         return candidates;
     }
 
-    private static String drawback(PlacementRule currentRule, Candidate standard) {
-        boolean isCustomTable =
-                currentRule instanceof SlotTableRule && !currentRule.equals(SlotTableRule.REDIS_CLUSTER);
+    private static String drawback(PlacementRule rule, Candidate standard) {
+        boolean isCustomTable = rule instanceof SlotTableRule && !rule.equals(SlotTableRule.REDIS_CLUSTER);
         return isCustomTable ? "its slots are stored in the topology document" : standard.drawback();
     }
 
@@ -81,7 +79,8 @@ final class Candidates {
                 SlotTableRule.REDIS_CLUSTER,
                 "for Redis Cluster clients; its slots are stored in the topology document"));
         candidates.add(candidate(JumpBackRule.NATIVE, "no weights; only the last node can be removed"));
-        candidates.add(candidate(JumpRule.NATIVE, "like jumpback, but slower"));
+        candidates.add(candidate(
+                JumpRule.NATIVE, "like jumpback, but slower, and a failed node's load goes to one other node"));
         candidates.add(candidate(ModuloRule.NATIVE, "the baseline: a change moves nearly every key"));
         return candidates;
     }

@@ -2,7 +2,6 @@ package dev.clockwise.cli.compare;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.placement.Listing;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Comparator;
@@ -35,7 +34,7 @@ record Scenario(Topology topology, Node addedNode, Optional<String> removedNodeI
      */
     static Scenario of(Topology topology, Node addedNode, Optional<String> removedNodeId) {
         Node zoned = addedNode.withZone(smallestZone(topology));
-        return new Scenario(topology.withEpoch(1), Listing.joining(zoned, topology), removedNodeId);
+        return new Scenario(topology.withEpoch(1), zoned, removedNodeId);
     }
 
     private static String unusedId(Topology topology) {

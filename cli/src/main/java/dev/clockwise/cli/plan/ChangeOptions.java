@@ -20,6 +20,7 @@ import dev.clockwise.topology.text.Formatting;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -177,6 +178,9 @@ public final class ChangeOptions {
                         + "\" is in both --add and --remove: to modify it, use --weight, --zone or --address");
             }
         }
+        // In jumpback, an added node takes the number of a removed one, so that the other nodes keep theirs.
+        Iterator<Node> vacated = (topology.rule() instanceof JumpBackRule ? Listing.of(topology) : List.<Node>of())
+                .stream().filter(node -> removedIds.contains(node.id())).iterator();
         for (String id : removedIds) {
             next = next.minus(TopologyOptions.requireNode(next, "--remove", id).id());
         }
@@ -185,7 +189,11 @@ public final class ChangeOptions {
                 throw new CliException("--add: node \"" + addedNode.id()
                         + "\" is already in the topology; to modify it, use --weight, --zone or --address");
             }
-            next = next.plus(Listing.joining(addedNode, next));
+            next = next.plus(
+                    vacated.hasNext()
+                            ? addedNode.withAttribute(
+                                    Listing.ORDER, vacated.next().attribute(Listing.ORDER))
+                            : Listing.joining(addedNode, next));
         }
         next = applySettings(
                 next,

@@ -3,6 +3,7 @@ package dev.clockwise.cli.plan;
 import dev.clockwise.Arc;
 import dev.clockwise.Balance;
 import dev.clockwise.Flow;
+import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -14,7 +15,9 @@ import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.plan.PlanReport.Side;
+import dev.clockwise.hash.PositionHash;
 import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,8 +135,19 @@ final class PlanAnalysis {
     private String explainNeedlessMovement() {
         PlacementRule oldRule = movement.before().topology().rule();
         PlacementRule newRule = movement.after().topology().rule();
-        if (!movement.before().keyHash().equals(movement.after().keyHash())) {
-            return "the key hash changes";
+        PositionHash oldHash = movement.before().keyHash();
+        PositionHash newHash = movement.after().keyHash();
+        if (!oldHash.equals(newHash)) {
+            boolean isUpperBound = movement.method() == Method.EXPECTED
+                    && oldHash.withTag(newHash.tag())
+                            .withTagPrefixes(newHash.tagPrefixes())
+                            .equals(newHash);
+            return isUpperBound
+                    ? "this is an upper bound, which assumes that the changed tags or tag prefixes match every key"
+                    : "the key hash changes";
+        }
+        if (oldRule.equals(newRule) && newRule instanceof JumpBackRule) {
+            return "jumpback renumbers the later nodes, so remove only the last node, or give a new node the vacated order";
         }
         if (oldRule.isPlanned() && oldRule.type().equals(newRule.type())) {
             return changes.fromOptions()

@@ -9,6 +9,7 @@ import dev.clockwise.cli.plan.PlanReport.Change;
 import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
+import dev.clockwise.placement.NativeRule;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.RedactedAddress;
@@ -174,6 +175,11 @@ final class TopologyChanges {
                 .forEach(ids -> lines.add("note: " + ids.getValue() + " takes over the address of " + ids.getKey()
                         + ", but this plan assumes that each node's data follows its id"));
         addDroppedFieldNotes(lines);
+        String salt = NativeRule.saltOf(before.rule());
+        if (salt != null && NativeRule.saltOf(after.rule()) == null) {
+            lines.add("note: the salt " + Formatting.quoted(salt)
+                    + " is removed: to stay independent of other rings, add it to the new placement");
+        }
         if ((after.rule() instanceof JumpRule || after.rule() instanceof JumpBackRule)
                 && after.nodes().stream()
                                 .filter(Node::isActive)

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The modulo baseline of a change. Remaining nodes keep their positions, and added or removed nodes come last, so a
- * replacement takes the position of its predecessor. These nodes get other ids, because modulo sorts by id.
+ * The modulo baseline of a change. The real order of the list is unknown, so added and removed nodes are assumed to be
+ * last, and a replacement takes the position of its predecessor. These nodes get other ids, because modulo sorts by id.
  */
 public record ModuloPlacements(Placement before, Placement after) {
     /** Returns the baseline, or empty if modulo cannot represent the weights. A modulo topology is its own baseline. */

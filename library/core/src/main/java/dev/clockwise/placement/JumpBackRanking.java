@@ -4,7 +4,10 @@ import dev.clockwise.Node;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** Like {@link JumpRanking}, but selects the owner with {@link JumpBackHash}. */
+/**
+ * Selects the owner with {@link JumpBackHash}. The next candidates are the owners of the following positions, which
+ * spreads a failed node's keys evenly. Long preference lists are completed in list order.
+ */
 record JumpBackRanking() implements Ranking {
 
     @Override
@@ -28,6 +31,18 @@ record JumpBackRanking() implements Ranking {
     }
 
     private record JumpBackRanker(int nodeCount) implements NumberedRanker {
+        private static final int HASHED_STEPS = 64;
+
+        @Override
+        public int steps() {
+            return HASHED_STEPS + nodeCount;
+        }
+
+        @Override
+        public int candidate(long position, int first, int step) {
+            return step < HASHED_STEPS ? first(position + step) : (first + step - HASHED_STEPS) % nodeCount;
+        }
+
         @Override
         public int first(long position) {
             return JumpBackHash.bucket(position, nodeCount);

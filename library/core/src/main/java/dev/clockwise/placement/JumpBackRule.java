@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * JumpBack hashing, for numbered shards: perfect balance and O(1) lookups without a table.
  *
  * <p>Every node needs an {@code order} attribute (see {@link Listing}). Add and remove nodes only at the end: removing
- * or draining another node renumbers the later nodes and moves their keys. Weights are ignored, and replicas go to the
- * following nodes in the list.
+ * or draining another node renumbers the later nodes and moves their keys. Weights are ignored. The replicas of a node's
+ * keys are spread evenly over the other nodes.
  *
  * <p>Matches hash4j's {@code jumpBackHash(splitMix64_V1())} of the key's position, which is a different mapping from
  * {@link JumpRule}. See Ertl, arXiv 2403.18682. Immutable and thread-safe.

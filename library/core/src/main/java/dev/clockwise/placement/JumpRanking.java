@@ -38,6 +38,16 @@ public record JumpRanking() implements Ranking {
 
     private record JumpRanker(int nodeCount) implements NumberedRanker {
         @Override
+        public int steps() {
+            return nodeCount;
+        }
+
+        @Override
+        public int candidate(long position, int first, int step) {
+            return (first + step) % nodeCount;
+        }
+
+        @Override
         public int first(long position) {
             return JumpHash.bucket(position, nodeCount);
         }

@@ -2,25 +2,25 @@ package dev.clockwise.placement;
 
 import java.util.stream.IntStream;
 
-/**
- * Ranks the owner first, followed by the next nodes in the list. As a {@link NodeOrder}, it expects the owner's index
- * in the {@code cell} argument.
- */
-interface NumberedRanker extends Ranking.Ranker, NodeOrder {
+/** A ranker that computes its candidates one at a time, so that a short preference list needs no full ranking. */
+interface NumberedRanker extends Ranking.Ranker {
 
-    int nodeCount();
+    /** Returns the number of steps after which every node has been a candidate. */
+    int steps();
+
+    /** Returns the node at a step for a position whose owner is {@code first}. Nodes may repeat. */
+    int candidate(long position, int first, int step);
 
     @Override
     int first(long position);
 
     @Override
-    default int numberAt(int first, int step) {
-        return (first + step) % nodeCount();
-    }
-
-    @Override
     default int[] rank(long position, byte[] key, int offset, int length, int count) {
         int first = first(position);
-        return IntStream.range(0, count).map(rank -> numberAt(first, rank)).toArray();
+        return IntStream.range(0, steps())
+                .map(step -> candidate(position, first, step))
+                .distinct()
+                .limit(count)
+                .toArray();
     }
 }

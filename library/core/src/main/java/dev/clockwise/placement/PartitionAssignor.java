@@ -9,6 +9,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,11 @@ public final class PartitionAssignor {
         owners = new int[numbers.length];
         Arrays.fill(owners, UNASSIGNED);
         quotas = new PartitionQuotas(numbers.length, workers.active());
+    }
+
+    /** Assigns the partitions from 0 to {@code count - 1}. The list of previous owners may have any size. */
+    public static List<String> assign(int count, Topology workers, List<String> previous) {
+        return assign(LongStream.range(0, count).toArray(), workers, i -> i < previous.size() ? previous.get(i) : null);
     }
 
     /**

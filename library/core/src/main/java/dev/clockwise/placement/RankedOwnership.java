@@ -80,9 +80,9 @@ public final class RankedOwnership implements ExpectedOwnership {
 
     PreferenceList preferenceList(long position, byte[] key, int offset, int length, int copies) {
         int count = activeNodes.count();
-        if (ranker instanceof NodeOrder order) {
-            NodeOrder indexesInIdOrder = (first, step) -> nodeIndexes[order.numberAt(first, step)];
-            return activeNodes.preferenceList(indexesInIdOrder, ranker.first(position), count, copies);
+        if (ranker instanceof NumberedRanker numbered) {
+            NodeOrder indexesInIdOrder = (first, step) -> nodeIndexes[numbered.candidate(position, first, step)];
+            return activeNodes.preferenceList(indexesInIdOrder, ranker.first(position), numbered.steps(), copies);
         }
         int[] ranked = rank(position, key, offset, length, copies == 0 ? 0 : count);
         return activeNodes.preferenceList((cell, step) -> ranked[step], 0, ranked.length, copies);

@@ -99,7 +99,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return new RingRule(keyHash.withSpace(space), pointRule, boundary, tie, maxPoints);
     }
 
-    /** Returns a copy with the given key hash. The ring's space is unchanged. */
+    /** Returns a copy with the given key hash, including its tag and salt. The ring's space is unchanged. */
     public RingRule withKeyHash(PositionHash hash) {
         return new RingRule(hash.withSpace(keyHash.space()), pointRule, boundary, tie, maxPoints);
     }

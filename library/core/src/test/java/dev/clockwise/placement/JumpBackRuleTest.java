@@ -62,6 +62,10 @@ class JumpBackRuleTest {
 
     @Test
     void bucketsMatchTheSpecification() {
+        assertThat(shards(600).locate(1, 600))
+                .startsWith(465, 50, 304)
+                .hasSize(600)
+                .doesNotHaveDuplicates();
         assertThat(LongStream.rangeClosed(1, 10).mapToObj(shards(600)::locate))
                 .containsExactly(465, 403, 392, 554, 50, 347, 217, 71, 494, 238);
     }
@@ -96,15 +100,25 @@ class JumpBackRuleTest {
     }
 
     @Test
-    void appendingMovesTheMinimumAndReplicasFollowInOrder() {
+    void appendingMovesKeysOnlyToTheNewNode() {
         HashRing<Integer> before = shards(11);
         HashRing<Integer> after = shards(12);
         assertThat(Movement.of(before.placement(), after.placement()).moved()).isEqualTo(Share.of(1, 12));
         for (long key = 0; key < 500; key++) {
             int owner = after.locate(key);
             assertThat(owner).isIn(before.locate(key), 11);
-            assertThat(after.locate(key, 2)).containsExactly(owner, (owner + 1) % 12);
+            assertThat(after.locate(key, 12)).startsWith(owner).hasSize(12).doesNotHaveDuplicates();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10})
+    void keysOfAnUnhealthyNodeAreSpreadEvenly(int count) {
+        HashRing<Integer> ring = shards(count);
+        int[] keys = new int[count];
+        LongStream.range(0, 10_000L * (count - 1))
+                .forEach(key -> keys[ring.locateFirst(key, shard -> shard != 0).orElseThrow()]++);
+        assertThat(IntStream.of(keys).skip(1)).allMatch(received -> received > 9_500 && received < 10_500);
     }
 
     @Test

@@ -2,14 +2,18 @@ package dev.clockwise.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.HashRing;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
+import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.testkit.Property;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -75,12 +79,18 @@ class RingUpdateTest {
     }
 
     @Test
-    void defaultRingIsUpdatedWithoutCompiling() {
-        Placement before = Placement.ring("a", "b", "c");
-        ActiveNodes after = new ActiveNodes(
-                before.topology().minus("a").plus("d").with(Node.of("b").withWeight(2)));
-        assertThat(RingUpdate.supports(RingRule.NATIVE)).isTrue();
-        assertThat(RingUpdate.tryApply(RingRule.NATIVE, (RingArcs) before.ownership(), after, 4 * 160))
-                .isNotNull();
+    void onlyThePointsOfChangedNodesAreHashed() {
+        AtomicInteger hashed = new AtomicInteger();
+        HashFunction counting = HashFunction.ofNumber("counting", 64, (bytes, offset, length) -> {
+            hashed.incrementAndGet();
+            return HashFunction.XXH3_64.number(bytes, offset, length);
+        });
+        HashRing<Integer> ring =
+                HashRing.of(RingRule.of(PositionHash.of(counting, Space.BITS_64)), Map.of("a", 1, "b", 2, "c", 3));
+        hashed.set(0);
+        ring.put("d", 4);
+        ring.remove("a");
+        ring.put(Node.of("b").withWeight(2), 2);
+        assertThat(hashed).hasValue(3 * RingRule.DEFAULT_POINTS);
     }
 }

@@ -6,6 +6,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.dialect.ListFill;
 import dev.clockwise.difference.Change.Aspect;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.NativeRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.TableRule;
 import dev.clockwise.placement.WeightCount;
@@ -35,11 +36,12 @@ final class RuleChanges {
         this.right = right;
     }
 
-    /** Returns the candidate changes, or none if the rules are of different kinds. */
+    /** Returns the candidate changes, or only that of the salt if the rules are of different kinds. */
     static List<Change> of(Topology left, Topology right) {
         RuleChanges changes = new RuleChanges(left, right);
         PlacementRule from = left.rule().resolve(left);
         PlacementRule to = right.rule().resolve(right);
+        changes.compareSalts();
         if (from instanceof RingRule a && to instanceof RingRule b) {
             changes.compareRings(a, b);
         } else if (from instanceof TableRule a && to instanceof TableRule b) {
@@ -48,6 +50,18 @@ final class RuleChanges {
             changes.compareOptions(from, to);
         }
         return changes.candidates.changes();
+    }
+
+    private void compareSalts() {
+        String before = NativeRule.saltOf(left.rule());
+        String after = NativeRule.saltOf(right.rule());
+        if (!Objects.equals(before, after) && left.rule() instanceof NativeRule rule) {
+            candidates.add(
+                    Aspect.SALT,
+                    Objects.toString(before, "none"),
+                    Objects.toString(after, "none"),
+                    leftWithRule(() -> rule.withSalt(after)));
+        }
     }
 
     private void compareRings(RingRule from, RingRule to) {
@@ -184,7 +198,7 @@ final class RuleChanges {
         PlacementRule of(PositionHash keyHash);
     }
 
-    /** Proposes changes to the hash tag, tag prefixes, key prefix, salt and hash function. */
+    /** Proposes changes to the hash tag, tag prefixes, key prefix and hash function. */
     private void compareKeyHashes(PositionHash before, PositionHash after, RuleFactory factory) {
         if (!Objects.equals(before.tag(), after.tag())) {
             candidates.add(
@@ -200,13 +214,7 @@ final class RuleChanges {
                     "tag prefixes " + after.tagPrefixes(),
                     leftWithRule(() -> factory.of(before.withTagPrefixes(after.tagPrefixes()))));
         }
-        if (!Objects.equals(before.salt(), after.salt())) {
-            candidates.add(
-                    Aspect.SALT,
-                    Objects.toString(before.salt(), "none"),
-                    Objects.toString(after.salt(), "none"),
-                    leftWithRule(() -> factory.of(before.withSalt(after.salt()))));
-        }
+
         if (!before.prefix().equals(after.prefix())) {
             candidates.add(
                     Aspect.PREFIX,

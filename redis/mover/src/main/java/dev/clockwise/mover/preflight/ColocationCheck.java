@@ -40,8 +40,9 @@ public final class ColocationCheck {
                     PreflightFinding.Level.RISK,
                     "tags",
                     "keys such as " + key + ":1 and " + key
-                            + ":2 would no longer be on the same node: keep the hash tag,"
-                            + " as in --placement '{ type: slots, tag: \"" + tag.open() + tag.close() + "\" }'"));
+                            + ":2 would no longer be on the same node: keep the hash tag by adding tag: \""
+                            + tag.open() + tag.close()
+                            + "\" to the new placement (ring, tokens and range do not support it)"));
         }
         List<String> removedPrefixes = new ArrayList<>(oldHash.tagPrefixes());
         removedPrefixes.removeAll(newHash.tagPrefixes());
