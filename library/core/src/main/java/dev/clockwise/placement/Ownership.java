@@ -24,7 +24,9 @@ public sealed interface Ownership permits Partition, ExpectedOwnership {
     Node ownerAt(long position);
 
     /** Like {@link #ownerAt(long)}, but returns the index in {@link #nodes()}, or 0 if that list is empty. */
-    int ownerNumberAt(long position);
+    default int ownerNumberAt(long position) {
+        return Math.max(0, nodes().indexOf(ownerAt(position)));
+    }
 
     /** Returns the owner of a position, or {@link Node#NONE} if no node is active. */
     Node ownerAt(Position position);
