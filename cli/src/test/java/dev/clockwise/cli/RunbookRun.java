@@ -3,7 +3,7 @@ package dev.clockwise.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.health.Runbook;
+import dev.clockwise.topology.text.Runbook;
 import dev.clockwise.testkit.Waits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

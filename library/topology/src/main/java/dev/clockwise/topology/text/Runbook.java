@@ -1,4 +1,4 @@
-package dev.clockwise.router.health;
+package dev.clockwise.topology.text;
 
 import java.util.Locale;
 
