@@ -73,7 +73,14 @@ record FleetOperator(TestFleet fleet) {
                 Mover mover = Mover.open(
                         source, MoveOptions.of("clockwise move " + change).withListener(dying))) {
             Topology before = source.current().topology();
-            assertThatThrownBy(() -> mover.replicate(before, after.apply(before)))
+            Topology next = after.apply(before);
+            assertThatThrownBy(() -> {
+                        if (before.replicas() == 1 && next.replicas() == 1) {
+                            mover.move(before, next);
+                        } else {
+                            mover.replicate(before, next);
+                        }
+                    })
                     .hasMessage("killed");
         }
     }

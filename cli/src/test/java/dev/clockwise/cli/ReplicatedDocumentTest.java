@@ -125,7 +125,7 @@ class ReplicatedDocumentTest {
         Path newestDraft = write("newest.yaml", failedOver.withVersion(10));
         assertThat(CommandRun.expecting(2, "topology apply --over 5 -t " + restoredStore + " " + newestDraft)
                         .err())
-                .contains("delete its document");
+                .contains("docs/runbooks/restore-store.md");
 
         Files.delete(restoredStore);
         CommandRun.expecting(0, "topology apply -t " + restoredStore + " " + newestDraft);

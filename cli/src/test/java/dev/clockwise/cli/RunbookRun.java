@@ -3,8 +3,8 @@ package dev.clockwise.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.topology.text.Runbook;
 import dev.clockwise.testkit.Waits;
+import dev.clockwise.topology.text.Runbook;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Runs the {@code sh} blocks of a runbook in Bash, in order and as printed. Prompts are answered with yes. The test sets
- * the runbook's variables, and performs the steps that have no command, such as starting a server.
+ * Runs the {@code sh} blocks of a runbook in Bash, in order and as printed. Prompts are answered with yes. The test
+ * sets the runbook's variables, and performs the steps that have no command, such as starting a server.
  */
 final class RunbookRun {
 

@@ -4,6 +4,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NumericOptions;
+import dev.clockwise.cli.options.ServerProblems;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -111,8 +112,10 @@ public final class AuditCommand extends ReportCommand {
                 () -> Audit.run(revision, location::readHistory, placement, maxKeysPerServer, credentials::applyTo))) {
             AuditReport report = new AuditReport(
                     location.toString(), revision, maxKeysPerServer, audit.serverResults(), audit.divergence());
+
             printUnlessJson(() -> AuditText.print(report, terminal));
-            report.problems().forEach(terminal::warn);
+            ServerProblems.explain(report.problems(), location, revision, credentials)
+                    .forEach(terminal::warn);
             Repair.Outcome repaired = repair && report.divergence().differing() > 0
                     ? repairReplicas(audit, report)
                     : new Repair.Outcome(0, null);

@@ -18,6 +18,7 @@ import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.inspect.MoveReporter;
+import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.LastMove;
@@ -176,6 +177,7 @@ public final class MoveCommand implements Callable<Integer> {
                         options,
                         ClusterMove.uriPublisher(new TopologyPublisher(location, source, credentials), source, spec));
             }
+            SeenVersions.read(source.current(), credentials::applyTo).requireNotAhead(source);
             replicated = source.current().replication().isPresent();
             progressTopologies = List.of(source.current().topology());
             if (targetOptions.isCancel()) {
@@ -202,6 +204,13 @@ public final class MoveCommand implements Callable<Integer> {
                 TopologyPublisher.requireNoActiveMove(current, force);
             } else {
                 plan.requireSupported(MoveCommandLine.of(location, credentials, "--replicas 1"));
+                SeenVersions.read(
+                                after.nodes().stream()
+                                        .filter(node ->
+                                                !current.topology().nodes().contains(node))
+                                        .toList(),
+                                credentials::applyTo)
+                        .requireNotAhead(source);
                 onlyDatabasesChange = MoveText.differOnlyInDatabases(current.topology(), after);
                 showPlan(before, new NamedTopology(target.name(), current.then(after)));
                 printText(() -> text.printDroppedDatabases(current.topology(), after));

@@ -79,6 +79,9 @@ final class ApplyOptions {
             Consumer<String> messages) {
         try (TopologySource source = TopologySource.open(location.withSecrets())) {
             TopologyPublisher publisher = new TopologyPublisher(location, source, askOption.credentials());
+            askOption
+                    .readSeenVersions(TopologyPublisher.nextRevision(before, after.topology()))
+                    .requireNotAhead(source);
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
                 AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());

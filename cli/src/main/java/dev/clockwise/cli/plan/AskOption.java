@@ -9,8 +9,10 @@ import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.PublishCheck;
+import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,7 +38,7 @@ public final class AskOption {
             paramLabel = "NODES",
             defaultValue = "${CLOCKWISE_ASK:-all}",
             description =
-                    "Which Redis nodes to check for stale values of the keys they gain, and for support of new databases: all, loopback or"
+                    "Which Redis nodes to check for stale values of the keys they gain, for a newer topology, and for support of new databases: all, loopback or"
                             + " none (default: the CLOCKWISE_ASK environment variable, or all).")
     private String scope = "all";
 
@@ -54,22 +56,14 @@ public final class AskOption {
         List<Node> targets = movement.targets().stream()
                 .filter(node -> node.address() != null && shouldQuery(node))
                 .toList();
-        // Probe with plain sockets first, to avoid starting the Redis client if no node is reachable.
-        Map<Node, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
-        targets.stream().limit(MAX_PROBED_NODES).forEach(node -> probes.put(node, probe(NodeAddress.of(node))));
-        probes.values().removeIf(probe -> !probe.join());
-        StaleValues staleValues = probes.isEmpty()
+        List<Node> listening = findListening(targets);
+        StaleValues staleValues = listening.isEmpty()
                 ? StaleValues.NONE
-                : StaleValues.scan(
-                        List.copyOf(probes.keySet()),
-                        movement.before(),
-                        movement.after(),
-                        version,
-                        credentials::applyTo);
+                : StaleValues.scan(listening, movement.before(), movement.after(), version, credentials::applyTo);
         return new StaleValues(
                 staleValues.found(),
                 targets.stream()
-                        .filter(node -> !probes.containsKey(node)
+                        .filter(node -> !listening.contains(node)
                                 || staleValues.unchecked().contains(node.id()))
                         .map(Node::id)
                         .sorted(Node.ID_ORDER)
@@ -92,9 +86,8 @@ public final class AskOption {
         }
         PublishCheck check = new PublishCheck(current, next);
         List<Node> needed = check.nodesToAsk();
-        // An id without a port is probably a name, and not the host of a server.
         List<Node> allowed = needed.stream()
-                .filter(node -> (node.address() != null || node.id().contains(":")) && shouldQuery(node))
+                .filter(node -> hasHost(node) && shouldQuery(node))
                 .toList();
         PublishCheck.Result result = check.run(allowed, credentials::applyTo);
         if (!result.refusals().isEmpty()) {
@@ -111,6 +104,29 @@ public final class AskOption {
             notes.accept("note: did not check " + Formatting.plural(skipped, "node")
                     + " for older routers and missing databases");
         }
+    }
+
+    /** Asks the nodes of a topology which versions they have seen, skipping the nodes that {@code --ask} excludes. */
+    public SeenVersions readSeenVersions(Revision revision) {
+        requireValidScope();
+        return SeenVersions.read(
+                findListening(SeenVersions.witnessesOf(revision).stream()
+                        .filter(node -> hasHost(node) && shouldQuery(node))
+                        .toList()),
+                credentials::applyTo);
+    }
+
+    /** An id without a port is probably a name, and not the host of a server. */
+    private static boolean hasHost(Node node) {
+        return node.address() != null || node.id().contains(":");
+    }
+
+    /** Probes with plain sockets, to avoid starting the Redis client if no node is reachable. */
+    private static List<Node> findListening(List<Node> nodes) {
+        Map<Node, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
+        nodes.stream().limit(MAX_PROBED_NODES).forEach(node -> probes.put(node, probe(NodeAddress.of(node))));
+        probes.values().removeIf(probe -> !probe.join());
+        return List.copyOf(probes.keySet());
     }
 
     private static String summarize(List<String> problems) {

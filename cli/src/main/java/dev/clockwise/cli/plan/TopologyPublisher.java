@@ -148,7 +148,8 @@ public final class TopologyPublisher {
         return "applied: " + location + " is now at version " + revision.version();
     }
 
-    private void propose(long expectedVersion, Revision next, String command) {
+    /** Publishes a revision without the checks of {@link #publish}. */
+    public void propose(long expectedVersion, Revision next, String command) {
         try {
             source.propose(expectedVersion, next, command).toCompletableFuture().join();
         } catch (CompletionException e) {

@@ -11,6 +11,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
@@ -92,6 +93,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 throw new CliException("a Redis Cluster manages its own replicas, so there is nothing to recover:"
                         + " see docs/reference/redis-cluster.md#repairs");
             }
+            SeenVersions.read(current, credentials::applyTo).requireNotAhead(source);
             ReplicationStatus.requireConsistent(current);
             RecoveryLoss loss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
             printText(() -> text.printLoss(store, current, loss));

@@ -15,6 +15,8 @@ import java.util.Map;
  */
 record Advice(String cluster, String title, String text, String command) {
 
+    static final String DISAGREEMENT_TITLE = "The routers disagree on the owners of keys.";
+
     /** The kinds of headlines that are not derived from health problems. Their texts are taken from a router. */
     private static final List<String> NOTICE_KINDS =
             List.of("rejections", "suspect", "errors", "hot", "move", "split-without-tag");
@@ -54,6 +56,14 @@ record Advice(String cluster, String title, String text, String command) {
         HealthHeadlines.of(commands, Map.of())
                 .forEach(headline ->
                         advice.add(new Advice(name, headline.title(), headline.text(), headline.command())));
+        if (fleet.stream().anyMatch(report -> report.disagreesWithAny(fleet))
+                && fleet.stream().noneMatch(report -> report.view().storeBehind())) {
+            advice.add(new Advice(
+                    name,
+                    DISAGREEMENT_TITLE,
+                    "Their clients may miss each other's writes. Unless a change was just published, make all routers follow the store with the latest topology, and then look for stray keys with clockwise audit.",
+                    ""));
+        }
         // A router suggests canceling a move only if it finds no mover.
         boolean lacksMover = fleet.stream()
                 .allMatch(report -> report.headlines("move").stream()

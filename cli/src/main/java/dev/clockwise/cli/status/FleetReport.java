@@ -12,14 +12,60 @@ import java.util.List;
 /** One entry under {@code clusters} in a router's {@code /status} response, and the facts parsed from it. */
 record FleetReport(Mapping fields, RouterView view) {
 
+    /** Routers of earlier releases do not send this field. */
+    private static final String FINGERPRINT = "placementFingerprint";
+
     static FleetReport parse(String adminUrl, Mapping fields) {
         return new FleetReport(fields, RouterViewParser.parse(adminUrl, fields));
     }
 
-    /** Returns the health state, or {@code warning} if the fleet is healthy but rejects its applications' commands. */
-    String state() {
+    /**
+     * Returns the health state, or {@code warning} if the router is healthy but rejects its applications' commands, or
+     * disagrees with one of {@code all} reports.
+     */
+    String state(List<FleetReport> all) {
         String health = text(object(fields, "health"), "state");
-        return health.equals("healthy") && !headlines("rejections").isEmpty() ? "warning" : health;
+        return health.equals("healthy") && (!headlines("rejections").isEmpty() || disagreesWithAny(all))
+                ? "warning"
+                : health;
+    }
+
+    /** Returns the summary that goes with the state. Warnings that do not affect the state are left to the advice. */
+    String title(List<FleetReport> all) {
+        Mapping first = items(fields, "headlines").get(0);
+        if (view.health().problems().isEmpty() && disagreesWithAny(all)) {
+            return Advice.DISAGREEMENT_TITLE;
+        }
+        return state(all).equals("healthy") && text(first, "level").equals("warning")
+                ? "All keys are served."
+                : text(first, "title");
+    }
+
+    /**
+     * Returns whether another router of this fleet sends some keys to other servers. A move or a cluster may do so
+     * safely.
+     */
+    boolean disagreesWithAny(List<FleetReport> all) {
+        return isStable()
+                && all.stream()
+                        .anyMatch(other -> other.isStable()
+                                && view.sharesNodeWith(other.view)
+                                && (!text(fields, FINGERPRINT).equals(text(other.fields, FINGERPRINT))
+                                        || (view.version() != other.view.version()
+                                                && !addresses().equals(other.addresses()))));
+    }
+
+    private boolean isStable() {
+        return fields.find(FINGERPRINT) != null
+                && !view.moving()
+                && !view.backend().equals("cluster");
+    }
+
+    private List<String> addresses() {
+        return view.nodes().stream()
+                .filter(node -> node.share() > 0)
+                .map(RouterView.NodeView::address)
+                .toList();
     }
 
     List<Mapping> headlines(String kind) {

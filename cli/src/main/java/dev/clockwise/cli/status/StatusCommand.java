@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "  clockwise status --watch",
             "  clockwise status --admin https://router-1:7070,https://router-2:7070",
             "",
-            "Exit codes: 0 if healthy; 1 if a router reports a problem or has rejected commands; 2 if a router"
+            "Exit codes: 0 if healthy; 1 if a router reports a problem, has rejected commands or disagrees with another; 2 if a router"
                     + " could not be queried. See docs/guides/monitoring.md."
         })
 public final class StatusCommand implements Callable<Integer> {
@@ -57,9 +57,9 @@ public final class StatusCommand implements Callable<Integer> {
             String body,
             @Nullable String error) {
 
-        int exitCode() {
+        int exitCode(List<FleetReport> all) {
             boolean healthy =
-                    clusters.stream().allMatch(cluster -> cluster.state().equals("healthy"));
+                    clusters.stream().allMatch(cluster -> cluster.state(all).equals("healthy"));
             return error != null ? ExitCodes.ERROR : healthy ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
         }
     }
@@ -74,8 +74,10 @@ public final class StatusCommand implements Callable<Integer> {
         List<String> urls = adminOption.urls();
         while (true) {
             List<RouterStatus> routers = urls.stream().map(this::fetchStatus).toList();
-            int exitCode =
-                    routers.stream().mapToInt(RouterStatus::exitCode).max().orElseThrow();
+            int exitCode = routers.stream()
+                    .mapToInt(router -> router.exitCode(reportsOf(routers)))
+                    .max()
+                    .orElseThrow();
             Runnable print = json
                     ? () -> Json.write(terminal.out(), out -> write(routers, exitCode, out))
                     : () -> printText(routers);
@@ -110,9 +112,13 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    private static List<FleetReport> reportsOf(List<RouterStatus> routers) {
+        return routers.stream().flatMap(router -> router.clusters().stream()).toList();
+    }
+
     private static List<Advice> adviceFor(List<RouterStatus> routers) {
         return Advice.of(
-                routers.stream().flatMap(router -> router.clusters().stream()).toList(),
+                reportsOf(routers),
                 routers.stream()
                         .filter(router -> router.error() != null)
                         .map(RouterStatus::adminUrl)
@@ -122,10 +128,11 @@ public final class StatusCommand implements Callable<Integer> {
     /** Prints the least healthy fleets first. */
     private void printText(List<RouterStatus> routers) {
         StatusText text = new StatusText(terminal);
+        List<FleetReport> all = reportsOf(routers);
         for (String state : List.of("unavailable", "degraded", "warning", "healthy")) {
             routers.forEach(router -> router.clusters().stream()
-                    .filter(cluster -> cluster.state().equals(state))
-                    .forEach(cluster -> text.print(router.adminUrl(), cluster)));
+                    .filter(cluster -> cluster.state(all).equals(state))
+                    .forEach(cluster -> text.print(router.adminUrl(), cluster, all)));
         }
         text.printAdvice(adviceFor(routers));
     }

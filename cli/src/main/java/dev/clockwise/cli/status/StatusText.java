@@ -31,16 +31,16 @@ final class StatusText {
         this.terminal = terminal;
     }
 
-    void print(String adminUrl, FleetReport report) {
+    void print(String adminUrl, FleetReport report, List<FleetReport> all) {
         Mapping cluster = report.fields();
         if (!clusterNames.isEmpty()) {
             terminal.println();
         }
         clusterNames.add(text(cluster, "cluster"));
         Mapping health = object(cluster, "health");
-        List<Mapping> headlines = items(cluster, "headlines");
-        String title = report.state().toUpperCase(Locale.ROOT) + ": " + text(headlines.get(0), "title");
-        terminal.println(report.state().equals("healthy") ? Styled.bold(title) : Styled.boldWarning(title));
+
+        String title = report.state(all).toUpperCase(Locale.ROOT) + ": " + report.title(all);
+        terminal.println(report.state(all).equals("healthy") ? Styled.bold(title) : Styled.boldWarning(title));
         terminal.println(text(cluster, "cluster") + " (" + text(cluster, "backend") + ", version "
                 + text(cluster, "version") + ") at " + adminUrl + ": " + percent(health, "readableShare")
                 + " readable, "

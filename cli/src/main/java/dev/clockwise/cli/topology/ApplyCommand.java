@@ -2,7 +2,6 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyLocation;
-import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Parameters;
             "Publish a topology document as the next version.",
             "Unless the store is empty, the document must have the next version number, so that it"
                     + " cannot undo a change you have not seen. Both show --save and plan --save set that number;"
-                    + " for other documents, use --over. Keys are not migrated; use clockwise move for that."
+                    + " for other documents, use --over. A store that is behind the servers accepts only the routers' latest topology. Keys are not migrated; use clockwise move for that."
         },
         footer = {
             "  clockwise topology apply -t zk://zk-1/cache next.yaml",
@@ -31,9 +30,7 @@ final class ApplyCommand extends ChangeCommand {
 
     @Override
     NamedTopology target(StoredVersions versions) {
-        NamedTopology draft = NamedTopology.read(document);
-        TopologyPublisher.requireNoMoveIn(draft);
-        return draft;
+        return NamedTopology.read(document);
     }
 
     @Override

@@ -11,12 +11,15 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.StoreBehindException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -26,6 +29,9 @@ import picocli.CommandLine.Spec;
 
 /** Base class for subcommands that show the plan for a change and then publish a new topology version. */
 abstract class ChangeCommand extends StoreCommand {
+
+    /** Routers that were started with a list of nodes have at most this version, and no store to restore. */
+    private static final long FIRST_VERSION = 1;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -66,9 +72,8 @@ abstract class ChangeCommand extends StoreCommand {
         NamedTopology target = target(versions);
         TopologyOptions.requireActiveNode(target.topology());
         AddressValidator.requireEmbeddedOnlyInFile(store, target.topology());
-        ChangeReport report = versions.loadError() != null && expectedVersion == null
-                ? create(versions, target)
-                : replace(versions.source(), target);
+        SeenVersions seen = askOption.readSeenVersions(target.revision());
+        ChangeReport report = isBehind(versions, seen) ? restore(versions, target, seen) : change(versions, target);
         try {
             print(report);
         } catch (CliException e) {
@@ -78,10 +83,26 @@ abstract class ChangeCommand extends StoreCommand {
         return report.version() == null ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }
 
+    private static boolean isBehind(StoredVersions versions, SeenVersions seen) {
+        return versions.loadError() == null
+                ? seen.isAheadOf(versions.source())
+                : seen.newest() > versions.lastRecorded().map(Revision::version).orElse(FIRST_VERSION);
+    }
+
+    private ChangeReport change(StoredVersions versions, NamedTopology target) {
+        if (isDraft()) {
+            TopologyPublisher.requireNoMoveIn(target);
+        }
+        return versions.loadError() != null && expectedVersion == null
+                ? create(versions, target)
+                : replace(versions.source(), target);
+    }
+
     private ChangeReport create(StoredVersions versions, NamedTopology target) {
         Optional<Revision> lastRecorded = versions.lastRecorded();
         Revision draft = Revision.of(target.revision().version(), target.topology())
                 .withReplication(newestReplicationState(lastRecorded, target.revision()));
+
         TopologyPublisher.requireValidReplication(draft);
         printUnlessJson(() -> {
             terminal.println(
@@ -105,7 +126,13 @@ abstract class ChangeCommand extends StoreCommand {
                 target.topology(),
                 force,
                 notes::add);
-        Revision first = versions.create(draft, TopologyPublisher.commandLineForHistory(spec), force);
+        // The epoch continues from the history, if any.
+        Topology topology = lastRecorded
+                .map(last -> last.then(draft.topology()))
+                .orElse(draft)
+                .topology();
+        Revision first =
+                versions.create(draft.withTopology(topology), TopologyPublisher.commandLineForHistory(spec), force);
         notes.add(TopologyPublisher.appliedMessage(store, first));
         return new ChangeReport(plan, first.version(), notes);
     }
@@ -136,9 +163,42 @@ abstract class ChangeCommand extends StoreCommand {
             throw new CliException(
                     target.name() + " has replication state from version " + newestSyncVersion + ", but " + store
                             + " is only at version " + current.version()
-                            + ": if the store was restored from a backup, delete its document and apply the newest"
-                            + " one; nothing was written");
+                            + "; nothing was written. " + StoreBehindException.EXPLANATION);
         }
+    }
+
+    /**
+     * Publishes a document unchanged to a store that is behind the servers. No plan is shown, because the store does
+     * not describe where the keys are.
+     */
+    private ChangeReport restore(StoredVersions versions, NamedTopology target, SeenVersions seen) {
+        Revision document = target.revision();
+        boolean isEmpty = versions.loadError() != null;
+        seen.requireNewest(target.name(), document);
+        TopologyPublisher.requireValidReplication(document);
+        // A fleet that is restored or cloned as a whole starts with an empty store, and without routers.
+        if (!seen.confirms(document) && !isEmpty && !force) {
+            throw new CliException("the servers have seen a newer topology than the store (version " + seen.newest()
+                    + "), and no connected router confirms " + target.name()
+                    + ": add --force only if it is a router's latest copy; nothing was written. "
+                    + StoreBehindException.EXPLANATION);
+        }
+        String command = TopologyPublisher.commandLineForHistory(spec);
+        List<String> notes = new ArrayList<>(
+                List.of("note: the store was behind the servers, so " + target.name() + " was published unchanged"));
+        if (isEmpty) {
+            askOption.requireServable(store, Topology.of(), document.topology(), force, notes::add);
+            versions.create(document, command, force);
+        } else {
+            new TopologyPublisher(store, versions.source(), askOption.credentials())
+                    .propose(
+                            Objects.requireNonNullElse(
+                                    expectedVersion, versions.source().current().version()),
+                            document,
+                            command);
+        }
+        notes.add(TopologyPublisher.appliedMessage(store, document));
+        return new ChangeReport(null, document.version(), notes);
     }
 
     private ChangeReport replace(TopologySource source, NamedTopology target) {
@@ -174,7 +234,7 @@ abstract class ChangeCommand extends StoreCommand {
 
     /**
      * Returns the revision to publish. With {@code --over}, a draft whose version is higher than the next one keeps
-     * that version. This lets a store restored from a backup skip past the versions that the routers have already seen.
+     * that version.
      */
     private Revision nextRevision(Revision current, Revision target) {
         Revision next = TopologyPublisher.nextRevision(current, target.topology());

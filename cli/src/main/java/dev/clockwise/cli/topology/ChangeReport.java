@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of {@code apply} or {@code rollback}. In text mode, the plan has already been printed.
  *
- * @param plan the plan; null if the store had neither a topology nor a history
+ * @param plan the plan; null if the store had neither a topology nor a history, or was behind the servers
  * @param version the version that contains the target topology; null if the change was not confirmed
  * @param notes messages that describe what was written
  */

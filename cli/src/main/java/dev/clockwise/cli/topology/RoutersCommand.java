@@ -1,6 +1,7 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.options.NodeCredentialOptions;
+import dev.clockwise.cli.options.ServerProblems;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
@@ -35,7 +36,7 @@ final class RoutersCommand extends StoreCommand {
                 terminal, "querying the nodes", () -> ConnectedRouters.query(current, credentials::applyTo));
         RoutersReport report = new RoutersReport(store.toString(), current.version(), routers);
         print(report);
-        routers.problems().forEach(terminal::warn);
+        ServerProblems.explain(routers.problems(), store, current, credentials).forEach(terminal::warn);
         if (!routers.problems().isEmpty()) {
             return ExitCodes.ERROR;
         }

@@ -82,22 +82,16 @@ final class StoredVersions implements AutoCloseable {
     /** Returns the newest revision in the history, even if the current document is missing. */
     Optional<Revision> lastRecorded() {
         try (Store store = Stores.open(location.withSecrets())) {
-            return lastRecorded(store);
+            return StoreSource.recorded(store).stream()
+                    .reduce((older, newer) -> newer)
+                    .map(HistoryEntry::revision);
         }
     }
 
-    private static Optional<Revision> lastRecorded(Store store) {
-        return StoreSource.recorded(store).stream()
-                .reduce((older, newer) -> newer)
-                .map(HistoryEntry::revision);
-    }
-
-    /** Publishes a topology to a store that has no valid one. The epoch continues from the history, if any. */
+    /** Publishes a topology to a store that has no valid one. */
     Revision create(Revision first, String command, boolean overwriteCorrupt) {
         try (Store store = Stores.open(location.withSecrets())) {
-            Revision next =
-                    lastRecorded(store).map(last -> last.then(first.topology())).orElse(first);
-            return StoreSource.create(store, first.withTopology(next.topology()), command, overwriteCorrupt);
+            return StoreSource.create(store, first, command, overwriteCorrupt);
         } catch (VersionConflictException | StoreException e) {
             throw new CliException(String.valueOf(e.getMessage()), e);
         } catch (DocumentException e) {

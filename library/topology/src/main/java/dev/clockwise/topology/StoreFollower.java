@@ -4,6 +4,7 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Scheduler;
 import dev.clockwise.topology.store.Store;
+import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.store.StoreException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -138,9 +139,7 @@ final class StoreFollower implements Store.Watcher {
     Snapshot readAndAdopt() {
         synchronized (lock) {
             try {
-                Store.Content content = store.read()
-                        .orElseThrow(() -> store.missing("publish it again with a version above "
-                                + feed.current().version()));
+                Store.Content content = store.read().orElseThrow(this::missingDocumentError);
                 return adoptContent(content);
             } catch (DocumentException e) {
                 if (!closed) {
@@ -152,6 +151,12 @@ final class StoreFollower implements Store.Watcher {
                 throw e;
             }
         }
+    }
+
+    /** A missing file counts as an unreachable store, because it may be about to be replaced. */
+    private DocumentException missingDocumentError() {
+        DocumentException error = store.missing(feed.restoreRemedy());
+        return error instanceof StoreException ? error : new StoreBehindException(store.name(), error.problem(), "");
     }
 
     private Snapshot adoptContent(Store.Content content) {

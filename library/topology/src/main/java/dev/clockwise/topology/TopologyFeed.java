@@ -3,7 +3,9 @@ package dev.clockwise.topology;
 import dev.clockwise.topology.TopologySource.Listener;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -133,10 +135,20 @@ public final class TopologyFeed implements AutoCloseable {
         } else {
             problem = "the content changed, but the " + field + " is still " + candidate.version();
         }
+        if (current.version() < Long.MAX_VALUE
+                && (candidate.version() < current.version()
+                        || !candidate.replication().equals(current.replication()))) {
+            return new StoreBehindException(name, problem, ": " + restoreRemedy());
+        }
         String remedy = current.version() == Long.MAX_VALUE
                 ? "no higher " + field + " exists, so " + Formatting.resetInstructions(field)
                 : (onlyEpochs ? "set it to " : "set the version to ") + (current.version() + 1) + " or more";
         return new DocumentException(name, problem + ": " + remedy); // fail() logs which version stays in use
+    }
+
+    /** Returns the remedy for a store that has lost the current revision. A higher number alone would undo changes. */
+    String restoreRemedy() {
+        return "republish the content of version " + current().version() + ", as in " + Runbook.RESTORE_STORE;
     }
 
     /**

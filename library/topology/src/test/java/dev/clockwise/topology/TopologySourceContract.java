@@ -210,8 +210,10 @@ public abstract class TopologySourceContract {
         eventually(() -> !listener.problems().isEmpty());
         assertThat(listener.problems())
                 .singleElement()
-                .satisfies(problem -> assertThat(problem)
-                        .hasMessageEndingWith("epoch must not decrease from 7 (was 5): set it to 8 or more"));
+                .satisfies(
+                        problem -> assertThat(problem)
+                                .hasMessageEndingWith(
+                                        "epoch must not decrease from 7 (was 5): republish the content of version 7, as in docs/runbooks/restore-store.md"));
         assertThat(source.current()).isEqualTo(at(7));
         assertThat(refused(source.propose(5, at(6), "test"))).hasMessageContaining("epoch must not decrease");
         assertThat(refused(source.propose(7, at(8), "test"))).hasMessageContaining("epoch must not decrease");

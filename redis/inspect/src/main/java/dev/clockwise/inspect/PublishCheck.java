@@ -152,7 +152,7 @@ public final class PublishCheck {
         return topology.nodes().stream().filter(Node::isActive).filter(PublishCheck::hasServer);
     }
 
-    private static boolean hasServer(Node node) {
+    static boolean hasServer(Node node) {
         try {
             NodeAddress unused = NodeAddress.of(node);
             return true;

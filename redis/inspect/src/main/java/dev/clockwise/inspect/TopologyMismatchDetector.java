@@ -63,9 +63,9 @@ final class TopologyMismatchDetector {
                         ? "serves a different topology with the same version " + version
                         : "has served version " + other.version() + " for " + elapsedSeconds
                                 + " s, while this router serves version " + version;
-                log.accept("router " + other.router() + " on node " + node.quotedId() + " " + description
-                        + ": clients may miss each other's writes; publish one topology with a higher"
-                        + " version to all routers");
+                log.accept(
+                        "router " + other.router() + " on node " + node.quotedId() + " " + description
+                                + ": clients may miss each other's writes; point all routers at the store that has the latest topology");
             }
         }
     }

@@ -15,6 +15,7 @@ import dev.clockwise.server.admin.http.AdminOptions;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.testkit.Waits;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +63,18 @@ public final class ServedRouter extends TestRouter {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         return builder.start((fleet, source, options) -> new ServedRouter(
                 fleet, RedisListener.start(source, new RedisListenerOptions(address, 2, options)), null));
+    }
+
+    /** Starts a router that follows a source. */
+    public static ServedRouter start(TestFleet fleet, TopologySource source) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        ServedRouter router = fleet.add(new ServedRouter(
+                fleet,
+                RedisListener.start(source, new RedisListenerOptions(address, 2, TestFleet.routerOptions("site"))),
+                null));
+        router.listener.startAnnouncingPresence();
+        router.awaitReady();
+        return router;
     }
 
     /** Starts the cluster "site" for a topology's file name or URI, with further fields that each follow a comma. */

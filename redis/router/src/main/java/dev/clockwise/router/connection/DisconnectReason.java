@@ -20,7 +20,10 @@ public record DisconnectReason(Kind kind, String text) {
         CLOSED_BY_PEER,
         /** The server is running, but sent an error reply or has the wrong role, credentials or certificate. */
         REFUSED,
+        /** The server has seen a newer topology than this process. */
         FENCED,
+        /** The server has seen a newer topology than the store. */
+        STORE_BEHIND,
         DATA_LOST,
         WRONG_SERVER,
         OTHER

@@ -244,13 +244,13 @@ public final class NodeConnection {
     public void maintain() {
         Handshake handshake = connector.handshake();
         if (isReady() && handshake != null && database() == 0 && maintenance.isDone()) {
-            maintenance = dialer.lastStep().maintain(handshake);
+            maintenance = lastStep().maintain(handshake);
         }
     }
 
     /** Returns the final handshake step. */
     public Handshake.Step lastStep() {
-        return dialer.lastStep();
+        return dialer.lastStep().forServer(NodeAddress.of(node()));
     }
 
     DisconnectReason disconnectReason() {

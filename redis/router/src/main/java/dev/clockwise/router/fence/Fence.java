@@ -67,6 +67,9 @@ public final class Fence {
             if found ~= ARGV[1] then return found end
             redis.pcall('PERSIST', KEYS[1]) redis.call('SET', KEYS[1], ARGV[2]) return ARGV[2]""";
 
+    /** Reads the fence from a connection to another database. */
+    private static final String READ_SCRIPT = "redis.call('SELECT', 0) return redis.call('GETRANGE', KEYS[1], 0, 99)";
+
     private static final int MAX_CLAIMS = 3;
 
     private Fence() {}
@@ -110,6 +113,24 @@ public final class Fence {
                 .thenCompose(connected -> new Raiser(
                                 NodeClient.over(connection), fencing::readStoreVersion, connection.runId())
                         .raiseTo(version));
+    }
+
+    /**
+     * Restores the fence that a flush is about to delete, if there is one. The caller must send the flush next on
+     * {@code flushed}. The new fence has the store's version, so a cleanup does not mistake it for that of its cutover.
+     *
+     * @param database0 a connection to database 0 of the same server, which may be {@code flushed}
+     * @return a future that never fails, because a missing fence only causes reads of the store
+     */
+    public static CompletableFuture<?> restoreAfterFlush(
+            NodeConnection flushed, NodeConnection database0, long version) {
+        NodeClient client = NodeClient.over(flushed);
+        return client.execute(
+                        flushed.database() == 0 ? readCommand() : RespConversions.command("EVAL", READ_SCRIPT, 1, KEY))
+                .thenCompose(before -> versionOf(textOf(before)) == NONE
+                        ? CompletableFuture.completedFuture(NONE)
+                        : client.execute("PING").thenCompose(afterFlush -> raise(database0, version)))
+                .exceptionally(error -> NONE);
     }
 
     /** Raises the fence of one server. */

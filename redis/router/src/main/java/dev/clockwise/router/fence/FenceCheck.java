@@ -5,6 +5,8 @@ import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.wire.reply.ClientEntry;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +48,7 @@ final class FenceCheck {
             } else if (check.matchesRunId()) {
                 fencing.applyFence(handshake, check.fence);
             } else {
-                check.checkAgainstStore();
+                check.checkAgainstRouters();
             }
         });
     }
@@ -101,14 +103,18 @@ final class FenceCheck {
     }
 
     /**
-     * Lowers the fence if no mover is connected. A topology file may be an outdated copy, so its version alone does not
-     * prove that lowering is safe. Checking for movers is sufficient: a mover stays connected from raising the fence
-     * until it has killed outdated connections, and a mover that connects later raises the fence again before its
-     * cutover.
+     * Lowers the fence if no mover, and no router with its version, is connected. A topology file may be an outdated
+     * copy, so its version alone does not prove that lowering is safe. Checking for movers is sufficient: a mover stays
+     * connected from raising the fence until it has killed outdated connections, and a mover that connects later raises
+     * the fence again before its cutover.
      */
     private CompletableFuture<Long> lowerTo(long version) {
         return handshake.client().clients("TYPE", "normal").thenCompose(clients -> {
             if (clients.stream().anyMatch(client -> client.name().isMover())) {
+                return CompletableFuture.completedFuture(fence);
+            }
+            if (hasRouterAt(fence, clients)) {
+                fencing.onMissedMove(fence);
                 return CompletableFuture.completedFuture(fence);
             }
             String lower = Fence.encode(version, handshake.runId());
@@ -169,6 +175,33 @@ final class FenceCheck {
 
     private boolean isForged() {
         return fence == Fence.NONE && !rawValue.isEmpty() && !rawValue.startsWith(Fence.CLAIM_PREFIX);
+    }
+
+    private static boolean hasRouterAt(long version, List<ClientEntry> clients) {
+        return clients.stream()
+                .anyMatch(client -> !client.name().isMover() && client.name().version() >= version);
+    }
+
+    /**
+     * Keeps a router that was fenced out from returning when a server loses its fence. Its file may be an outdated
+     * copy, and another router with the fence's version shows that the fence was genuine.
+     */
+    private void checkAgainstRouters() {
+        long missed = fencing.missedFence(handshake);
+        if (missed <= fence || fencing.hasRemoteStore()) {
+            checkAgainstStore();
+            return;
+        }
+        CompletableFuture<?> unused = handshake
+                .client()
+                .clients("TYPE", "normal")
+                .whenComplete((clients, error) -> {
+                    if (error == null && hasRouterAt(missed, clients)) {
+                        fencing.applyFence(handshake, missed);
+                    } else {
+                        checkAgainstStore();
+                    }
+                });
     }
 
     /** Checks the connection against the store's current version, which is an upper bound for any fence. */

@@ -9,6 +9,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Runbook;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashSet;
@@ -110,7 +111,7 @@ public final class Fencing implements Handshake.Step {
             handshake.reject(
                     DisconnectReason.Kind.FENCED,
                     FENCED_REASON_PREFIX + fence + ", but this command is using version " + handshake.announcedVersion()
-                            + ": the topology has changed");
+                            + ": the topology has changed, or else see " + Runbook.RESTORE_STORE);
         } else if (!handshake.isDone()) {
             refreshTopology(handshake, fence);
         }
@@ -141,6 +142,17 @@ public final class Fencing implements Handshake.Step {
                 : readStoreVersion().handle((version, error) -> error == null ? 0 : observed.highestNewerFence());
     }
 
+    /** Returns the highest fence above this router's version that it has seen on any server, or {@link Fence#NONE}. */
+    long missedFence(Handshake handshake) {
+        return observed.highestNewerFence() > handshake.currentVersion() ? observed.highestNewerFence() : Fence.NONE;
+    }
+
+    /** Closes the router's connections, because it was admitted although it has missed the move of this fence. */
+    void onMissedMove(long fence) {
+        observed.recordNewerFence(fence);
+        disconnectAll.run();
+    }
+
     private void refreshTopology(Handshake handshake, long fence) {
         boolean isNewFence = observed.recordNewerFence(fence);
         CompletableFuture<?> unused = readStoreVersion().whenComplete((stored, error) -> {
@@ -150,10 +162,9 @@ public final class Fencing implements Handshake.Step {
             }
             if (error == null && stored < fence) {
                 handshake.reject(
-                        DisconnectReason.Kind.FENCED,
-                        FENCED_REASON_PREFIX + fence + ", but the topology store only has version " + stored
-                                + ": publish the latest topology as version " + fence
-                                + " or higher; or, only if no keys were moved, run DEL clockwise:fence directly on the server");
+                        DisconnectReason.Kind.STORE_BEHIND,
+                        FENCED_REASON_PREFIX + fence + ", but the topology store only has version " + stored + ": see "
+                                + Runbook.RESTORE_STORE);
             } else {
                 long timeoutNanos = error == null ? 2 * options.connectTimeout().toNanos() : 0;
                 awaitTable(handshake, fence, LoopClock.nanoTime(loop) + timeoutNanos);

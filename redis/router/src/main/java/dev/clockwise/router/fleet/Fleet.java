@@ -2,6 +2,7 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.InDoubtConnections;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.Fencing;
@@ -16,6 +17,7 @@ import dev.clockwise.router.sentinel.Sentinels;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.store.StoreException;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -347,6 +349,13 @@ public final class Fleet implements AutoCloseable {
     public @Nullable String refusal() {
         RuntimeException error = sourceError;
         return error == null || error instanceof StoreException ? rejectionReason : error.getMessage();
+    }
+
+    /** Returns whether this router or one of its servers has seen a newer topology than the store has. */
+    public boolean isStoreBehind() {
+        return sourceError instanceof StoreBehindException
+                || table().active().stream()
+                        .anyMatch(node -> controlLoop().failsToConnect(node, DisconnectReason.Kind.STORE_BEHIND));
     }
 
     /** Returns why the topology store, or the cluster that its document refers to, is unreachable; otherwise null. */

@@ -52,7 +52,7 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
     }
 
     /** Must be sent before the mark is read. A process that has found the server empty marks it before storing a key. */
-    private static CompletableFuture<Long> countKeys(NodeClient client) {
+    public static CompletableFuture<Long> countKeys(NodeClient client) {
         return query(client, "EXISTS", ReservedKeys.ALL)
                 .thenCombine(query(client, "INFO", "keyspace"), ServerIdentity::parseKeyCount);
     }

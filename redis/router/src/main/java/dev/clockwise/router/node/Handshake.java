@@ -49,6 +49,11 @@ public final class Handshake {
         default CompletableFuture<?> maintain(Handshake handshake) {
             return CompletableFuture.completedFuture(null);
         }
+
+        /** Returns the step to which this one delegates for a server. */
+        default Step forServer(NodeAddress address) {
+            return this;
+        }
     }
 
     /**

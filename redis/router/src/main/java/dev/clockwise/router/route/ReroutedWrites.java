@@ -3,6 +3,7 @@ package dev.clockwise.router.route;
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -217,7 +218,10 @@ final class ReroutedWrites {
             return CompletableFuture.failedFuture(new IllegalStateException(reason));
         }
         CompletableFuture<?> deleted = flush
-                ? NodeClient.over(connection).execute(FLUSHALL)
+                ? CompletableFuture.allOf(
+                        Fence.restoreAfterFlush(
+                                connection, connection, loop.table().version()),
+                        NodeClient.over(connection).execute(FLUSHALL))
                 : delete(connection, trackedKeys(allFallbackIds()));
         return deleted.thenRun(() -> clear(flush));
     }

@@ -6,10 +6,13 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.connection.InternalCall;
+import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.ReplyAggregation;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The backend for standalone Redis servers. It excludes the router's reserved keys from key counts, and forwards
@@ -29,11 +32,26 @@ public class StandaloneBackend extends AbstractBackend {
             KeyCountCommands.send(command, this, plan(command), joiner);
             return;
         }
+        if (name.equals("flushall")
+                || (name.equals("flushdb") && command.session().database() == 0)) {
+            flush(command, joiner);
+            return;
+        }
         if (command.spec().aggregation() == ReplyAggregation.FIRST
                 && name.matches("script\\|(load|flush)|function\\|.*")) {
             table.sharedServers().representativesIn(table.joining()).forEach(node -> sendToJoiningNode(command, node));
         }
         super.broadcast(command, joiner);
+    }
+
+    /** Sends a flush that includes database 0, and restores the fences in the background. */
+    private void flush(Command command, ReplyJoiner joiner) {
+        RoutePlan plan = plan(command);
+        for (RoutePlan.Part part : plan.parts()) {
+            CompletableFuture<?> unused = Fence.restoreAfterFlush(
+                    command.session().connection(part.node()), loop.connectionTo(part.node()), table.version());
+        }
+        sendPlan(command, plan, joiner);
     }
 
     /** Forwards a script or function command to a joining node. The client's reply does not wait for it. */

@@ -56,6 +56,10 @@ final class StatusEndpoint implements AdminEndpoint {
                 .text("topology", view.target().topology())
                 .text("nodeOptions", view.target().nodeOptions())
                 .text("storeAway", fleet.cluster().fleet().storeAway())
+                .bool("storeBehind", view.storeBehind())
+                .text(
+                        "placementFingerprint",
+                        fleet.table().topology().placementFingerprint().toString())
                 .text("replicationProblem", view.replicationProblem())
                 .object("health", () -> HealthJson.write(json, fleet.health()))
                 .objects("headlines", Headline.of(fleet), headline -> FleetEndpoint.writeHeadline(json, headline))

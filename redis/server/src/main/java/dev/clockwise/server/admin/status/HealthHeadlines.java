@@ -9,6 +9,7 @@ import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.Comparator;
@@ -32,6 +33,10 @@ public final class HealthHeadlines {
     private static final String GUIDE = "docs/guides/failures.md";
     private static final String IDENTITY_GUIDE = GUIDE + "#a-server-has-unexpected-data";
     private static final String CLUSTER_REPAIRS = "docs/reference/redis-cluster.md#repairs";
+
+    /** The causes whose own advice would be wrong while the store is behind. */
+    private static final Set<HealthCause> CONSEQUENCES_OF_STORE_BEHIND = Set.of(
+            HealthCause.ISOLATED, HealthCause.STORE_UNWRITABLE, HealthCause.NO_IN_SYNC_COPY, HealthCause.WRITE_QUORUM);
 
     /** A problem, and the router that reports it. */
     private record Report(RouterView view, HealthProblem problem) {}
@@ -102,6 +107,9 @@ public final class HealthHeadlines {
                         ? HealthCause.ISOLATED
                         : problem.cause();
         RouterView view = report.view();
+        if (view.storeBehind() && CONSEQUENCES_OF_STORE_BEHIND.contains(cause)) {
+            return new Topic(HealthCause.STALE_TOPOLOGY, null);
+        }
         boolean isCutOff = switch (cause) {
             case NODE_DOWN -> isReachedOnlyByOthers(problem.node().id(), view, views);
             case NO_IN_SYNC_COPY ->
@@ -162,7 +170,8 @@ public final class HealthHeadlines {
                         "A move is stuck at cutover.",
                         "Cancel the move once the topology store and the nodes are reachable from every router.",
                         commands.cancelMove());
-            case STALE_TOPOLOGY -> staleTopology();
+            case STALE_TOPOLOGY ->
+                reports.stream().anyMatch(report -> report.view().storeBehind()) ? storeBehind() : staleTopology();
             case ISOLATED ->
                 headline(
                         "isolated",
@@ -356,6 +365,18 @@ public final class HealthHeadlines {
                         "The other nodes are serving its keys. Do not restart another node until it is in sync.",
                         null,
                         "");
+    }
+
+    private Headline storeBehind() {
+        String upToDate = listRouters(
+                commands.views().stream().filter(other -> other.canUseStore() && other.version() > view.version()));
+        return headline(
+                "store",
+                "The fleet has seen a newer topology than the store has.",
+                upToDate.isEmpty()
+                        ? "Leave the routers and servers running. " + StoreBehindException.EXPLANATION + "."
+                        : "The store of " + reporters() + " is an outdated copy. Use that of " + upToDate + ".",
+                "");
     }
 
     private Headline staleTopology() {

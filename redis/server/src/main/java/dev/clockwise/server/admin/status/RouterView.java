@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param backend {@code standalone}, {@code replicated} or {@code cluster}
  * @param connectedRouters the number of routers in one node's client list; 0 if that is unknown
  * @param storeAway whether the router cannot read the topology store
+ * @param storeBehind whether the router or a server has seen a newer topology than the store has
  * @param replicationProblem why a failover or resync is blocked, or null
  */
 public record RouterView(
@@ -29,6 +30,7 @@ public record RouterView(
         int connectedRouters,
         boolean moving,
         boolean storeAway,
+        boolean storeBehind,
         @Nullable String replicationProblem,
         CommandTarget target) {
 
@@ -93,6 +95,7 @@ public record RouterView(
                 fleet.peers().routers().size(),
                 fleet.isMoving(),
                 fleet.cluster().fleet().storeAway() != null,
+                fleet.cluster().fleet().isStoreBehind(),
                 fleet.cluster().router().replicationMeter().problem(),
                 fleet.cluster().target());
     }

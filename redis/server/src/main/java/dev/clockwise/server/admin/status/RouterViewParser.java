@@ -45,6 +45,7 @@ public final class RouterViewParser {
                 items(fields, "routers").size(),
                 !isNull(fields, "move"),
                 storeAway,
+                Boolean.parseBoolean(textOrNull(fields, "storeBehind")),
                 textOrNull(fields, "replicationProblem"),
                 new CommandTarget(textOr(fields, "topology", ""), textOr(fields, "nodeOptions", "")));
     }

@@ -1,0 +1,201 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.identity.ServerIdentity;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.StoreBehindException;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The topology versions that servers have seen, from their fences and their connected routers. A version is published
+ * before any server sees it, so a store that is read afterward and has a lower one is behind. Immutable.
+ */
+public record SeenVersions(List<Server> servers) {
+
+    /** A hung server must not delay the change that replaces it. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final int MAX_LISTED_NODES = 3;
+
+    /** One server's evidence. {@code hasKeys} covers all databases, but not the reserved keys. */
+    public record Server(Node node, long fence, List<Presence> routers, boolean hasKeys) {
+
+        long version() {
+            return routers.stream().mapToLong(Presence::version).reduce(fence, Math::max);
+        }
+    }
+
+    /**
+     * Returns the nodes to query. Out-of-sync nodes are omitted, because another fleet may have taken their addresses.
+     */
+    public static List<Node> witnessesOf(Revision revision) {
+        return revision.topology().nodes().stream()
+                .filter(node -> node.isActive()
+                        && revision.replication()
+                                .flatMap(replication -> replication.member(node.id()))
+                                .filter(member -> member.state() == Member.State.OUT_OF_SYNC)
+                                .isEmpty())
+                .toList();
+    }
+
+    public static SeenVersions read(Revision revision, UnaryOperator<NodeOptions> options) {
+        return read(witnessesOf(revision), options);
+    }
+
+    /** Queries the nodes, and omits those that are not standalone servers or do not answer. Read-only. */
+    public static SeenVersions read(List<Node> nodes, UnaryOperator<NodeOptions> options) {
+        List<Node> active = nodes.stream()
+                .filter(Node::isActive)
+                .filter(PublishCheck::hasServer)
+                .toList();
+        if (active.isEmpty()) {
+            return new SeenVersions(List.of());
+        }
+        try (NodeClientFactory factory =
+                NodeClientFactory.unfenced(defaults -> options.apply(defaults).withReplyTimeout(TIMEOUT))) {
+            List<CompletableFuture<Optional<Server>>> replies = active.stream()
+                    .map(node -> read(factory.newClient(node)).exceptionally(noAnswer -> Optional.empty()))
+                    .toList();
+            return new SeenVersions(
+                    replies.stream().flatMap(reply -> reply.join().stream()).toList());
+        }
+    }
+
+    private static CompletableFuture<Optional<Server>> read(AsyncNodeClient client) {
+        CompletableFuture<Long> fence = client.readFence();
+        CompletableFuture<List<Presence>> routers =
+                client.clients().thenApply(Presence::parseAll).exceptionally(denied -> List.of());
+        CompletableFuture<Long> keys =
+                ServerIdentity.countKeys(client.withRawErrors()).exceptionally(denied -> -1L);
+        CompletableFuture<Boolean> isCluster = client.info("cluster")
+                .thenApply(info -> info.number("cluster_enabled") == 1)
+                .exceptionally(denied -> false);
+        return CompletableFuture.allOf(fence, routers, keys, isCluster)
+                .thenApply(done -> isCluster.join()
+                        ? Optional.empty()
+                        : Optional.of(new Server(client.node(), fence.join(), routers.join(), keys.join() != 0)));
+    }
+
+    /** Returns the highest version that any server has seen, or a negative number if there is none. */
+    public long newest() {
+        return servers.stream().mapToLong(Server::version).max().orElse(Fence.NONE);
+    }
+
+    /**
+     * Returns whether a connected router vouches for a document that has passed {@link #requireNewest}. Routers do not
+     * announce which replicas are in sync, and embedded ones announce only their version, so then the version must
+     * match.
+     */
+    public boolean confirms(Revision document) {
+        return routers().anyMatch(router -> router.version() == document.version())
+                || (document.topology().replicas() == 1
+                        && newestRouters().findAny().isPresent());
+    }
+
+    private Stream<Presence> routers() {
+        return servers.stream().flatMap(server -> server.routers().stream());
+    }
+
+    private Stream<Presence> newestRouters() {
+        long newest = newest();
+        return routers()
+                .filter(router -> router.version() == newest
+                        && !router.role().equals(Presence.UNREPORTED)
+                        && !router.role().equals(Presence.CHANGING));
+    }
+
+    /** Throws {@link StoreBehindException} if a server has seen a newer version than the store has now. */
+    public void requireNotAhead(TopologySource store) {
+        if (isAheadOf(store)) {
+            requireNotAhead(store.name(), store.current());
+        }
+    }
+
+    /** Returns whether the store is behind. Rereads it, because a failover may have been published in the meantime. */
+    public boolean isAheadOf(TopologySource store) {
+        return newest() > store.current().version()
+                && newest()
+                        > store.read()
+                                .toCompletableFuture()
+                                .exceptionally(unreadable -> store.current())
+                                .join()
+                                .version();
+    }
+
+    /** Throws {@link StoreBehindException} if a server has seen a newer version than {@code stored}. */
+    public void requireNotAhead(String storeName, Revision stored) {
+        List<Server> ahead = serversAbove(stored.version());
+        if (ahead.isEmpty()) {
+            return;
+        }
+        Set<String> fleet = stored.topology().nodes().stream()
+                .map(NodeClientFactory::hostAndPort)
+                .collect(Collectors.toSet());
+        boolean areUnused = ahead.stream()
+                .allMatch(server -> !server.hasKeys()
+                        && server.routers().isEmpty()
+                        && !fleet.contains(NodeClientFactory.hostAndPort(server.node())));
+        throw error(
+                storeName,
+                "is at version " + stored.version(),
+                ahead,
+                areUnused
+                        ? "An empty server keeps the fence of its former fleet: clear it with FLUSHALL directly on that server, as in "
+                                + Runbook.REUSE_SERVER
+                        : StoreBehindException.EXPLANATION);
+    }
+
+    /**
+     * Throws {@link StoreBehindException} if a document predates the newest version, or differs from what its routers
+     * serve.
+     */
+    public void requireNewest(String documentName, Revision document) {
+        requireNotAhead(documentName, document);
+        Topology topology = document.topology();
+        String layout = Presence.layoutOf(topology);
+        Set<String> roles = topology.nodes().stream()
+                .map(node -> Presence.roleOf(layout, node))
+                .collect(Collectors.toSet());
+        String addresses = Presence.digestAddresses(topology);
+        if (newestRouters()
+                .anyMatch(router -> !roles.contains(router.role())
+                        || !router.addressDigest().equals(addresses))) {
+            throw error(
+                    documentName,
+                    "has other owners or addresses than the routers",
+                    serversAbove(newest() - 1),
+                    StoreBehindException.EXPLANATION);
+        }
+    }
+
+    private List<Server> serversAbove(long version) {
+        return servers.stream().filter(server -> server.version() > version).toList();
+    }
+
+    private StoreBehindException error(String name, String problem, List<Server> ahead, String advice) {
+        List<String> nodes = ahead.stream()
+                .map(server -> AsyncNodeClient.describe(server.node()))
+                .toList();
+        return new StoreBehindException(
+                name,
+                problem + ", and " + Formatting.list(nodes, MAX_LISTED_NODES) + (nodes.size() == 1 ? " has" : " have")
+                        + " seen a newer topology than the store (version " + newest() + ")",
+                "; nothing was changed. " + advice);
+    }
+}
