@@ -120,7 +120,7 @@ public final class AcceptCommand implements Callable<Integer> {
     private static String describe(Verdict verdict, boolean replicated) {
         String origin = switch (verdict.status()) {
             case VERIFIED -> "It is empty, or is already marked for this node.";
-            case UNDECIDED, UNVERIFIED -> "Its data is not known to belong to this fleet.";
+            case UNDECIDED, UNVERIFIED, UNCLAIMED -> "Its data is not known to belong to this fleet.";
             case MISPLACED ->
                 "It has the data of node " + verdict.otherNode().quotedId() + ", possibly the only copy. To keep that"
                         + " data, give that node this address instead.";

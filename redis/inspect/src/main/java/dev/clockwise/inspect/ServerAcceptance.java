@@ -8,6 +8,7 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.IncarnationNames;
 import dev.clockwise.router.identity.MarkWriter;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
@@ -49,8 +50,9 @@ public final class ServerAcceptance implements AutoCloseable {
                 .filter(other -> !other.equals(client.node()))
                 .map(factory::newClient)
                 .toList();
+        Verdict first = client.await("INFO", identities.check(client.async()));
         identities.checkEach(others);
-        Verdict verdict = identities.checkAgainstOthers(client.await("INFO", identities.check(client.async())));
+        Verdict verdict = identities.decide(first, Purpose.ACCEPT);
         if (!verdict.identity().markReadable()) {
             throw new MoveException("the mark of " + AsyncNodeClient.describe(client.node()) + " cannot be read: "
                     + Verdict.ACL_REMEDY);

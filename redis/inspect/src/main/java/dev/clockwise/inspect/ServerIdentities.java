@@ -3,6 +3,7 @@ package dev.clockwise.inspect;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.topology.HistoryEntry;
@@ -30,7 +31,7 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
         return client.infoField("server", "run_id")
                 .thenCompose(runId -> verifier.read(revision, client.node(), client, () -> runId))
                 .thenApply(identity -> {
-                    Verdict verdict = verifier.check(revision, client.node(), identity, false);
+                    Verdict verdict = verifier.check(revision, client.node(), identity, false, Purpose.CONNECT);
                     if (verdict.isTrusted()) {
                         verifier.record(revision, verdict);
                     }
@@ -43,33 +44,24 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
      *
      * @return the verdict on each server that has answered
      */
-    public Map<AsyncNodeClient, Verdict> checkAll(NodeClientFactory factory, List<AsyncNodeClient> clients) {
+    public Map<AsyncNodeClient, Verdict> checkAll(
+            NodeClientFactory factory, List<AsyncNodeClient> clients, Purpose purpose) {
         Map<AsyncNodeClient, Verdict> verdicts = checkEach(clients);
         if (verdicts.values().stream()
-                .anyMatch(verdict -> verdict.isTrusted()
-                        && isInTopology(verdict)
-                        && !checkAgainstOthers(verdict).isTrusted())) {
+                .anyMatch(first -> first.isTrusted()
+                        && isInTopology(first)
+                        && !decide(first, purpose).isTrusted())) {
             factory.delay(RESTORE_WAIT_NANOS).join();
             verdicts.putAll(checkEach(List.copyOf(verdicts.keySet())));
         }
-        verdicts.replaceAll((client, verdict) -> checkAgainstOthers(verdict));
+        verdicts.replaceAll((client, first) -> decide(first, purpose));
         return verdicts;
     }
 
-    /** Repeats a check with the knowledge of all servers that have been checked since, and of the history. Blocks. */
-    Verdict checkAgainstOthers(Verdict verdict) {
-        return verdict.status() == Verdict.Status.UNDECIDED && wasMember(verdict)
-                ? verdict.withStatus(Verdict.Status.VERIFIED)
-                : verifier.checkAgainstOthers(revision, verdict.node(), verdict.identity(), false);
-    }
-
-    /** Returns whether this fleet is replicated, and the server has keys that another fleet has replicated. Blocks. */
-    public boolean isFromAnotherFleet(Verdict verdict) {
-        // Version 0 may be from a mover of this fleet that died before it could publish the incarnation.
-        return revision.replication().isPresent()
-                && verdict.status() != Verdict.Status.VERIFIED
-                && verdict.identity().replicationVersion() > 0
-                && !wasMember(verdict);
+    /** Returns the verdict for a purpose on a server that {@link #check} has read. Blocks if it needs the history. */
+    public Verdict decide(Verdict first, Purpose purpose) {
+        boolean wasMember = first.status() != Verdict.Status.VERIFIED && wasMember(first);
+        return verifier.check(revision, first.node(), first.identity(), wasMember, purpose);
     }
 
     private boolean wasMember(Verdict verdict) {
@@ -90,6 +82,7 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
                 verdicts.put(client, verdict.join());
             }
         });
+        verifier.learnFleetIds();
         return verdicts;
     }
 
@@ -102,7 +95,7 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
     }
 
     /** Returns whether the server is in the current topology, and not only the target of its move. */
-    public boolean isInTopology(Verdict verdict) {
+    private boolean isInTopology(Verdict verdict) {
         return Endpoint.of(verdict.node()).isIn(revision.topology());
     }
 }

@@ -12,6 +12,7 @@ import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.IncarnationNames;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.route.ReplicaSet;
@@ -227,7 +228,8 @@ public final class Audit implements AutoCloseable {
                 all.stream().filter(server -> server.runId != null).toList();
         Map<AsyncNodeClient, Verdict> verdicts = identities.checkAll(
                 clientFactory,
-                reachable.stream().map(server -> server.client.async()).toList());
+                reachable.stream().map(server -> server.client.async()).toList(),
+                Purpose.ACCEPT);
         for (Server server : reachable) {
             Verdict verdict = verdicts.get(server.client.async());
             if (verdict == null || !verdict.isTrusted()) {

@@ -13,6 +13,7 @@ import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.MarkWriter;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.document.Revision;
@@ -127,12 +128,14 @@ final class MoveConnections implements AutoCloseable {
         ServerIdentities identities = new ServerIdentities(job.identityVerifier(), revision, job.source()::history);
         List<AsyncNodeClient> standalone =
                 subset.stream().filter(client -> !client.isClusterMember()).toList();
-        List<Verdict> verdicts = job.waiter().awaitAll(standalone, identities::check);
+        List<Verdict> verdicts = job.waiter().awaitAll(standalone, identities::check).stream()
+                .map(first -> identities.decide(first, Purpose.MOVE))
+                .toList();
         for (Verdict verdict : verdicts) {
-            if (!verdict.isTrusted() || identities.isFromAnotherFleet(verdict)) {
+            if (!verdict.isTrusted()) {
                 throw new MoveException(identities.describe(verdict));
             }
-            job.identityVerifier().record(revision, verdict.withStatus(Verdict.Status.VERIFIED));
+            job.identityVerifier().record(revision, verdict);
         }
         return verdicts;
     }

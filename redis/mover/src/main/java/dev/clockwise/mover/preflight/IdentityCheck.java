@@ -7,6 +7,7 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -40,11 +41,10 @@ record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers
         ServerIdentities identities =
                 new ServerIdentities(new IdentityVerifier(Instant.now()), copying, source::history);
         IdentityCheck result = new IdentityCheck(new ArrayList<>(), new HashSet<>());
-        for (Verdict verdict : identities.checkAll(factory, clients).values()) {
+        for (Verdict verdict :
+                identities.checkAll(factory, clients, Purpose.MOVE_TARGET).values()) {
             String server = MovingKeys.server(verdict.node());
-            if (verdict.status() == Verdict.Status.UNVERIFIED
-                    && !identities.isInTopology(verdict)
-                    && !identities.isFromAnotherFleet(verdict)) {
+            if (verdict.status() == Verdict.Status.UNCLAIMED) {
                 result.unknownServers.add(server);
             } else if (!verdict.isTrusted() && servers.contains(server)) {
                 result.findings.add(PreflightFinding.ofNode(

@@ -10,6 +10,7 @@ import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.MarkWriter;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.identity.Verdict.Status;
@@ -89,7 +90,8 @@ public final class IdentityGuard {
                     if (handshake.isDone() || handshake.isClusterNode()) {
                         return;
                     }
-                    Verdict verdict = verifier.check(revision, node, identity, isEjected(table, node));
+                    Verdict verdict = learnAndCheck(
+                            revision, node, identity, isEjected(table, node) ? Purpose.FLUSH : Purpose.CONNECT);
                     // A working address is not given up for an unverified server.
                     if (mustReject(verdict, replicated || (handshake.isAddressProbe() && expectsMark(node)))) {
                         handshake.reject(DisconnectReason.Kind.WRONG_SERVER, verdict.problemAndRemedy());
@@ -107,7 +109,7 @@ public final class IdentityGuard {
     /** Checks the server behind a connection that does not reconnect, before it is claimed for a replicated node. */
     public CompletableFuture<Verdict> checkReplicated(Revision revision, NodeConnection connection) {
         return verifier.read(revision, connection.node(), NodeClient.over(connection), connection::runId)
-                .thenApply(identity -> verifier.check(revision, connection.node(), identity, true));
+                .thenApply(identity -> learnAndCheck(revision, connection.node(), identity, Purpose.FLUSH));
     }
 
     /** Checks an unreplicated server again, and writes, confirms or restores its mark. */
@@ -128,7 +130,7 @@ public final class IdentityGuard {
                     || !connection.runId().equals(runId)) {
                 return;
             }
-            Verdict verdict = decide(table.revision(), node, identity);
+            Verdict verdict = learnAndCheck(table.revision(), node, identity, Purpose.SERVE);
             if (mustReject(verdict, false)) {
                 loop.disconnect(
                         node, verdict.problemAndRemedy(), other -> other.runId().equals(runId));
@@ -140,19 +142,11 @@ public final class IdentityGuard {
         });
     }
 
-    /**
-     * Adopts an unmarked server if it is one of the first servers of a fleet without marks, or the target of a move, which
-     * the mover has checked.
-     */
-    private Verdict decide(Revision revision, Node node, ServerIdentity identity) {
-        Endpoint endpoint = Endpoint.of(node);
-        boolean mayBeUnmarked = !endpoint.isIn(revision.topology()) || hasStatus(node, Status.VERIFIED);
-        Verdict verdict = verifier.checkAgainstOthers(revision, node, identity, mayBeUnmarked);
-        if (verdict.status() != Status.UNDECIDED) {
-            return verdict;
+    private Verdict learnAndCheck(Revision revision, Node node, ServerIdentity identity, Purpose purpose) {
+        if (purpose != Purpose.CONNECT) {
+            verifier.learnFleetIds();
         }
-        boolean adopt = mayBeUnmarked || endpoint.isIn(initialTopology) || !identity.markReadable();
-        return verdict.withStatus(adopt ? Status.VERIFIED : Status.UNVERIFIED);
+        return verifier.check(revision, node, identity, Endpoint.of(node).isIn(initialTopology), purpose);
     }
 
     private boolean mustReject(Verdict verdict, boolean requireProof) {

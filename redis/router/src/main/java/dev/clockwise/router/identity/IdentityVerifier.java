@@ -2,8 +2,8 @@ package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.identity.Evidence.Observation;
 import dev.clockwise.router.identity.Verdict.Status;
-import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,17 +16,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a server's data belongs to a node. One instance remembers the servers that its process has used, and
+ * Collects the {@link Evidence} on servers. One instance remembers the servers that its process has used, and
  * so notices when one is replaced. Thread-safe.
  */
 public final class IdentityVerifier {
 
-    /** The last verdict that was recorded for a node at one address, and what the topology expected at that time. */
-    private record Observation(Verdict verdict, ExpectedIdentities expected) {}
-
     private final FleetIds fleetIds;
     private final Map<List<String>, Observation> observations = new HashMap<>();
     private @Nullable ExpectedIdentities latest;
+    private boolean fleetHasMarks;
 
     /** Creates a verifier. The time becomes part of the fleet id, if the fleet has none yet. */
     public IdentityVerifier(Instant now) {
@@ -53,134 +51,18 @@ public final class IdentityVerifier {
         return ServerIdentity.readReplicated(client, runId, markFields);
     }
 
-    /**
-     * Checks a server, without recording the result.
-     *
-     * @param requireProof whether to distrust an unmarked server even if no other one was seen for this node
-     */
-    public synchronized Verdict check(Revision revision, Node node, ServerIdentity identity, boolean requireProof) {
-        ExpectedIdentities expected = expected(revision);
-        Observation last = observations.get(keyOf(node));
-        if (requireProof) {
-            fleetIds.learnMostCommonCandidates();
-        }
-        Member member = expected.memberAt(node);
-        if (member != null && IncarnationNames.matchesRunId(member, identity.runId())) {
-            return new Verdict(Status.VERIFIED, node, Node.NONE, identity);
-        }
-        for (Map.Entry<Member, Node> other : expected.members().entrySet()) {
-            if (!other.getKey().equals(member) && wasUsedBy(other.getKey(), member, identity)) {
-                Status status = isObsolete(other.getKey(), revision, identity) ? Status.VERIFIED : Status.MISPLACED;
-                return new Verdict(status, node, other.getValue(), identity);
-            }
-        }
-        if (member != null) {
-            // A snapshot from before replication has a mark instead of an incarnation.
-            boolean proven = identity.isEmpty()
-                    || identity.hasLineageOf(member.incarnation())
-                    || matchesLastVerified(last, identity)
-                    || (hasKnownFleetId(identity) && expected.isMarkedFor(node, identity));
-            return new Verdict(proven ? Status.VERIFIED : Status.UNVERIFIED, node, Node.NONE, identity);
-        }
-        return findMarkedOwner(expected, last, node, identity)
-                .map(owner -> new Verdict(Status.MISPLACED, node, owner, identity))
-                .orElseGet(() -> new Verdict(
-                        statusByMark(expected.isMarkedFor(node, identity), last, identity, requireProof),
-                        node,
-                        Node.NONE,
-                        identity));
-    }
-
-    /**
-     * Like {@link #check}, for use after the other servers have been {@linkplain #record recorded}. A server that lacks
-     * their fleet id, or is not a member of a replicated fleet, is then unverified rather than undecided, unless
-     * {@code mayBeUnmarked} is set.
-     */
-    public synchronized Verdict checkAgainstOthers(
-            Revision revision, Node node, ServerIdentity identity, boolean mayBeUnmarked) {
+    /** Learns the fleet's ids from the servers recorded so far. Call this once the others have had time to answer. */
+    public synchronized void learnFleetIds() {
         fleetIds.learnMostCommonCandidates();
-        Verdict verdict = check(revision, node, identity, false);
-        boolean lacksProof = revision.replication().isPresent() || fleetIds.hasCandidates();
-        return verdict.status() == Status.UNDECIDED && lacksProof && identity.markReadable() && !mayBeUnmarked
-                ? verdict.withStatus(Status.UNVERIFIED)
-                : verdict;
+        fleetHasMarks = fleetIds.hasCandidates();
     }
 
-    private static boolean wasUsedBy(Member other, @Nullable Member own, ServerIdentity identity) {
-        return IncarnationNames.matchesRunId(other, identity.runId())
-                || (identity.hasLineageOf(other.incarnation())
-                        && (own == null || !identity.hasLineageOf(own.incarnation())));
-    }
-
-    /**
-     * Returns whether another member's former server may be reused. That is the case if it is empty, or if it has kept
-     * running while the member was resynced elsewhere, as happens after a stale DNS answer. Data that was loaded from
-     * disk is never obsolete, because an operator may have put it there.
-     */
-    private static boolean isObsolete(Member other, Revision revision, ServerIdentity identity) {
-        boolean resyncedElsewhere = identity.hasCurrentIncarnation()
-                && other.isInSync()
-                && identity.replicationVersion() > 0
-                && identity.replicationVersion() < other.since()
-                && revision.replication().orElseThrow().outages().isEmpty();
-        return !IncarnationNames.matchesRunId(other, identity.runId()) && (identity.isEmpty() || resyncedElsewhere);
-    }
-
-    /** Returns whether this is the server, or the replicated data, that was last verified for the node. */
-    private static boolean matchesLastVerified(@Nullable Observation last, ServerIdentity identity) {
-        return last != null
-                && last.verdict().status() == Status.VERIFIED
-                && (isSameRun(last, identity)
-                        || identity.hasLineageOf(last.verdict().identity().incarnation()));
-    }
-
-    private boolean hasKnownFleetId(ServerIdentity identity) {
-        return identity.fleetIds().stream().anyMatch(fleetIds::contains);
-    }
-
-    private static boolean isSameRun(@Nullable Observation last, ServerIdentity identity) {
-        return last != null
-                && identity.hasRunId()
-                && last.verdict().identity().runId().equals(identity.runId());
-    }
-
-    /** Returns the node at another address that the server's mark names instead of this node. */
-    private static Optional<Node> findMarkedOwner(
-            ExpectedIdentities expected, @Nullable Observation last, Node node, ServerIdentity identity) {
-        // An empty server at a new address is a retired one that is being reused.
-        if (expected.isMarkedFor(node, identity) || isSameRun(last, identity) || (last == null && identity.isEmpty())) {
-            return Optional.empty();
-        }
-        Map<String, Node> others = expected.otherNodesIn(identity, node);
-        // If nodes were added or removed while this one was away, its server still has the mark of that time.
-        if (last != null && !last.expected().isMarkedFor(node, identity)) {
-            others.putAll(last.expected().otherNodesIn(identity, node));
-        }
-        return others.entrySet().stream()
-                .filter(other -> identity.hasBindingField(other.getKey()))
-                .flatMap(other ->
-                        expected.revision().topology().node(other.getValue().id()).stream())
-                .filter(other -> !ExpectedIdentities.serverOf(other).equals(ExpectedIdentities.serverOf(node)))
-                .findFirst();
-    }
-
-    private Status statusByMark(
-            boolean namesNode, @Nullable Observation last, ServerIdentity identity, boolean requireProof) {
-        if (identity.isEmpty()
-                || matchesLastVerified(last, identity)
-                || hasKnownFleetId(identity)
-                || identity.field(Mark.ACCEPTED).equals(identity.runId())) {
-            return Status.VERIFIED;
-        }
-        if (identity.fields().containsKey(Mark.UNVERIFIED)) {
-            return Status.UNVERIFIED;
-        }
-        boolean undecided = last == null || last.verdict().status() == Status.UNDECIDED || !identity.hasRunId();
-        if (undecided && (!requireProof || isSameRun(last, identity))) {
-            return Status.UNDECIDED;
-        }
-        // Node ids such as "cache-1" are not unique, so they suffice only if there is no fleet id to compare.
-        return namesNode && fleetIds.isEmpty() ? Status.VERIFIED : Status.UNVERIFIED;
+    /** Checks a server, and changes nothing. See {@link Evidence} for {@code wasInFleet}. */
+    public synchronized Verdict check(
+            Revision revision, Node node, ServerIdentity identity, boolean wasInFleet, Purpose purpose) {
+        Observation last = observations.get(keyOf(node));
+        return new Evidence(expected(revision), node, identity, last, fleetIds.all(), fleetHasMarks, wasInFleet)
+                .decide(purpose);
     }
 
     /** Records that the server is now used for its node. */

@@ -43,7 +43,7 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
                 .thenCombine(
                         readFields(client, ReservedKeys.REPLICATION + ":floors", REPLICATION_FIELDS),
                         (state, backup) -> state.isEmpty() ? backup : state)
-                .thenCombine(keys, (fields, count) -> new ServerIdentity(runId.get(), count, fields, true));
+                .thenCombine(keys, (fields, count) -> new ServerIdentity(runId.get(), count, Map.copyOf(fields), true));
     }
 
     /** Reads an unreplicated server's mark with a single command, without counting its keys. */
@@ -77,7 +77,7 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
         Map<String, String> fields = new HashMap<>();
         RespConversions.mapOf(RespConversions.listOf(mark))
                 .forEach((field, value) -> fields.put(field, value.toString()));
-        return new ServerIdentity(runId, keys, fields, !(mark instanceof Value.Nothing));
+        return new ServerIdentity(runId, keys, Map.copyOf(fields), !(mark instanceof Value.Nothing));
     }
 
     private static CompletableFuture<Map<String, String>> readFields(

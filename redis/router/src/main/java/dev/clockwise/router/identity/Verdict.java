@@ -28,13 +28,10 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
         UNDECIDED,
         /** The server has keys of unknown origin. Nothing may be deleted from it automatically. */
         UNVERIFIED,
+        /** A joining server has keys of unknown origin that no other fleet claims. The preflight judges them. */
+        UNCLAIMED,
         /** The server has the data of another node, which is configured at another address. It must not be used. */
         MISPLACED
-    }
-
-    /** Returns a copy with another status. */
-    public Verdict withStatus(Status newStatus) {
-        return new Verdict(newStatus, node, otherNode, identity);
     }
 
     /** Returns whether keys may be copied from, overwritten on and deleted from the server. */

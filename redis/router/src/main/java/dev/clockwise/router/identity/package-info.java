@@ -2,7 +2,7 @@
  * Determines whose data a server has, so that an address is never taken for an identity.
  *
  * <p>{@code ServerIdentity} is what a server says about itself, {@code ExpectedIdentities} is what a topology expects,
- * and {@code IdentityVerifier} compares the two for routers and commands alike. A replicated node is identified by its
+ * and {@code Evidence.decide} compares the two for routers and commands alike. A replicated node is identified by its
  * incarnation (see {@code IncarnationNames}), and any other node by a {@code Mark}.
  */
 @NullMarked

@@ -33,8 +33,6 @@ class IdentityRulesTest {
                 .containsExactly(verdicts.split(" +", -1));
     }
 
-    private enum Purpose { CONNECT, SERVE, FLUSH, ACCEPT, MOVE_TARGET, MOVE }
-
     private static String incarnation(String id) {
         return IncarnationNames.next("run-" + id, "", new Random(id.hashCode()));
     }
@@ -61,8 +59,11 @@ class IdentityRulesTest {
                 case "marked-fleet" -> record(B, Status.UNDECIDED, mark("ours", "b"));
                 case "replicated" -> {
                     Topology topology = TOPOLOGY.withReplicas(2);
-                    List<Member> members = Stream.of("a", "b").map(id -> Member.inSync(id, incarnation(id), 5)).toList();
-                    revision = Revision.of(9, topology).withReplication(Optional.of(Replication.of(topology, 2, members)));
+                    List<Member> members = Stream.of("a", "b")
+                            .map(id -> Member.inSync(id, incarnation(id), 5))
+                            .toList();
+                    revision =
+                            Revision.of(9, topology).withReplication(Optional.of(Replication.of(topology, 2, members)));
                 }
                 case "target" -> {
                     node = TARGET;
@@ -84,9 +85,13 @@ class IdentityRulesTest {
                 case "flagged" -> fields.put(Mark.UNVERIFIED, "1");
                 case "accepted" -> fields.put(Mark.ACCEPTED, runId);
                 case "accepted-earlier" -> fields.put(Mark.ACCEPTED, "earlier");
-                case "data-a", "data-b", "data-x" -> fields.putAll(Map.of("incarnation", incarnation(fact.substring(5)), "version", "3"));
+                case "data-a", "data-b", "data-x" ->
+                    fields.putAll(Map.of("incarnation", incarnation(fact.substring(5)), "version", "3"));
                 case "unpublished" -> fields.put("version", "0");
-                case "kept-running" -> fields.compute("incarnation", (field, old) -> IncarnationNames.next(runId, String.valueOf(old), new Random(1)));
+                case "kept-running" ->
+                    fields.compute(
+                            "incarnation",
+                            (field, old) -> IncarnationNames.next(runId, String.valueOf(old), new Random(1)));
                 default -> throw new IllegalArgumentException(fact);
             }
         }
@@ -96,30 +101,21 @@ class IdentityRulesTest {
         }
 
         void record(Node seen, Status status, Map<String, String> mark) {
-            verifier.record(revision, new Verdict(status, seen, Node.NONE, new ServerIdentity("run-" + seen.id(), 5, mark, true)));
+            verifier.record(
+                    revision,
+                    new Verdict(status, seen, Node.NONE, new ServerIdentity("run-" + seen.id(), 5, mark, true)));
         }
 
-        /** Combines the checks as IdentityGuard, ServerIdentities, IdentityCheck and MoveConnections do. */
         String decide(Purpose purpose) {
-            ServerIdentity identity = new ServerIdentity(runId, keys, fields, readable);
-            Verdict first = verifier.check(revision, node, identity, purpose == Purpose.FLUSH);
-            boolean foreign = revision.replication().isPresent() && identity.replicationVersion() > 0 && !formerMember;
-            Status status = first.status();
-            if (purpose == Purpose.SERVE) {
-                boolean mayBeUnmarked = node.equals(TARGET) || verifier.lastVerdict(node).filter(last -> last.status() == Status.VERIFIED).isPresent();
-                status = verifier.checkAgainstOthers(revision, node, identity, mayBeUnmarked).status();
-                if (status == Status.UNDECIDED) {
-                    status = mayBeUnmarked || initial || !readable ? Status.VERIFIED : Status.UNVERIFIED;
-                }
-            } else if (purpose == Purpose.MOVE && status == Status.UNDECIDED) {
-                status = foreign ? Status.UNVERIFIED : Status.VERIFIED;
-            } else if (purpose == Purpose.ACCEPT || purpose == Purpose.MOVE_TARGET) {
-                status = status == Status.UNDECIDED && formerMember ? Status.VERIFIED : verifier.checkAgainstOthers(revision, node, identity, false).status();
-                if (purpose == Purpose.MOVE_TARGET && status == Status.UNVERIFIED && node.equals(TARGET) && !foreign) {
-                    return "UNCLAIMED";
-                }
+            if (purpose != Purpose.CONNECT && purpose != Purpose.MOVE) {
+                verifier.learnFleetIds();
             }
-            return status.name();
+            ServerIdentity identity = new ServerIdentity(runId, keys, fields, readable);
+            // Checks for other purposes must not affect the answer.
+            Stream.of(Purpose.values()).forEach(other -> verifier.check(revision, node, identity, true, other));
+            return verifier.check(revision, node, identity, purpose == Purpose.SERVE ? initial : formerMember, purpose)
+                    .status()
+                    .name();
         }
     }
 }

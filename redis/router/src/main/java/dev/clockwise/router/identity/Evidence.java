@@ -1,0 +1,169 @@
+package dev.clockwise.router.identity;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.identity.Verdict.Status;
+import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.topology.document.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that is known about the server at a node's address, and the verdict that follows from it. Immutable.
+ *
+ * @param fleetHasMarks whether other servers were marked before this process started
+ * @param wasInFleet for a router, whether it started with this address; for a command, whether the history has a member
+ *     with the server's lineage
+ */
+record Evidence(
+        ExpectedIdentities expected,
+        Node node,
+        ServerIdentity identity,
+        @Nullable Observation last,
+        List<String> fleetIds,
+        boolean fleetHasMarks,
+        boolean wasInFleet) {
+
+    /** The last verdict that was recorded for a node at one address, and what the topology expected at that time. */
+    record Observation(Verdict verdict, ExpectedIdentities expected) {}
+
+    /** Decides whose data the server has. This is a pure function, and its verdict is final. */
+    Verdict decide(Purpose purpose) {
+        Member member = expected.memberAt(node);
+        if (member != null && IncarnationNames.matchesRunId(member, identity.runId())) {
+            return new Verdict(Status.VERIFIED, node, Node.NONE, identity);
+        }
+        for (Map.Entry<Member, Node> other : expected.members().entrySet()) {
+            if (!other.getKey().equals(member) && wasUsedBy(other.getKey(), member)) {
+                Status status = isObsolete(other.getKey()) ? Status.VERIFIED : Status.MISPLACED;
+                return new Verdict(status, node, other.getValue(), identity);
+            }
+        }
+        Optional<Node> owner = member == null ? findMarkedOwner() : Optional.empty();
+        if (owner.isPresent()) {
+            return new Verdict(Status.MISPLACED, node, owner.get(), identity);
+        }
+        Status status = member == null ? statusByMark(purpose) : statusByIncarnation(member);
+        boolean unclaimed =
+                status == Status.UNVERIFIED && purpose == Purpose.MOVE_TARGET && isJoining() && !isFromAnotherFleet();
+        return new Verdict(unclaimed ? Status.UNCLAIMED : status, node, Node.NONE, identity);
+    }
+
+    private Status statusByIncarnation(Member member) {
+        // A snapshot from before replication has a mark instead of an incarnation.
+        return verifiedIf(identity.isEmpty()
+                || identity.hasLineageOf(member.incarnation())
+                || matchesLastVerified()
+                || (hasKnownFleetId() && expected.isMarkedFor(node, identity)));
+    }
+
+    private Status statusByMark(Purpose purpose) {
+        if (identity.isEmpty()
+                || matchesLastVerified()
+                || hasKnownFleetId()
+                || identity.field(Mark.ACCEPTED).equals(identity.runId())) {
+            return Status.VERIFIED;
+        }
+        if (identity.fields().containsKey(Mark.UNVERIFIED)) {
+            return Status.UNVERIFIED;
+        }
+        boolean undecided = last == null || last.verdict().status() == Status.UNDECIDED || !identity.hasRunId();
+        if (undecided && (purpose != Purpose.FLUSH || isSameRun())) {
+            return statusWithoutProof(purpose);
+        }
+        // Node ids such as "cache-1" are not unique, so they suffice only if there is no fleet id to compare.
+        return verifiedIf(expected.isMarkedFor(node, identity) && fleetIds.isEmpty());
+    }
+
+    /** Judges the first server that is seen for a node, if it has keys but no known mark. */
+    private Status statusWithoutProof(Purpose purpose) {
+        boolean lacksMark = identity.markReadable() && (isReplicated() || fleetHasMarks);
+        return switch (purpose) {
+            case CONNECT, FLUSH -> Status.UNDECIDED;
+            // The mover has checked a joining server.
+            case SERVE ->
+                verifiedIf(isJoining() || wasVerified() || !identity.markReadable() || (wasInFleet && !lacksMark));
+            case ACCEPT, MOVE_TARGET -> wasInFleet || lacksMark ? verifiedIf(wasInFleet) : Status.UNDECIDED;
+            case MOVE -> verifiedIf(!isFromAnotherFleet());
+        };
+    }
+
+    private static Status verifiedIf(boolean proven) {
+        return proven ? Status.VERIFIED : Status.UNVERIFIED;
+    }
+
+    private boolean wasVerified() {
+        return last != null && last.verdict().status() == Status.VERIFIED;
+    }
+
+    private boolean isJoining() {
+        return !Endpoint.of(node).isIn(expected.revision().topology());
+    }
+
+    private boolean isReplicated() {
+        return expected.revision().replication().isPresent();
+    }
+
+    private boolean isFromAnotherFleet() {
+        // Version 0 may be from a mover of this fleet that died before it could publish the incarnation.
+        return isReplicated() && identity.replicationVersion() > 0 && !wasInFleet;
+    }
+
+    private boolean wasUsedBy(Member other, @Nullable Member own) {
+        return IncarnationNames.matchesRunId(other, identity.runId())
+                || (identity.hasLineageOf(other.incarnation())
+                        && (own == null || !identity.hasLineageOf(own.incarnation())));
+    }
+
+    /**
+     * Returns whether another member's former server may be reused. That is the case if it is empty, or if it has kept
+     * running while the member was resynced elsewhere, as happens after a stale DNS answer. Data that was loaded from
+     * disk is never obsolete, because an operator may have put it there.
+     */
+    private boolean isObsolete(Member other) {
+        boolean resyncedElsewhere = identity.hasCurrentIncarnation()
+                && other.isInSync()
+                && identity.replicationVersion() > 0
+                && identity.replicationVersion() < other.since()
+                && expected.revision().replication().orElseThrow().outages().isEmpty();
+        return !IncarnationNames.matchesRunId(other, identity.runId()) && (identity.isEmpty() || resyncedElsewhere);
+    }
+
+    /** Returns whether this is the server, or the replicated data, that was last verified for the node. */
+    private boolean matchesLastVerified() {
+        return last != null
+                && wasVerified()
+                && (isSameRun()
+                        || identity.hasLineageOf(last.verdict().identity().incarnation()));
+    }
+
+    private boolean hasKnownFleetId() {
+        return identity.fleetIds().stream().anyMatch(fleetIds::contains);
+    }
+
+    private boolean isSameRun() {
+        return last != null
+                && identity.hasRunId()
+                && last.verdict().identity().runId().equals(identity.runId());
+    }
+
+    /** Returns the node at another address that the server's mark names instead of this node. */
+    private Optional<Node> findMarkedOwner() {
+        // An empty server at a new address is a retired one that is being reused.
+        if (expected.isMarkedFor(node, identity) || isSameRun() || (last == null && identity.isEmpty())) {
+            return Optional.empty();
+        }
+        Map<String, Node> others = expected.otherNodesIn(identity, node);
+        // If nodes were added or removed while this one was away, its server still has the mark of that time.
+        if (last != null && !last.expected().isMarkedFor(node, identity)) {
+            others.putAll(last.expected().otherNodesIn(identity, node));
+        }
+        return others.entrySet().stream()
+                .filter(other -> identity.hasBindingField(other.getKey()))
+                .flatMap(other ->
+                        expected.revision().topology().node(other.getValue().id()).stream())
+                .filter(other -> !ExpectedIdentities.serverOf(other).equals(ExpectedIdentities.serverOf(node)))
+                .findFirst();
+    }
+}
