@@ -276,7 +276,7 @@ class PlanCommandTest {
         Path changedFile = Files.writeString(folder.resolve("changed.yaml"), readdressedDocument);
         CommandRun run = CommandRun.of("plan", ExampleFiles.path("four-caches.yaml"), changedFile.toString());
         assertThat(run.code()).isZero();
-        assertThat(run.text()).contains("Address change only: no key moves.");
+        assertThat(run.text()).contains("Address change only: no key changes owner.");
     }
 
     @Test
@@ -409,7 +409,9 @@ class PlanCommandTest {
                 "--save",
                 savedFile.toString());
         assertThat(run.code()).isZero();
-        assertThat(run.text()).contains("Address change only: no key moves.").doesNotContain("x=y");
+        assertThat(run.text())
+                .contains("Address change only: no key changes owner.")
+                .doesNotContain("x=y");
         assertThat(Files.readString(savedFile))
                 .contains("{ id: a, address: \"redis://:x=y@h:1\" }", "{ id: \"a=b\", address: \"redis://h:2\" }")
                 .contains("version: 2", "epoch: 1");

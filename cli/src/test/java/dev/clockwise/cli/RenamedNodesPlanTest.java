@@ -83,7 +83,7 @@ class RenamedNodesPlanTest {
     @Test
     void copiesStayOnTheirServers() throws IOException {
         assertThat(CommandRun.expecting(0, plan("replicas: 2")).text())
-                .contains("0.0 % created, 200.0 % kept, 0.0 % dropped");
+                .contains("every copy stays assigned to its node");
     }
 
     @Test

@@ -17,6 +17,7 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -120,7 +121,9 @@ public final class AcceptCommand implements Callable<Integer> {
     private static String describe(Verdict verdict, boolean replicated) {
         String origin = switch (verdict.status()) {
             case VERIFIED -> "It is empty, or is already marked for this node.";
-            case UNDECIDED, UNVERIFIED, UNCLAIMED -> "Its data is not known to belong to this fleet.";
+            case UNDECIDED, UNVERIFIED, UNCLAIMED ->
+                "Its data is not known to belong to this fleet. If it is a copy of another fleet's, follow "
+                        + Runbook.CLONE_FLEET + " instead.";
             case MISPLACED ->
                 "It has the data of node " + verdict.otherNode().quotedId() + ", possibly the only copy. To keep that"
                         + " data, give that node this address instead.";

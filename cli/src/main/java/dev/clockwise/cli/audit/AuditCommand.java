@@ -112,7 +112,7 @@ public final class AuditCommand extends ReportCommand {
             AuditReport report = new AuditReport(
                     location.toString(), revision, maxKeysPerServer, audit.serverResults(), audit.divergence());
             printUnlessJson(() -> AuditText.print(report, terminal));
-            report.problems().forEach(terminal::warn);
+            report.problems().stream().distinct().forEach(terminal::warn);
             Repair.Outcome repaired = repair && report.divergence().differing() > 0
                     ? repairReplicas(audit, report)
                     : new Repair.Outcome(0, null);

@@ -82,6 +82,8 @@ final class ApplyOptions {
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
                 AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());
+                askOption.requireServersKept(
+                        before, TopologyPublisher.nextRevision(before, after.topology()), messages);
             }
             askOption.requireServable(location, before.topology(), after.topology(), force, messages);
             publisher.publish(before, TopologyPublisher.nextRevision(before, after.topology()), command, messages);

@@ -8,10 +8,13 @@ import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.AddressChangeCheck;
 import dev.clockwise.inspect.PublishCheck;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -110,6 +114,24 @@ public final class AskOption {
         if (skipped > 0) {
             notes.accept("note: did not check " + Formatting.plural(skipped, "node")
                     + " for older routers and missing databases");
+        }
+    }
+
+    /** Fails if new addresses would make keys unavailable that the current addresses serve. */
+    public void requireServersKept(Revision current, Revision next, Consumer<String> notes) {
+        AddressChangeCheck check = AddressChangeCheck.of(current, next);
+        Predicate<Node> reachable =
+                node -> shouldQuery(node) && probe(NodeAddress.of(node)).join();
+        List<Node> separated = check.findSeparated(reachable, credentials::applyTo);
+        if (!separated.isEmpty()) {
+            throw new CliException("the new addresses could make the keys of " + PlanTables.listIds(separated)
+                    + " unavailable, because the current servers are still running, and "
+                    + (next.replication().isPresent() ? "routers do not trust a copy" : "would pass to other nodes")
+                    + ": use clockwise move --replace with empty servers (" + Runbook.REPLACE_SERVER
+                    + "), or add --force; nothing was written");
+        }
+        if (!check.nodes().stream().allMatch(reachable)) {
+            notes.accept("note: could not check whether the former addresses still have the nodes' data");
         }
     }
 

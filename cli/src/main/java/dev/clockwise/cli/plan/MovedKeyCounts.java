@@ -16,9 +16,11 @@ import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the number of keys that are sharded before and after the change; only they are part of the movement
  * @param unsharded the number of other keys
  * @param unshardedMoved how many of those change owner
+ * @param written the number of keys in the {@code --cold} file, including those whose owner gets a new address
  * @param examples the first few moved keys, formatted as {@code key (from → to)}
  */
 record MovedKeyCounts(
@@ -38,6 +41,7 @@ record MovedKeyCounts(
         long keys,
         long unsharded,
         long unshardedMoved,
+        long written,
         List<String> examples) {
 
     private static final int MAX_EXAMPLES = 5;
@@ -70,6 +74,7 @@ record MovedKeyCounts(
         private final Placement after;
         private final KeyMovement keyMovement;
         private final Map<String, String> newIds;
+        private final Set<String> readdressed = new HashSet<>();
         private final @Nullable ModuloBaseline moduloBaseline;
         private final List<Example> examples = new ArrayList<>();
         private final @Nullable AtomicOutputFile movedKeysFile;
@@ -79,6 +84,7 @@ record MovedKeyCounts(
         private final Node[] to = new Node[KeyBatch.MAX_KEYS];
         private long unsharded;
         private long unshardedMoved;
+        private long written;
 
         Counter(Placement before, Placement after, @Nullable AtomicOutputFile movedKeysFile, TsvEscaping escaping) {
             this.escaping = escaping;
@@ -86,6 +92,7 @@ record MovedKeyCounts(
             this.after = after;
             this.movedKeysFile = movedKeysFile;
             this.newIds = RenamedNodes.of(before.topology(), after.topology());
+            RenamedNodes.readdressed(before.topology(), after.topology()).forEach(node -> readdressed.add(node.id()));
             this.keyMovement = Movement.counting(before, after);
             this.moduloBaseline = ModuloBaseline.of(before, after);
         }
@@ -102,6 +109,7 @@ record MovedKeyCounts(
                     keyMovement.keys(),
                     unsharded,
                     unshardedMoved,
+                    written,
                     examples.stream().map(Example::text).toList());
         }
 
@@ -110,6 +118,7 @@ record MovedKeyCounts(
             keyMovement.addAll(other.keyMovement);
             unsharded += other.unsharded;
             unshardedMoved += other.unshardedMoved;
+            written += other.written;
             if (moduloBaseline != null && other.moduloBaseline != null) {
                 moduloBaseline.merge(other.moduloBaseline);
             }
@@ -138,8 +147,10 @@ record MovedKeyCounts(
             for (int i = 0; i < batch.count(); i++) {
                 Node target = to[i].id().equals(newIds.get(from[i].id())) ? from[i] : to[i];
                 boolean moves = isSharded(batch, i) ? keyMovement.add(from[i], target) : addUnsharded(from[i], target);
-                if (moves && (movedKeysFile != null || examples.size() < MAX_EXAMPLES)) {
-                    recordMovedKey(batch, i);
+                if (movedKeysFile == null
+                        ? moves && examples.size() < MAX_EXAMPLES
+                        : moves || readdressed.contains(from[i].id())) {
+                    recordMovedKey(batch, i, moves);
                 }
             }
         }
@@ -156,17 +167,18 @@ record MovedKeyCounts(
             return moves;
         }
 
-        private void recordMovedKey(KeyBatch batch, int index) {
+        private void recordMovedKey(KeyBatch batch, int index, boolean changesOwner) {
             byte[] bytes = batch.bytes();
             int offset = batch.offset(index);
             int length = batch.length(index);
-            if (examples.size() < MAX_EXAMPLES) {
+            if (changesOwner && examples.size() < MAX_EXAMPLES) {
                 String key = Formatting.truncate(Formatting.key(bytes, offset, length), 60);
                 examples.add(new Example(
                         batch.blockNumber(),
                         key + " (" + Formatting.id(from[index]) + " → " + Formatting.id(to[index]) + ")"));
             }
             if (movedKeysFile != null) {
+                written++;
                 movedKeysFile.write(escaping.escapeKey(bytes, offset, length));
                 movedKeysFile.write("\t" + escapedId(from[index]) + "\t" + escapedId(to[index]) + "\n");
             }

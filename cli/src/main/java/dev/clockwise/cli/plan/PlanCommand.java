@@ -253,9 +253,7 @@ public final class PlanCommand extends ReportCommand {
                         resultMessages::add);
             }
             files.commit();
-            recordWritten(
-                    movedKeysFile,
-                    Formatting.plural(counts == null ? 0 : counts.moved() + counts.unshardedMoved(), "moved key"));
+            recordWritten(movedKeysFile, Formatting.plural(counts == null ? 0 : counts.written(), "moved key"));
             recordWritten(htmlFile, "the page");
             recordWritten(saveFile, "topology version " + after.revision().version());
             return report;

@@ -47,7 +47,9 @@ final class PlanPage {
         if (!report.flows().isEmpty()) {
             tables.put("Movement between nodes", PlanTables.flowsTable(report));
         }
-        tables.put("What changes", listTable("CHANGE", report.changes().descriptions()));
+        tables.put(
+                "What changes",
+                listTable("CHANGE", report.changes().descriptions()).addNote(PlanTables.addressNote(report)));
         if (report.unsharded().isPresent()) {
             tables.put("Unsharded keys", listTable("EFFECT", report.unsharded().describe()));
         }

@@ -1,10 +1,12 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.CopyMovement;
+import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Objects;
@@ -54,6 +56,20 @@ final class PlanTables {
                 : Formatting.count(report.movedArcs()) + " of " + Formatting.plural(report.arcs(), "arc") + " touched";
     }
 
+    static String listIds(List<Node> nodes) {
+        return Formatting.list(nodes.stream().map(Node::quotedId).toList(), 5);
+    }
+
+    /** Describes the effect of new addresses, or returns an empty string if there are none. */
+    static String addressNote(PlanReport report) {
+        List<Node> nodes = RenamedNodes.readdressed(
+                report.before().topology(), report.after().topology());
+        return nodes.isEmpty()
+                ? ""
+                : "All keys of " + listIds(nodes)
+                        + " change address: clockwise move copies them, but applying the topology does not.";
+    }
+
     static String copiesTitle(CopyChange change) {
         int after = change.movement().copies();
         return (change.before() == after ? "With " : "From " + change.before() + " to ") + Formatting.copies(after)
@@ -61,6 +77,9 @@ final class PlanTables {
     }
 
     static String copiesSummary(CopyChange change) {
+        if (!change.hasChanges()) {
+            return "every copy stays assigned to its node";
+        }
         CopyMovement copies = change.movement();
         return copies.created().toPercent(1) + " created, " + copies.kept().toPercent(1) + " kept, "
                 + copies.dropped().toPercent(1) + " dropped (" + change.method()

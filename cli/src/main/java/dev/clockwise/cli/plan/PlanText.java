@@ -38,13 +38,19 @@ final class PlanText {
         }
         terminal.println();
         report.unsharded().describe().forEach(line -> terminal.println(Styled.bold(line)));
+        String addressNote = PlanTables.addressNote(report);
+        if (!addressNote.isEmpty()) {
+            terminal.println(Styled.bold(addressNote));
+        }
         if (report.flows().isEmpty()) {
             boolean addressesOnly = report.changes().addressesOnly();
             terminal.println(Styled.bold(
                     addressesOnly
-                            ? "Address change only: no key moves."
+                            ? "Address change only: no key changes owner."
                             : "No " + report.unsharded().keyNoun()
-                                    + (report.changesCopies() ? " changes owner." : " moves.")));
+                                    + (report.changesCopies() || !addressNote.isEmpty()
+                                            ? " changes owner."
+                                            : " moves.")));
         } else {
             printMovedShare();
             terminal.println();

@@ -12,9 +12,12 @@ import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.server.admin.status.CommandTarget;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Renders the response of the {@code /status} admin endpoint as text. */
@@ -105,6 +108,7 @@ final class StatusText {
         if (!problems.isEmpty()) {
             terminal.println();
             TextTable table = new TextTable("CAUSE", "NODE", ">UNREADABLE", ">UNWRITABLE", "DETAIL");
+            Map<String, String> references = new HashMap<>();
             problems.stream()
                     .limit(MAX_PROBLEMS)
                     .forEach(problem -> table.addRow(
@@ -112,7 +116,10 @@ final class StatusText {
                             textOrNone(problem, "node"),
                             percent(problem, "unreadableShare"),
                             percent(problem, "unwritableShare"),
-                            text(problem, "detail")));
+                            Objects.requireNonNullElse(
+                                    references.putIfAbsent(
+                                            text(problem, "detail"), "same as " + textOrNone(problem, "node")),
+                                    text(problem, "detail"))));
             table.addNote(
                             problems.size() > MAX_PROBLEMS
                                     ? "use --json to list all " + problems.size() + " problems"

@@ -164,6 +164,9 @@ abstract class ChangeCommand extends StoreCommand {
         }
         List<String> notes = new ArrayList<>();
         askOption.requireServable(store, current.topology(), next.topology(), force, notes::add);
+        if (!force) {
+            askOption.requireServersKept(current, next, notes::add);
+        }
         publisher.publish(current, next, TopologyPublisher.commandLineForHistory(spec), notes::add);
         if (isDraft() && target.revision().version() > next.version()) {
             notes.add("note: to raise the version number to "

@@ -34,6 +34,15 @@ public final class RenamedNodes {
         return newIds;
     }
 
+    /** Returns the nodes of {@code before} that keep their id, but get another host or port. */
+    public static List<Node> readdressed(Topology before, Topology after) {
+        return before.nodes().stream()
+                .filter(node -> after.node(node.id())
+                        .filter(next -> !server(next).equals(server(node)))
+                        .isPresent())
+                .toList();
+    }
+
     private static Map<String, List<String>> idsByServer(Topology topology) {
         return topology.nodes().stream()
                 .filter(node -> !NodeAddress.EMBEDDED.equals(node.address()))

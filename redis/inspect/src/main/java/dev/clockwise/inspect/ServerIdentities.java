@@ -8,12 +8,14 @@ import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -86,12 +88,18 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
         return verdicts;
     }
 
-    /** Describes why a server is not trusted, and what to do. */
-    public String describe(Verdict verdict) {
-        return isInTopology(verdict)
-                ? verdict.problemAndRemedy()
-                : verdict.problem() + ": check that address, or use an empty server for node "
-                        + verdict.node().quotedId();
+    /** Describes why some of the servers are not trusted, and what to do. */
+    public String describe(Collection<Verdict> verdicts) {
+        List<Verdict> untrusted =
+                verdicts.stream().filter(verdict -> !verdict.isTrusted()).toList();
+        Map<String, List<String>> idsByProblem = untrusted.stream()
+                .collect(Collectors.groupingBy(
+                        Verdict::problem,
+                        Collectors.mapping(verdict -> verdict.node().id(), Collectors.toList())));
+        return untrusted.stream().allMatch(this::isInTopology)
+                ? Verdict.explain(idsByProblem)
+                : Verdict.summarize(idsByProblem)
+                        + ". Check the addresses, or use an empty server as the move's target";
     }
 
     /** Returns whether the server is in the current topology, and not only the target of its move. */

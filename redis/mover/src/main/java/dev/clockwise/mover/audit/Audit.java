@@ -236,7 +236,7 @@ public final class Audit implements AutoCloseable {
                 server.runId = null;
                 server.problem = verdict == null
                         ? AsyncNodeClient.describe(server.client.node()) + " is busy or still loading its data"
-                        : verdict.problemAndRemedy();
+                        : identities.describe(verdicts.values());
             }
         }
     }

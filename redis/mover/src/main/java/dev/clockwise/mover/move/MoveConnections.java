@@ -133,7 +133,7 @@ final class MoveConnections implements AutoCloseable {
                 .toList();
         for (Verdict verdict : verdicts) {
             if (!verdict.isTrusted()) {
-                throw new MoveException(identities.describe(verdict));
+                throw new MoveException(identities.describe(verdicts));
             }
             job.identityVerifier().record(revision, verdict);
         }

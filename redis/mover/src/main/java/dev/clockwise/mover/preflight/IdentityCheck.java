@@ -41,19 +41,21 @@ record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers
         ServerIdentities identities =
                 new ServerIdentities(new IdentityVerifier(Instant.now()), copying, source::history);
         IdentityCheck result = new IdentityCheck(new ArrayList<>(), new HashSet<>());
+        List<Verdict> refused = new ArrayList<>();
         for (Verdict verdict :
                 identities.checkAll(factory, clients, Purpose.MOVE_TARGET).values()) {
             String server = MovingKeys.server(verdict.node());
             if (verdict.status() == Verdict.Status.UNCLAIMED) {
                 result.unknownServers.add(server);
             } else if (!verdict.isTrusted() && servers.contains(server)) {
-                result.findings.add(PreflightFinding.ofNode(
-                        PreflightFinding.Level.REFUSED,
-                        "identity",
-                        verdict.node().id(),
-                        "",
-                        identities.describe(verdict)));
+                refused.add(verdict);
             }
+        }
+        if (!refused.isEmpty()) {
+            String text = identities.describe(refused);
+            List<String> ids =
+                    refused.stream().map(verdict -> verdict.node().id()).toList();
+            result.findings.add(new PreflightFinding(PreflightFinding.Level.REFUSED, "identity", text, ids, text));
         }
         return result;
     }

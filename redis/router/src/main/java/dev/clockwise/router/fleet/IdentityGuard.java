@@ -62,6 +62,7 @@ public final class IdentityGuard {
     private final Predicate<Node> needsFlush;
     private final Map<Endpoint, Replacement> replacements = new ConcurrentHashMap<>();
     private final Map<Endpoint, Long> deniedAtNanos = new ConcurrentHashMap<>();
+    private final Map<String, Verdict> lastUsedById = new ConcurrentHashMap<>();
     private volatile boolean startupComplete;
 
     /**
@@ -94,7 +95,7 @@ public final class IdentityGuard {
                             revision, node, identity, isEjected(table, node) ? Purpose.FLUSH : Purpose.CONNECT);
                     // A working address is not given up for an unverified server.
                     if (mustReject(verdict, replicated || (handshake.isAddressProbe() && expectsMark(node)))) {
-                        handshake.reject(DisconnectReason.Kind.WRONG_SERVER, verdict.problemAndRemedy());
+                        handshake.reject(DisconnectReason.Kind.WRONG_SERVER, verdict.problem());
                     } else if (handshake.role() == ConnectionRole.ROUTER && !handshake.isAddressProbe()) {
                         handshake.setBeforeAccept(() -> {
                             record(revision, verdict);
@@ -132,8 +133,7 @@ public final class IdentityGuard {
             }
             Verdict verdict = learnAndCheck(table.revision(), node, identity, Purpose.SERVE);
             if (mustReject(verdict, false)) {
-                loop.disconnect(
-                        node, verdict.problemAndRemedy(), other -> other.runId().equals(runId));
+                loop.disconnect(node, verdict.problem(), other -> other.runId().equals(runId));
             } else {
                 record(table.revision(), verdict);
                 CompletableFuture<?> unusedUpdate =
@@ -176,9 +176,12 @@ public final class IdentityGuard {
                 .ifPresent(previous ->
                         replacements.put(Endpoint.of(node), new Replacement(LoopClock.nanoTime(clock), previous)));
         if (verdict.status() == Status.UNVERIFIED && !hasStatus(node, Status.UNVERIFIED) && expectsMark(node)) {
-            LOG.warn("node {} is served, but has {}", node.quotedId(), verdict.problemAndRemedy());
+            LOG.warn(
+                    "serving an unverified server for {}",
+                    Verdict.explain(Map.of(verdict.problem(), List.of(node.id()))));
         }
         verifier.record(revision, verdict);
+        lastUsedById.put(node.id(), verdict);
     }
 
     private CompletableFuture<?> updateMark(Revision revision, Verdict verdict, NodeClient client, boolean confirm) {
@@ -227,6 +230,14 @@ public final class IdentityGuard {
                 .isPresent();
     }
 
+    /** Returns whether the node is in sync on a server that this router last used at another address. */
+    public boolean wasInSyncElsewhere(Revision revision, Node node) {
+        Verdict used = lastUsedById.get(node.id());
+        return used != null
+                && !MovingKeys.server(used.node()).equals(MovingKeys.server(node))
+                && used.identity().isInSyncServerOf(node, revision);
+    }
+
     /** Returns a problem for each unreplicated node that is served although its server may be the wrong one. */
     public List<HealthProblem> problems(RoutingTable table) {
         List<HealthProblem> problems = new ArrayList<>();
@@ -235,11 +246,10 @@ public final class IdentityGuard {
             verifier.lastVerdict(node).ifPresent(last -> {
                 Node other = nodesByRunId.putIfAbsent(last.identity().runId(), node);
                 if (last.status() == Status.UNVERIFIED && expectsMark(node)) {
-                    problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, last.problemAndRemedy()));
+                    problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, last.problem()));
                 } else if (other != null && hadDistinctServers(node, other)) {
-                    String detail =
-                            "one server at the addresses of nodes " + other.quotedId() + " and " + node.quotedId()
-                                    + ", which had separate servers: correct the addresses or the DNS records";
+                    String detail = "one server at the addresses of nodes " + other.quotedId() + " and "
+                            + node.quotedId() + ", which had separate servers";
                     problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, other, detail));
                     problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, detail));
                 }
@@ -260,6 +270,7 @@ public final class IdentityGuard {
     /** Forgets the nodes that have left the topology or changed their addresses. */
     void onTableAccepted(RoutingTable table) {
         verifier.retainNodesOf(table.revision());
+        lastUsedById.keySet().removeIf(id -> table.topology().node(id).isEmpty() && !table.isMoving());
         replacements.keySet().removeIf(endpoint -> !table.has(endpoint));
         deniedAtNanos.keySet().removeIf(endpoint -> !table.has(endpoint));
     }

@@ -1,8 +1,10 @@
 package dev.clockwise.router.identity;
 
+import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
@@ -153,6 +155,14 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
     /** Returns whether the incarnation was assigned since the server last started. */
     public boolean hasCurrentIncarnation() {
         return IncarnationNames.matchesRunId(incarnation(), runId);
+    }
+
+    /** Returns whether the revision has the node in sync on this very server, and not on a copy of its data. */
+    public boolean isInSyncServerOf(Node node, Revision revision) {
+        return revision.replication()
+                .flatMap(state -> state.member(node.id()))
+                .filter(member -> member.isInSync() && IncarnationNames.matchesRunId(member, runId))
+                .isPresent();
     }
 
     /** Returns the argument that makes a claim discard this replication state, unless it has changed. */

@@ -3,6 +3,10 @@ package dev.clockwise.router.identity;
 import dev.clockwise.Node;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The result of checking the server at a node's address.
@@ -14,8 +18,16 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
     /** The prefix of every {@link #problem}. */
     public static final String PROBLEM_PREFIX = "unexpected data: ";
 
-    /** The command in {@link #problemAndRemedy}. Callers that know the topology's location replace it. */
+    /** The {@link #problem} of a server whose keys are of unknown origin. */
+    public static final String UNKNOWN_KEYS = PROBLEM_PREFIX + "keys that are not known to belong to this fleet";
+
+    /** The problem of an in-sync node that was given the address of another server. */
+    public static final String ADDRESS_CHANGED = "the new address does not lead to the server that was in sync";
+
+    /** The command in {@link #explain}. Callers that know the topology's location replace it. */
     public static final String ACCEPT_COMMAND = "clockwise accept -t TOPOLOGY";
+
+    private static final int MAX_LISTED = 5;
 
     /** What to do if a server's ACL denies access to its mark. */
     public static final String ACL_REMEDY = "allow +hgetall +hset +hdel on clockwise:replication";
@@ -46,26 +58,39 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** Describes why the server is not trusted. */
     public String problem() {
-        NodeAddress address = NodeAddress.of(node);
-        return PROBLEM_PREFIX
-                + (address.sentinelAddress() == null ? "the server at " : "the primary of ")
-                + address
-                + (status == Status.MISPLACED
-                        ? " has the data of node " + otherNode.quotedId() + ", whose address is "
-                                + NodeAddress.of(otherNode)
-                        : " has keys that are not known to belong to this fleet");
+        return status == Status.MISPLACED
+                ? PROBLEM_PREFIX + "it has the data of node " + otherNode.quotedId() + ", whose address is "
+                        + NodeAddress.of(otherNode)
+                : UNKNOWN_KEYS;
     }
 
-    /** Describes why the server is not trusted, and what to do. */
-    public String problemAndRemedy() {
-        if (status == Status.MISPLACED) {
-            // Accepting the server is not suggested, because that could delete the other node's only copy.
-            return problem() + ": correct the DNS record or the data files, or give node " + otherNode.quotedId()
-                    + " this address with clockwise plan --address";
+    /** States each problem once, with the ids of the nodes that have it. */
+    public static String summarize(Map<String, List<String>> idsByProblem) {
+        return idsByProblem.entrySet().stream()
+                .limit(MAX_LISTED)
+                .map(group -> (group.getValue().size() == 1 ? "node " : "nodes ")
+                        + Formatting.list(
+                                group.getValue().stream()
+                                        .map(Formatting::quoted)
+                                        .toList(),
+                                MAX_LISTED) + ": " + group.getKey())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Like {@link #summarize}, followed by one remedy. */
+    public static String explain(Map<String, List<String>> idsByProblem) {
+        List<String> unknown = idsByProblem.get(UNKNOWN_KEYS);
+        String remedy = "Correct the DNS records, the data files, or the addresses with clockwise plan --address";
+        if (idsByProblem.containsKey(ADDRESS_CHANGED)) {
+            remedy =
+                    "If the former servers are still running, restore their addresses from clockwise topology history, which loses nothing. Then follow "
+                            + Runbook.REPLACE_SERVER;
+        } else if (unknown != null && idsByProblem.size() == 1) {
+            // Accepting another node's server could delete that node's only copy.
+            remedy += ". For copies of another fleet, follow " + Runbook.CLONE_FLEET
+                    + " instead. If the data is this fleet's, run " + ACCEPT_COMMAND + " "
+                    + (unknown.size() == 1 ? Formatting.shellQuote(unknown.get(0)) : "NODE");
         }
-        return problem() + ": correct the address, the DNS record or the data files of node "
-                + node.quotedId()
-                + ", or, if this server is right, " + (identity.markReadable() ? "" : ACL_REMEDY + " and ") + "run "
-                + ACCEPT_COMMAND + " " + Formatting.shellQuote(node.id());
+        return summarize(idsByProblem) + ". " + remedy;
     }
 }

@@ -9,6 +9,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.resharding.ClusterReference;
@@ -127,6 +128,11 @@ public final class HealthMonitor {
                 failure = null;
             }
             NodeFault fault = failure == null ? probe.faultOf(node) : NodeFault.ofConnectFailure(node, failure);
+            if (fault != null
+                    && fault.cause() == HealthCause.NODE_FLUSHED
+                    && router.fleet().identities().wasInSyncElsewhere(table.revision(), node)) {
+                fault = new NodeFault(HealthCause.WRONG_SERVER, Verdict.ADDRESS_CHANGED, true);
+            }
             if (!table.isCluster()
                     && ClusterReference.isCluster(table.document().topology())) {
                 fault = new NodeFault(

@@ -446,15 +446,16 @@ public final class HealthHeadlines {
 
     /** Lists each server, because the correct addresses can be derived only from all of them. */
     private String describeUnexpectedData() {
-        return reports.stream()
-                .map(report -> report.problem().detail())
+        Map<String, List<String>> idsByProblem = reports.stream()
+                .map(report -> Map.entry(
+                        Formatting.truncate(report.problem().detail(), 2 * MAX_DETAIL_LENGTH),
+                        report.problem().node().id()))
                 .distinct()
-                .limit(MAX_LISTED_NAMES)
-                .map(detail -> "Found "
-                        + Formatting.truncate(detail, 2 * MAX_DETAIL_LENGTH)
-                                .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept"))
-                        + ". ")
-                .collect(Collectors.joining());
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+        return "At "
+                + Verdict.explain(idsByProblem)
+                        .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept")) + ". ";
     }
 
     private String describeBlockage() {

@@ -1,0 +1,79 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.ServerIdentity;
+import dev.clockwise.router.identity.Verdict;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Revision;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Checks that new addresses do not separate a node from a running server that it needs. An in-sync node needs its very
+ * server, because routers trust no copy. Any other node's server must not pass to another node with its keys. Read-only.
+ *
+ * @param nodes the nodes that the change may affect in this way, with their current addresses
+ */
+public record AddressChangeCheck(Revision current, Revision next, List<Node> nodes) {
+
+    public static AddressChangeCheck of(Revision current, Revision next) {
+        Set<String> takenOver = RenamedNodes.includingReusedIds(current.topology(), next.topology())
+                .keySet();
+        List<Node> nodes = RenamedNodes.readdressed(current.topology(), next.topology()).stream()
+                .filter(node -> next.replication()
+                        .flatMap(state -> state.member(node.id()))
+                        .map(Member::isInSync)
+                        .orElse(takenOver.contains(node.id())))
+                .toList();
+        return new AddressChangeCheck(current, next, nodes);
+    }
+
+    /** Returns the nodes that would lose their server, or whose server is {@code reachable} but cannot be read. Blocks. */
+    public List<Node> findSeparated(Predicate<Node> reachable, UnaryOperator<NodeOptions> options) {
+        List<Node> running = nodes.stream().filter(reachable).toList();
+        if (running.isEmpty()) {
+            return running;
+        }
+        Stream<Node> targets = running.stream().flatMap(node -> next.topology().node(node.id()).stream());
+        try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
+            Map<String, Verdict> before = read(factory, current, running.stream());
+            Map<String, Verdict> after = read(factory, next, targets.filter(reachable));
+            return running.stream()
+                    .filter(node -> {
+                        Verdict old = before.get(node.id());
+                        Verdict target = after.get(node.id());
+                        return old == null
+                                || (isNeeded(old)
+                                        && (target == null
+                                                || !target.identity()
+                                                        .runId()
+                                                        .equals(old.identity().runId())));
+                    })
+                    .toList();
+        }
+    }
+
+    private boolean isNeeded(Verdict old) {
+        ServerIdentity server = old.identity();
+        return next.replication().isPresent()
+                ? server.hasCurrentIncarnation() && server.isInSyncServerOf(old.node(), next)
+                : old.isTrusted() && server.keys() != 0;
+    }
+
+    private static Map<String, Verdict> read(NodeClientFactory factory, Revision revision, Stream<Node> nodes) {
+        Map<String, Verdict> byId = new HashMap<>();
+        new ServerIdentities(new IdentityVerifier(Instant.now()), revision, List::of)
+                .checkEach(nodes.map(factory::newClient).toList())
+                .forEach((client, verdict) -> byId.put(client.node().id(), verdict));
+        return byId;
+    }
+}
