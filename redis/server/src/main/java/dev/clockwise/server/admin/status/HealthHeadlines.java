@@ -143,7 +143,8 @@ public final class HealthHeadlines {
                         commands.needsRecovery()
                                 ? "The last in-sync servers of these keys have restarted or were flushed. Leave all"
                                         + " servers running. A recovery shows what remains, and asks before it"
-                                        + " changes anything. It needs the topology store."
+                                        + " changes anything. It needs the topology store. If addresses have changed, first see"
+                                        + " docs/reference/server-identity.md#changing-an-address."
                                 : "These keys return once a node with their last in-sync copy is reachable and has"
                                         + " rejoined. Do not restart or empty a running server. If they stay"
                                         + " unavailable, see " + GUIDE + "#all-copies-of-some-keys-are-lost.",
