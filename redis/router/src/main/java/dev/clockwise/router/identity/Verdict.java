@@ -58,8 +58,10 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** Describes why the server is not trusted. */
     public String problem() {
+        NodeAddress address = NodeAddress.of(node);
         return status == Status.MISPLACED
-                ? PROBLEM_PREFIX + "it has the data of node " + otherNode.quotedId() + ", whose address is "
+                ? PROBLEM_PREFIX + (address.sentinelAddress() == null ? "the server at " : "the primary of ") + address
+                        + " has the data of node " + otherNode.quotedId() + ", whose address is "
                         + NodeAddress.of(otherNode)
                 : UNKNOWN_KEYS;
     }

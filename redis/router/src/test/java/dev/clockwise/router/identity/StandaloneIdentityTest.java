@@ -69,8 +69,7 @@ class StandaloneIdentityTest {
         for (Router router : List.of(runningRouter, connect(OPTIONS))) {
             awaitCauses(router, HealthCause.WRONG_SERVER, HealthCause.WRONG_SERVER);
             assertThatThrownBy(() -> write(router, "a"))
-                    .hasMessageContaining("127.0.0.1:" + addressA.port()
-                            + " is down (unexpected data: it has the data of node \"b\"");
+                    .hasMessageContaining("127.0.0.1:" + addressA.port() + " has the data of node \"b\"");
         }
         assertThat(call(serverB, "KEYS k*")).isEqualTo("*0\r\n");
 
