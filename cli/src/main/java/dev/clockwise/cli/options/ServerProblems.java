@@ -22,7 +22,7 @@ public final class ServerProblems {
                     seen.requireNotAhead(store.toString(), revision);
                 }
             }
-            return problems;
+            return problems.stream().distinct().toList();
         } catch (StoreBehindException e) {
             return List.of(String.valueOf(e.getMessage()));
         }

@@ -151,7 +151,8 @@ public final class HealthHeadlines {
                         commands.needsRecovery()
                                 ? "The last in-sync servers of these keys have restarted or were flushed. Leave all"
                                         + " servers running. A recovery shows what remains, and asks before it"
-                                        + " changes anything. It needs the topology store."
+                                        + " changes anything. It needs the topology store. If addresses have changed, first see"
+                                        + " docs/reference/server-identity.md#changing-an-address."
                                 : "These keys return once a node with their last in-sync copy is reachable and has"
                                         + " rejoined. Do not restart or empty a running server. If they stay"
                                         + " unavailable, see " + GUIDE + "#all-copies-of-some-keys-are-lost.",
@@ -467,15 +468,16 @@ public final class HealthHeadlines {
 
     /** Lists each server, because the correct addresses can be derived only from all of them. */
     private String describeUnexpectedData() {
-        return reports.stream()
-                .map(report -> report.problem().detail())
+        Map<String, List<String>> idsByProblem = reports.stream()
+                .map(report -> Map.entry(
+                        Formatting.truncate(report.problem().detail(), 2 * MAX_DETAIL_LENGTH),
+                        report.problem().node().id()))
                 .distinct()
-                .limit(MAX_LISTED_NAMES)
-                .map(detail -> "Found "
-                        + Formatting.truncate(detail, 2 * MAX_DETAIL_LENGTH)
-                                .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept"))
-                        + ". ")
-                .collect(Collectors.joining());
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+        return "At "
+                + Verdict.explain(idsByProblem)
+                        .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept")) + ". ";
     }
 
     private String describeBlockage() {
