@@ -20,7 +20,7 @@ import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Throttle;
-import dev.clockwise.mover.move.LastMove;
+import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.MovePlan;
@@ -184,7 +184,7 @@ public final class MoveCommand implements Callable<Integer> {
             Revision current = source.current();
             MovePlan.requireVersionsLeft(current);
             ReplicationStatus.requireConsistent(current);
-            Optional<LastMove> unfinished = LastMove.findUnfinished(
+            Optional<MoveRecord> unfinished = MovePlan.findUnfinished(
                     source, options, last -> targetOptions.requests(last, location, source, terminal));
             if (unfinished.isPresent()) {
                 return resumeCleanup(location, source, options, unfinished.get());
@@ -251,7 +251,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     /** Finishes the cleanup of an interrupted run of the same move. */
     private int resumeCleanup(
-            TopologyLocation location, TopologySource source, MoveOptions options, LastMove lastMove) {
+            TopologyLocation location, TopologySource source, MoveOptions options, MoveRecord lastMove) {
         terminal.printErr("this move has already cut over; only its leftover keys remain to be deleted");
         if (!yes && !(isInteractive() && terminal.confirm("Delete them now?"))) {
             printJson(location, "declined");

@@ -14,7 +14,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.mover.cluster.WeightChange;
-import dev.clockwise.mover.move.LastMove;
+import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.node.NodeAddress;
@@ -165,7 +165,7 @@ final class MoveTargetOptions {
         if (reverse) {
             return new NamedTopology(
                     "the topology before the last move",
-                    before.revision().then(LastMove.planReversal(source, before.revision())));
+                    before.revision().then(MovePlan.planReversal(source, before.revision())));
         }
         if (!documents.isEmpty() && documents.get(1).isCluster()) {
             // The routers read the files that the URI names, and their working directories differ.
@@ -195,7 +195,7 @@ final class MoveTargetOptions {
     }
 
     /** Returns whether these arguments request the given move, however they were spelled then. */
-    boolean requests(LastMove last, TopologyLocation location, TopologySource source, Terminal terminal) {
+    boolean requests(MoveRecord last, TopologyLocation location, TopologySource source, Terminal terminal) {
         if (reverse) {
             return parsesAsReverse(last.command());
         }

@@ -8,8 +8,8 @@ import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
-import dev.clockwise.mover.move.LastMove;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.mover.move.RunningCleanup;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
@@ -125,7 +125,7 @@ public final class TopologyPublisher {
                             + ") and could delete new writes: stop it with Ctrl-C, or wait for it to finish; nothing was written");
         });
         if (next.topology().databases() != before.topology().databases()
-                && LastMove.findUnfinished(
+                && MovePlan.findUnfinished(
                                 source, MoveOptions.of(command).withNodeOptions(credentials::applyTo), last -> true)
                         .isPresent()) {
             throw new CliException(

@@ -15,6 +15,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 Audit.class,
                 List.of(
                         "dev.clockwise.mover.copy",
+                        "dev.clockwise.mover.history",
                         "dev.clockwise.mover.audit",
                         "dev.clockwise.mover.preflight",
                         "dev.clockwise.mover.move",

@@ -176,13 +176,6 @@ public final class NodeClientFactory implements AutoCloseable {
                 loops::close);
     }
 
-    /** Returns whether the given fence version belongs to a move, which shows that a mover has accessed the server. */
-    public static boolean wasFencedByMove(TopologySource source, long fence) {
-        return fence >= 0
-                && source.history(fence, fence).stream()
-                        .anyMatch(entry -> entry.revision().next().isPresent());
-    }
-
     /** Returns the node's host and port, or its id if it has no valid address. */
     public static String hostAndPort(Node node) {
         try {

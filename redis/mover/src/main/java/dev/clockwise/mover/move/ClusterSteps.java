@@ -7,10 +7,10 @@ import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.Presence;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.KeyDeleter;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.TargetCluster;
+import dev.clockwise.mover.history.CopyClaim;
 import dev.clockwise.mover.preflight.ClusterChecks;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.resharding.ClusterReference;
@@ -147,7 +147,8 @@ final class ClusterSteps {
 
     /** Returns this fleet's claim. The mover of another fleet that has claimed the cluster is not disconnected. */
     private Optional<CopyClaim> disconnectOldMoversAndReadClaim(long lastVersion) {
-        Predicate<CopyClaim> isOwn = claim -> claim.allowsDeletion(revision.topology(), job.source());
+        Predicate<CopyClaim> isOwn = claim ->
+                claim.allowsDeletion(revision.topology(), job.publisher().moveHistory());
         if (readClaim(lastVersion).filter(isOwn.negate()).isPresent()) {
             return Optional.empty();
         }
@@ -164,7 +165,7 @@ final class ClusterSteps {
     }
 
     private Optional<CopyClaim> readClaim(long lastVersion) {
-        return waiter.await(CopyClaim.read(claimHolder(), job.source(), lastVersion));
+        return waiter.await(CopyClaim.read(claimHolder(), job.publisher().moveHistory(), lastVersion));
     }
 
     private AsyncNodeClient claimHolder() {

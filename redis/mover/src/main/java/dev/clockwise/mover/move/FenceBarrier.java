@@ -5,7 +5,7 @@ import dev.clockwise.inspect.ConnectedRouters.State;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.CopyClaim;
+import dev.clockwise.mover.history.CopyClaim;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;

@@ -5,13 +5,15 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
-import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.CutoverRecord;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.history.CopyClaim;
+import dev.clockwise.mover.history.KeyStatus;
+import dev.clockwise.mover.history.MoveHistory;
+import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.resharding.ClusterReference;
-import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.ArrayList;
@@ -38,8 +40,8 @@ final class LeftoverRemover {
     private final MoveJob job;
     private final MovePublisher publisher;
     private final MoveWaiter waiter;
-    private final Revision lastMoveRevision;
-    private final boolean afterCutover;
+    private final MoveHistory history;
+    private final MoveRecord move;
     private final CutoverRecord cutover;
     private final Topology current;
     private final MovingKeys leaving;
@@ -69,18 +71,15 @@ final class LeftoverRemover {
         }
     }
 
-    private LeftoverRemover(MoveJob job, Revision lastMoveRevision, boolean afterCutover) {
-        Topology next = lastMoveRevision.next().orElseThrow();
+    private LeftoverRemover(MoveJob job, MoveHistory history, MoveRecord move) {
         this.job = job;
         this.publisher = job.publisher();
         this.waiter = job.waiter();
-        this.lastMoveRevision = lastMoveRevision;
-        this.afterCutover = afterCutover;
-        this.cutover = CutoverRecord.of(lastMoveRevision);
-        this.current = afterCutover ? next : lastMoveRevision.topology();
-        MovingKeys moving = MovingKeys.of(lastMoveRevision.topology(), next)
-                .withCopies(lastMoveRevision.storedReplicas(), lastMoveRevision.nextStoredReplicas());
-        this.leaving = afterCutover ? moving : moving.reversed();
+        this.history = history;
+        this.move = move;
+        this.cutover = CutoverRecord.of(move.last());
+        this.current = move.cutOver() ? move.after() : move.before();
+        this.leaving = move.leftovers();
     }
 
     /**
@@ -88,8 +87,9 @@ final class LeftoverRemover {
      * for the targets to persist their data.
      */
     static void removeOriginals(MoveJob job, Revision holdRevision, KnownKeys known) {
-        new LeftoverRemover(job, holdRevision, true)
-                .remove(known, fence -> true, DeletionScope.of(holdRevision.topology()));
+        MoveRecord move = new MoveRecord(holdRevision.version(), holdRevision, true, "");
+        new LeftoverRemover(job, new MoveHistory(List.of()), move)
+                .remove(known, fence -> true, DeletionScope.of(move.before()));
     }
 
     /**
@@ -97,68 +97,45 @@ final class LeftoverRemover {
      * server took part in it. Otherwise the topology document might be one that no router follows, and the supposed
      * copies would be live data.
      */
-    static void removeCopies(MoveJob job, Revision lastMoveRevision) {
-        LongPredicate copiedTo =
-                fence -> job.stats().hasModifiedServers() || NodeClientFactory.wasFencedByMove(job.source(), fence);
-        new LeftoverRemover(job, lastMoveRevision, false)
-                .remove(
-                        KnownKeys.NONE,
-                        copiedTo,
-                        DeletionScope.of(lastMoveRevision.next().orElseThrow()));
+    static void removeCopies(MoveJob job, Revision last) {
+        MoveHistory history = job.publisher().moveHistory();
+        long first =
+                history.moveAt(last.version()).map(MoveRecord::firstVersion).orElse(last.version());
+        MoveRecord move = new MoveRecord(first, last, false, "");
+        // An earlier attempt may have made the copies. The fence of a completed move marks originals instead.
+        LongPredicate copiedTo = fence -> job.stats().hasModifiedServers()
+                || history.moveAt(fence).filter(attempt -> !attempt.cutOver()).isPresent();
+        new LeftoverRemover(job, history, move).remove(KnownKeys.NONE, copiedTo, DeletionScope.of(move.after()));
     }
 
     /** Finishes the removal after the last move, if the topology has not changed since. */
     static void finishPreviousCleanup(MoveJob job, Revision stable, DeletionScope scope) {
-        Optional<Revision> earlier = Optional.of(stable);
-        while (earlier.filter(revision -> isStableAt(revision, stable.topology()))
-                .isPresent()) {
-            earlier = job.publisher()
-                    .historyEntry(earlier.orElseThrow().version() - 1)
-                    .map(HistoryEntry::revision);
-        }
-        earlier.filter(lastMoveRevision -> stable.completes(lastMoveRevision)
-                        || (LastMove.equalIgnoringEpoch(lastMoveRevision.topology(), stable.topology())
-                                && lastMoveRevision.storedReplicas() == stable.storedReplicas()))
-                .map(lastMoveRevision -> new LeftoverRemover(job, lastMoveRevision, stable.completes(lastMoveRevision)))
-                .ifPresent(remover -> remover.remove(KnownKeys.NONE, remover.fenceSetByMove(), scope));
+        MoveHistory history = job.publisher().moveHistory();
+        history.cleanableAt(stable)
+                .ifPresent(
+                        move -> new LeftoverRemover(job, history, move).remove(KnownKeys.NONE, fence -> false, scope));
     }
 
-    static boolean isStableAt(Revision revision, Topology topology) {
-        return revision.state() == Revision.State.PLAIN && LastMove.equalIgnoringEpoch(revision.topology(), topology);
-    }
-
-    private LongPredicate fenceSetByMove() {
-        long version = lastMoveRevision.version();
-        while (publisher
-                .historyEntry(version - 1)
-                .flatMap(entry -> entry.revision().next())
-                .isPresent()) {
-            version--;
-        }
-        long first = version;
-        return fence -> fence >= first && fence <= lastMoveRevision.version();
-    }
-
-    private void remove(KnownKeys known, LongPredicate fenceNeedsCleanup, DeletionScope scope) {
+    /** {@code tookPart} accepts the fences, besides the move's own, of the servers that need the cleanup. */
+    private void remove(KnownKeys known, LongPredicate tookPart, DeletionScope scope) {
         if (!leaving.isReplicated()) {
             StrayKeyRemoval.requireNoClientReplicas(current);
         }
-        Optional<String> clusterUri = lastMoveRevision.next().flatMap(ClusterReference::uriOf);
+        Optional<String> clusterUri = ClusterReference.uriOf(move.after());
         for (int tries = 1, restarts = 0; ; ) {
             Revision stable = publisher.read();
-            if (!isStableAt(stable, current) || stable.storedReplicas() != leaving.copiesAfter()) {
+            if (!MoveHistory.isStableAt(stable, current) || stable.storedReplicas() != leaving.copiesAfter()) {
                 throw new MoveException(publisher.describeChange(stable));
             }
             try {
                 if (clusterUri.isPresent()) {
-                    ClusterSteps.cleanUp(job, clusterUri.get(), lastMoveRevision, stable, scope);
+                    ClusterSteps.cleanUp(job, clusterUri.get(), move.last(), stable, scope);
                     return;
                 }
-                Participants participants = Participants.of(leaving)
-                        .excludingOutOfSync(lastMoveRevision)
-                        .excludingOutOfSync(stable);
+                Participants participants =
+                        Participants.of(leaving).excludingOutOfSync(move.last()).excludingOutOfSync(stable);
                 try (MoveConnections servers = new MoveConnections(job, stable, participants)) {
-                    new Attempt(servers, stable, scope, tries == MAX_ATTEMPTS).run(known, fenceNeedsCleanup);
+                    new Attempt(servers, stable, scope, tries == MAX_ATTEMPTS).run(known, tookPart);
                 }
                 return;
             } catch (MoveException e) {
@@ -194,25 +171,41 @@ final class LeftoverRemover {
             this.unreachable = servers.findUnreachable();
         }
 
-        void run(KnownKeys known, LongPredicate fenceNeedsCleanup) {
-            List<AsyncNodeClient> sources = servers.sources().stream()
-                    .filter(client -> isReachable(client) && needsCleanup(client, fenceNeedsCleanup))
-                    .toList();
-            boolean ownersHoldSoleCopy = afterCutover && leaving.copiesAfter() == 1;
-            FlushDetector flushDetector = new FlushDetector(
-                    waiter, ownersHoldSoleCopy && !sources.isEmpty() ? reachableOwners() : List.of(), cutover);
-            // Check for data loss first, so that an operator sees it before using --force for another reason.
-            if (ownersHoldSoleCopy && !(sources.isEmpty() && skipReasons.isEmpty())) {
-                requireOwnersIntact();
+        void run(KnownKeys known, LongPredicate tookPart) {
+            FlushDetector flushDetector =
+                    new FlushDetector(waiter, move.hasSoleOwners() ? reachableOwners() : List.of(), cutover);
+            Optional<MoveException> loss = move.hasSoleOwners() ? findOwnerLoss() : Optional.empty();
+            List<AsyncNodeClient> sources = new ArrayList<>();
+            for (AsyncNodeClient source : servers.sources()) {
+                if (isReachable(source)) {
+                    long fence = waiter.await(
+                            move.cutOver()
+                                    ? source.readFence()
+                                    : CopyClaim.readFenceOrClaim(
+                                            source, history, move.last().version()));
+                    boolean awaitsCleanup =
+                            tookPart.test(fence) || (move.cutOver() && waiter.await(cutover.awaitsCleanup(source)));
+                    KeyStatus status = KeyStatus.of(move, fence, awaitsCleanup, loss.isEmpty());
+                    if (status == KeyStatus.ONLY_COPIES) {
+                        throw keepOriginals(loss.orElseThrow());
+                    } else if (status == KeyStatus.LEFTOVERS && mayDeleteAt(source, fence)) {
+                        sources.add(source);
+                    } else if (status == KeyStatus.UNKNOWN && !move.cutOver() && fence == Fence.NONE) {
+                        reportLostFence(source);
+                    }
+                }
+            }
+            if (loss.isPresent() && !skipReasons.isEmpty()) { // an unreachable source may have only copies too
+                throw keepOriginals(loss.get());
             }
             if (!sources.isEmpty()) {
                 servers.requireDistinctPrimaries(unreachable.keySet());
-                servers.requireOwnData(lastMoveRevision, sources);
-                if (ownersHoldSoleCopy && known.equals(KnownKeys.NONE)) {
+                servers.requireOwnData(move.last(), sources);
+                if (move.hasSoleOwners() && known.equals(KnownKeys.NONE)) {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new Durability(job).ensurePersisted(sources, servers.targets());
                 }
-                if (afterCutover) {
+                if (move.cutOver()) {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new TargetReplicas(job, reachableOwners()).await();
                 }
@@ -235,30 +228,7 @@ final class LeftoverRemover {
             return failure == null;
         }
 
-        /** Returns a server's fence, or the version of its claim if a canceled move's target has evicted the fence. */
-        private long readFence(AsyncNodeClient source) {
-            long fence = waiter.await(source.readFence());
-            return afterCutover || fence != Fence.NONE
-                    ? fence
-                    : waiter.await(CopyClaim.read(source, job.source(), lastMoveRevision.version()))
-                            .map(CopyClaim::version)
-                            .orElse(fence);
-        }
-
-        private boolean needsCleanup(AsyncNodeClient source, LongPredicate fenceNeedsCleanup) {
-            long fence = readFence(source);
-            if (!fenceNeedsCleanup.test(fence) && !(afterCutover && waiter.await(cutover.awaitsCleanup(source)))) {
-                if (!afterCutover && fence == Fence.NONE && mayHaveLostOnlyFence(source)) {
-                    String remedy = DeletionScope.of(current).covers(source)
-                            ? "run clockwise audit --remove"
-                            : "run FLUSHALL there if nothing else uses that server";
-                    job.stats()
-                            .reportNotice(NodeClientFactory.hostAndPort(source.node())
-                                    + " may have flushed or evicted its fence, so any copies there are kept: "
-                                    + remedy);
-                }
-                return false;
-            }
+        private boolean mayDeleteAt(AsyncNodeClient source, long fence) {
             if (!scope.covers(source)) { // another fleet can have the same fence
                 if (skipReasons.isEmpty()) {
                     job.stats().suggestForce(); // only the first reason is reported
@@ -269,16 +239,22 @@ final class LeftoverRemover {
             }
             // An unreachable owner could be this server under another address. A fence from the move proves that the
             // move has already checked for such aliases.
-            Optional<MoveException> failure =
-                    firstUnreachableOwner().filter(unused -> !fenceSetByMove().test(fence));
+            Optional<MoveException> failure = firstUnreachableOwner().filter(unused -> !move.includes(fence));
             failure.ifPresent(this::skip);
             return failure.isEmpty();
         }
 
-        private boolean mayHaveLostOnlyFence(AsyncNodeClient server) {
+        private void reportLostFence(AsyncNodeClient server) {
             InfoReply info = waiter.await(server.info("all"));
-            return info.number("evicted_keys") > 0
-                    || (!cutover.isFenceSufficient() && info.number("cmdstat_flushdb") > 0);
+            if (info.number("evicted_keys") > 0
+                    || (!cutover.isFenceSufficient() && info.number("cmdstat_flushdb") > 0)) {
+                String remedy = DeletionScope.of(current).covers(server)
+                        ? "run clockwise audit --remove"
+                        : "run FLUSHALL there if nothing else uses that server";
+                job.stats()
+                        .reportNotice(NodeClientFactory.hostAndPort(server.node())
+                                + " may have flushed or evicted its fence, so any copies there are kept: " + remedy);
+            }
         }
 
         private List<AsyncNodeClient> reachableOwners() {
@@ -301,24 +277,25 @@ final class LeftoverRemover {
             skipReasons.add(String.valueOf(failure.getMessage()));
         }
 
-        /** Verifies that no new owner has been restarted or flushed since the cutover. */
-        private void requireOwnersIntact() {
-            firstUnreachableOwner().ifPresent(failure -> {
-                job.stats().keepOriginals();
-                throw failure;
-            });
-            for (AsyncNodeClient owner : servers.targets()) {
-                if (!scope.forced() && !waiter.await(cutover.isIntact(owner))) {
-                    job.stats().keepOriginals();
-                    throw new MoveException("node " + owner.node().quotedId()
-                            + " seems to have been restarted, flushed or failed over" + FORCE_HINT);
-                }
-            }
+        /** Reports a new owner that is unreachable, or has been restarted or flushed since the cutover. */
+        private Optional<MoveException> findOwnerLoss() {
+            return firstUnreachableOwner()
+                    .or(() -> servers.targets().stream()
+                            .filter(owner -> !scope.forced() && !waiter.await(cutover.isIntact(owner)))
+                            .findFirst()
+                            .map(owner ->
+                                    new MoveException("node " + owner.node().quotedId()
+                                            + " seems to have been restarted, flushed or failed over" + FORCE_HINT)));
+        }
+
+        private MoveException keepOriginals(MoveException reason) {
+            job.stats().keepOriginals();
+            return reason;
         }
 
         private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known, FlushDetector flushDetector) {
             job.stats().beginStep(Step.REMOVE);
-            List<AsyncNodeClient> owners = afterCutover ? servers.targets() : List.of();
+            List<AsyncNodeClient> owners = move.cutOver() ? servers.targets() : List.of();
             waiter.awaitAll(owners, client -> client.execute("PING"));
             // Reread the topology after connecting. Any later change can detect this mover by its connections.
             publisher.read();
@@ -343,10 +320,10 @@ final class LeftoverRemover {
                     job.stats().keepOriginals();
                 }
             }
-            if (afterCutover) {
+            if (move.cutOver()) {
                 waiter.awaitAll(sources, cutover::markCleaned);
             } else {
-                CopyClaim claim = CopyClaim.of(lastMoveRevision.topology(), lastMoveRevision.version());
+                CopyClaim claim = CopyClaim.of(move.before(), move.last().version());
                 waiter.awaitAll(sources, claim::revoke);
             }
             // While originals remain, the new owners must keep the fence that was set for the cutover.

@@ -1,6 +1,10 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.Topology;
+import dev.clockwise.mover.history.KeyStatus;
+import dev.clockwise.mover.history.MoveHistory;
+import dev.clockwise.mover.history.MoveRecord;
+import dev.clockwise.mover.history.Originals;
 import dev.clockwise.mover.preflight.ClusterChecks;
 import dev.clockwise.mover.preflight.ColocationCheck;
 import dev.clockwise.mover.preflight.Preflight;
@@ -10,6 +14,8 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A requested move of a standalone fleet: what it has to do, and whether that is safe. Methods block, and reject a move with an {@link IllegalArgumentException} whose message is one line for the user.
@@ -42,6 +48,37 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
         }
     }
 
+    /** Returns the last move if it is the requested one and its cleanup is unfinished. Only the cleanup may then run, because planning again could undo the move. */
+    public static Optional<MoveRecord> findUnfinished(
+            TopologySource source, MoveOptions options, Predicate<MoveRecord> isRequested) {
+        Revision current = source.current();
+        return new MoveHistory(source.history())
+                .lastCutover()
+                .filter(last -> MoveHistory.isStableAt(current, last.after()) && isRequested.test(last))
+                .filter(last -> Originals.read(last, last.before().nodes(), current, options.nodeOptions())
+                        .anyIs(KeyStatus.LEFTOVERS, KeyStatus.ONLY_COPIES));
+    }
+
+    /** Returns the topology that undoes the last move, or throws {@link IllegalArgumentException} if that is unsafe. */
+    public static Topology planReversal(TopologySource source, Revision current) {
+        Optional<MoveRecord> found = new MoveHistory(source.history()).lastCutover();
+        // A user who means to cancel the current move must not reverse the previous one by mistake.
+        if (current.next().isPresent()
+                && found.filter(last -> MoveRecord.equalIgnoringEpoch(
+                                last.reverseTopology(), current.next().get()))
+                        .isEmpty()) {
+            throw refusal("a move is in progress (version " + current.version() + " is "
+                    + current.state().word() + ") and has not reached cutover: stop it with --cancel");
+        }
+        MoveRecord last = found.orElseThrow(() ->
+                refusal("the history of " + source.name() + " has no move to reverse: specify the change explicitly"));
+        if (!MoveRecord.equalIgnoringEpoch(last.after(), current.topology())) {
+            throw refusal("the topology has changed since the last move, and --reverse would also undo that"
+                    + " change: see clockwise topology history, and specify the change explicitly");
+        }
+        return last.reverseTopology();
+    }
+
     /** Returns whether replication is enabled before or after the move. */
     public boolean isReplicated() {
         return enablesReplication() || current.storedReplicas() > 1;
@@ -49,7 +86,7 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
 
     /** Returns whether the target topology is already active, so that only cleanup can remain. */
     public boolean isCleanupOnly() {
-        return LastMove.equalIgnoringEpoch(current.topology(), after) && !enablesReplication();
+        return MoveRecord.equalIgnoringEpoch(current.topology(), after) && !enablesReplication();
     }
 
     private boolean enablesReplication() {
@@ -81,7 +118,7 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
         boolean stale = version <= current.version()
                 && source.history(version - 1, current.version()).stream()
                         .anyMatch(entry ->
-                                !LastMove.equalIgnoringEpoch(entry.revision().topology(), current.topology()));
+                                !MoveRecord.equalIgnoringEpoch(entry.revision().topology(), current.topology()));
         String text = name + " has version " + version
                 + " and may undo a newer change: review the plan, then set its version to " + (current.version() + 1);
         return stale ? List.of(new PreflightFinding(PreflightFinding.Level.RISK, "old-document", text)) : List.of();
@@ -98,7 +135,7 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
         return setsReplicas ? mover.replicate(current.topology(), after) : mover.move(current.topology(), after);
     }
 
-    static IllegalArgumentException refusal(String message) {
+    private static IllegalArgumentException refusal(String message) {
         return new IllegalArgumentException(message + "; nothing was changed");
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.VersionConflictException;
@@ -169,8 +170,16 @@ final class MovePublisher {
     }
 
     Optional<HistoryEntry> historyEntry(long version) {
+        return history(version, version).stream().findFirst();
+    }
+
+    MoveHistory moveHistory() {
+        return new MoveHistory(history(0, Long.MAX_VALUE));
+    }
+
+    private List<HistoryEntry> history(long first, long last) {
         try {
-            return source.history(version, version).stream().findFirst();
+            return source.history(first, last);
         } catch (DocumentException e) {
             throw MoveException.retryable(String.valueOf(e.getMessage()));
         }

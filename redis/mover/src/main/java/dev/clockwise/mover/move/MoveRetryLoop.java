@@ -4,6 +4,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
@@ -116,7 +117,7 @@ final class MoveRetryLoop {
     }
 
     private boolean hasOriginalOwners(Revision current) {
-        return LastMove.equalIgnoringEpoch(current.topology(), before)
+        return MoveRecord.equalIgnoringEpoch(current.topology(), before)
                 && current.storedReplicas() == moving.reversed().copiesAfter();
     }
 
@@ -135,7 +136,7 @@ final class MoveRetryLoop {
      */
     private String leftoverCopiesHint(Revision current) {
         if (!job.stats().hasModifiedServers()
-                || LastMove.equalIgnoringEpoch(current.next().orElse(current.topology()), after)) {
+                || MoveRecord.equalIgnoringEpoch(current.next().orElse(current.topology()), after)) {
             return "";
         }
         if (ClusterReference.isCluster(after)) {

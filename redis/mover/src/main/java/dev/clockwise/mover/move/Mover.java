@@ -3,6 +3,7 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.move.LeftoverRemover.DeletionScope;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.ClusterChecks;
@@ -80,8 +81,8 @@ public final class Mover implements AutoCloseable {
     private MoveOutcome move(Topology before, Topology after, boolean enableReplication) {
         Topology withNewCount = before.withDatabases(after.databases());
         if (withNewCount.equals(before)
-                || LastMove.equalIgnoringEpoch(withNewCount, after)
-                || LastMove.equalIgnoringEpoch(source.current().topology(), after)) {
+                || MoveRecord.equalIgnoringEpoch(withNewCount, after)
+                || MoveRecord.equalIgnoringEpoch(source.current().topology(), after)) {
             return moveInOneStep(before, after, enableReplication);
         }
         MoveOutcome first = moveInOneStep(before, withNewCount, false);
@@ -104,12 +105,12 @@ public final class Mover implements AutoCloseable {
                 StrayKeyRemoval.requireNoClientReplicas(after);
             }
             MovingKeys moving = owners.withCopies(current.storedReplicas(), after.replicas());
-            if (LastMove.equalIgnoringEpoch(current.topology(), after)
+            if (MoveRecord.equalIgnoringEpoch(current.topology(), after)
                     && current.storedReplicas() == after.replicas()) {
                 return outcome(
                         job, Status.MOVED, Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after)));
             }
-            if (!LastMove.equalIgnoringEpoch(current.topology(), before)) {
+            if (!MoveRecord.equalIgnoringEpoch(current.topology(), before)) {
                 return outcome(
                         job,
                         Status.FAILED,
@@ -121,7 +122,7 @@ public final class Mover implements AutoCloseable {
                 return outcome(job, Status.FAILED, unsupported.get().text() + "; nothing was changed");
             }
             if (current.next()
-                    .filter(next -> LastMove.equalIgnoringEpoch(next, after))
+                    .filter(next -> MoveRecord.equalIgnoringEpoch(next, after))
                     .isEmpty()) {
                 Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after))
                         .ifPresent(error -> job.stats().reportNotice("cleanup of the previous move: " + error));
@@ -185,7 +186,7 @@ public final class Mover implements AutoCloseable {
         return run(job -> {
             Revision current = job.publisher().read();
             if (initialRevision.next().isPresent()
-                    && !LastMove.equalIgnoringEpoch(current.topology(), initialRevision.topology())) {
+                    && !MoveRecord.equalIgnoringEpoch(current.topology(), initialRevision.topology())) {
                 return outcome(
                         job,
                         Status.OVERTAKEN,

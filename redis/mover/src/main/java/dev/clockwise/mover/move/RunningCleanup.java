@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.TopologySource;
@@ -28,9 +29,6 @@ import java.util.regex.Pattern;
  * @param process the mover's process id
  */
 public record RunningCleanup(Node node, String address, String process) {
-    /** Number of recent topology versions to search for a move. The nodes are queried only if a move is found. */
-    private static final int RECENT_VERSIONS = 4;
-
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern PROCESS = Pattern.compile(ClientName.MOVER_PREFIX + "(\\d+)");
 
@@ -42,8 +40,10 @@ public record RunningCleanup(Node node, String address, String process) {
         Topology searched = ClusterReference.isCluster(next) ? current.topology() : next;
         if (current.next().isPresent()
                 || ClusterReference.isCluster(searched)
-                || source.history(current.version() - RECENT_VERSIONS, current.version()).stream()
-                        .allMatch(entry -> entry.revision().next().isEmpty())) {
+                || new MoveHistory(source.history(current.version() - MoveHistory.RECENT_VERSIONS, current.version()))
+                        .moves()
+                        .findAny()
+                        .isEmpty()) {
             return Optional.empty();
         }
         List<RunningCleanup> found = new CopyOnWriteArrayList<>();

@@ -11,11 +11,11 @@ import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.CopyClaim;
 import dev.clockwise.mover.copy.TargetCluster;
+import dev.clockwise.mover.history.CopyClaim;
+import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.router.resharding.CrossSlotCommands;
-import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
@@ -70,10 +70,10 @@ public final class ClusterChecks {
     }
 
     static Optional<CopyClaim> readClaim(
-            NodeClientFactory clientFactory, TargetCluster cluster, TopologySource source, long version) {
+            NodeClientFactory clientFactory, TargetCluster cluster, MoveHistory history, long version) {
         try (BlockingNodeClient holder =
                 new BlockingNodeClient(clientFactory, CopyClaim.holderIn(cluster), Long.MAX_VALUE)) {
-            return holder.await("GETRANGE", CopyClaim.read(holder.async(), source, version));
+            return holder.await("GETRANGE", CopyClaim.read(holder.async(), history, version));
         }
     }
 

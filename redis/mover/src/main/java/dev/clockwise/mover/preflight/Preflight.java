@@ -12,10 +12,10 @@ import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.TargetCluster;
 import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
-import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
@@ -32,7 +32,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +58,6 @@ public record Preflight(
 
     /** The number of keys that a node receives, and their approximate memory usage. */
     public record Gain(Node node, long keys, long bytes) {}
-
-    /** Number of recent topology versions whose servers may still have leftover keys from a move. */
-    private static final int RECENT_VERSIONS = 4;
 
     /**
      * Checks all in-sync sources and targets concurrently.
@@ -138,7 +134,9 @@ public record Preflight(
         Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
         Set<String> unknownServers = new HashSet<>();
-        OnlyCopyCheck onlyCopies = new OnlyCopyCheck(source, current, after, participants.targets(), options);
+        MoveHistory history = new MoveHistory(source.history());
+        OnlyCopyCheck onlyCopies =
+                new OnlyCopyCheck(source.name(), history, current, after, participants.targets(), options);
         boolean claimed = false;
         try (NodeClientFactory clientFactory = NodeClientFactory.open(
                 participants.all(),
@@ -173,8 +171,8 @@ public record Preflight(
                 }
                 findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
                 claimed = cluster != null
-                        && ClusterChecks.readClaim(clientFactory, cluster, source, current.version())
-                                .filter(claim -> claim.allowsDeletion(current.topology(), source))
+                        && ClusterChecks.readClaim(clientFactory, cluster, history, current.version())
+                                .filter(claim -> claim.allowsDeletion(current.topology(), history))
                                 .isPresent();
             }
         }
@@ -190,7 +188,7 @@ public record Preflight(
                         moving,
                         sources,
                         targets,
-                        node -> !unknownServers.contains(MovingKeys.server(node)) && wasInFleet(node, source, current),
+                        node -> !unknownServers.contains(MovingKeys.server(node)) && history.wasInFleet(node, current),
                         onlyCopies::risk)
                 .run());
         if (cluster != null) {
@@ -254,31 +252,6 @@ public record Preflight(
                             + "): this move replaces it, and stops its mover if that is still running"));
         }
         return findings;
-    }
-
-    private static boolean wasInFleet(Node node, TopologySource source, Revision current) {
-        String server = NodeClientFactory.hostAndPort(node);
-        Predicate<Revision> includesServer = revision -> Stream.concat(
-                        Stream.of(revision.topology()), revision.next().stream())
-                .flatMap(topology -> topology.nodes().stream())
-                .anyMatch(candidate -> NodeClientFactory.hostAndPort(candidate).equalsIgnoreCase(server));
-        if (includesServer.test(current)) {
-            return true;
-        }
-        List<HistoryEntry> history = source.history();
-        // Count from the last topology change, because failovers and rejoins also publish versions.
-        long lastChange = history.stream()
-                .map(HistoryEntry::revision)
-                .filter(revision ->
-                        revision.next().isPresent() || !revision.topology().equals(current.topology()))
-                .mapToLong(Revision::version)
-                .max()
-                .orElse(current.version());
-        return history.stream()
-                .map(HistoryEntry::revision)
-                .filter(revision -> revision.version()
-                        >= (current.replication().isPresent() ? lastChange + 1 : current.version()) - RECENT_VERSIONS)
-                .anyMatch(includesServer);
     }
 
     /** Returns a copy with additional findings. */

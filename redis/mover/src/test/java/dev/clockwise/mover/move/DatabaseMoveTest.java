@@ -67,7 +67,7 @@ class DatabaseMoveTest extends MoveFixture {
         assertThat(List.of(outcome.keys(), outcome.removed())).containsOnly((long) moving);
         assertThat(call(c, "INFO keyspace")).doesNotContain("db2");
         assertServesBothDatabases(three);
-        assertOutcome(Status.MOVED, move(LastMove.planReversal(source, source.current())));
+        assertOutcome(Status.MOVED, move(MovePlan.planReversal(source, source.current())));
         assertServesBothDatabases(two);
     }
 
@@ -133,13 +133,11 @@ class DatabaseMoveTest extends MoveFixture {
     void rerunFindsOriginalsAtASourceThatHasLostItsFence() {
         crashMoveAt(Step.REMOVE, three);
         two.nodes().forEach(node -> callIn(0, node, "FLUSHDB"));
-        LastMove last = LastMove.find(source).orElseThrow();
-        assertThat(last.hasLeftovers(source.current(), TestFleet::withLongTimeouts))
-                .isTrue();
+        MoveOptions options = MoveOptions.of("move").withNodeOptions(TestFleet::withLongTimeouts);
+        assertThat(MovePlan.findUnfinished(source, options, last -> true)).isPresent();
         assertThat(assertOutcome(Status.MOVED, move(three)).removed())
                 .isEqualTo(keysOf(three, c).size());
-        assertThat(last.hasLeftovers(source.current(), TestFleet::withLongTimeouts))
-                .isFalse();
+        assertThat(MovePlan.findUnfinished(source, options, last -> true)).isEmpty();
     }
 
     @Test

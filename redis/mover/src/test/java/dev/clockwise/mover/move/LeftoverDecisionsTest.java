@@ -32,7 +32,7 @@ class LeftoverDecisionsTest extends MoveFixture {
             4  | FLUSHALL | republish      | false | WARNING | ignores
             -1 | FLUSHALL | republish      | false | RISK    | ignores
             3  | PING     | apply and undo | true  | RISK    | ignores
-            3  | FLUSHALL | start reverse  | false | RISK    | deletes
+            3  | FLUSHALL | start reverse  | false | RISK    | ignores
             """)
     void originalsAfterACutover(
             long fence,
@@ -54,7 +54,7 @@ class LeftoverDecisionsTest extends MoveFixture {
         }
 
         MoveOptions options = MoveOptions.of("move").withNodeOptions(TestFleet::withLongTimeouts);
-        assertThat(LastMove.findUnfinished(source, options, last -> true).isPresent())
+        assertThat(MovePlan.findUnfinished(source, options, last -> true).isPresent())
                 .isEqualTo(resumes);
         assertDecisions(twoNodes, reverse, cancel);
     }

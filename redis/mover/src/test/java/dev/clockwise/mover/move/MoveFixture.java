@@ -7,6 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fence.ReservedKeys;
@@ -176,7 +177,7 @@ abstract class MoveFixture {
      * Asserts that the topology is published with no move in progress, and that each server has exactly its own keys.
      */
     void assertServes(Topology topology) {
-        assertThat(LeftoverRemover.isStableAt(source.current(), topology)).isTrue();
+        assertThat(MoveHistory.isStableAt(source.current(), topology)).isTrue();
         for (Node server : threeNodes.nodes()) {
             assertThat(call(server, "KEYS *")
                             .lines()

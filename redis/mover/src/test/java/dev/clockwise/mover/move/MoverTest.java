@@ -7,6 +7,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.Audit;
+import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
@@ -41,7 +42,12 @@ class MoverTest extends MoveFixture {
             MoveOutcome joinOutcome = assertOutcome(Status.MOVED, move(threeNodes));
             assertThat(joinOutcome.removed()).isEqualTo(joinOutcome.keys()).isPositive();
             assertThat(joinOutcome.hold()).isPositive();
-            assertOutcome(Status.MOVED, move(LastMove.find(source).orElseThrow().before()));
+            assertOutcome(
+                    Status.MOVED,
+                    move(new MoveHistory(source.history())
+                            .lastCutover()
+                            .orElseThrow()
+                            .before()));
         });
         twoNodes.nodes().forEach(node -> call(node, "DEL " + String.join(" ", counters)));
         assertServes(twoNodes);
@@ -114,7 +120,7 @@ class MoverTest extends MoveFixture {
         faults.put(step, Mover::stop);
         assertOutcome(Status.CANCELLED, move(threeNodes));
         assertServes(twoNodes);
-        assertThat(LastMove.find(source)).isEmpty();
+        assertThat(new MoveHistory(source.history()).lastCutover()).isEmpty();
     }
 
     @ParameterizedTest

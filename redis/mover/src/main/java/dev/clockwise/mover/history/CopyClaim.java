@@ -1,4 +1,4 @@
-package dev.clockwise.mover.copy;
+package dev.clockwise.mover.history;
 
 import static dev.clockwise.wire.reply.RespConversions.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -6,18 +6,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.mover.copy.TargetCluster;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.resharding.ClusterReference;
-import dev.clockwise.topology.HistoryEntry;
-import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -40,7 +37,6 @@ public record CopyClaim(String fleet, long version) {
     /** The reserved key that holds the claim. A cluster has no fence, so the fence's key is free. */
     public static final String KEY = Fence.KEY;
 
-    private static final int MAX_VERSIONS = 200;
     private static final Pattern FORMAT = Pattern.compile("copy-of (\\S+) (\\d{1,18})");
 
     public static CopyClaim of(Topology sources, long version) {
@@ -53,25 +49,27 @@ public record CopyClaim(String fleet, long version) {
                 UUID.nameUUIDFromBytes(servers.toString().getBytes(UTF_8)).toString(), version);
     }
 
-    /** Reads the claim key. If it may have been evicted, looks for an unrevoked claim of the move at {@code lastVersion} in the script cache. Reads the store's history in the calling thread. */
+    /** Reads the claim key. If it may have been evicted, looks for an unrevoked claim of the move at {@code lastVersion} in the script cache. */
     public static CompletableFuture<Optional<CopyClaim>> read(
-            NodeClient holder, TopologySource store, long lastVersion) {
-        List<CopyClaim> candidates = new ArrayList<>();
-        Revision previous = null;
-        for (HistoryEntry entry : store.history(Math.max(0, lastVersion - MAX_VERSIONS), lastVersion)) {
-            if (entry.revision().next().isPresent()) {
-                candidates.add(of(entry.revision().topology(), entry.version()));
-            } else if (previous == null
-                    || previous.deadline().isEmpty()
-                    || entry.revision().completes(previous)) {
-                candidates.clear(); // only an aborted hold ends a move without a cutover or a cleanup
-            }
-            previous = entry.revision();
-        }
+            NodeClient holder, MoveHistory history, long lastVersion) {
+        List<CopyClaim> candidates = history.unfinishedCopyAt(lastVersion).stream()
+                .map(revision -> of(revision.topology(), revision.version()))
+                .toList();
         return holder.execute(Fence.readCommand())
                 .thenCompose(value -> value.toString().isEmpty() && !candidates.isEmpty()
                         ? holder.info("all").thenCompose(info -> findEvicted(holder, info, candidates))
                         : CompletableFuture.completedFuture(parse(value)));
+    }
+
+    /** Returns a standalone target's fence, or the version of its claim if it has evicted the fence. */
+    public static CompletableFuture<Long> readFenceOrClaim(
+            AsyncNodeClient target, MoveHistory history, long lastVersion) {
+        return target.readFence()
+                .thenCompose(fence -> fence != Fence.NONE
+                        ? CompletableFuture.completedFuture(fence)
+                        : read(target, history, lastVersion)
+                                .thenApply(
+                                        claim -> claim.map(CopyClaim::version).orElse(fence)));
     }
 
     private static CompletableFuture<Optional<CopyClaim>> findEvicted(
@@ -127,14 +125,9 @@ public record CopyClaim(String fleet, long version) {
         return Placement.of(cluster.topology()).owner(KEY);
     }
 
-    /** Returns whether this claim belongs to the given servers, and no cutover has turned the copy into live data. Reads the store's history. */
-    public boolean allowsDeletion(Topology sources, TopologySource store) {
-        List<HistoryEntry> history = store.history(version, Long.MAX_VALUE);
-        return equals(of(sources, version))
-                && history.stream().anyMatch(entry -> entry.version() == version)
-                && history.stream()
-                        .noneMatch(entry ->
-                                ClusterReference.isCluster(entry.revision().topology()));
+    /** Returns whether this claim belongs to the given servers, and no cutover has turned the copy into live data. */
+    public boolean allowsDeletion(Topology sources, MoveHistory history) {
+        return equals(of(sources, version)) && history.isStandaloneSince(version);
     }
 
     public static String notEmptyMessage(TargetCluster cluster, long keys) {
