@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests {@code clockwise audit} on three real servers with a replication factor of 2. */
 class AuditReplicasTest {
@@ -79,6 +83,33 @@ class AuditReplicasTest {
         assertThat(callHolder(1, "GET k2") + callHolder(1, "TTL k3") + callHolder(1, "EXISTS k4"))
                 .isEqualTo("$1\r\nv\r\n:-1\r\n:0\r\n");
         operator.run(0, "audit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"allkeys-lru", "volatile-lru"})
+    @Tag("long")
+    void evictedCopiesNeedNoRepair(String policy) {
+        operator.run(0, "move --replicas 3 --yes");
+        fleet.callAllNodes("CONFIG SET maxmemory 1gb");
+        fleet.callAllNodes("CONFIG SET maxmemory-policy volatile-lru");
+        FleetOperator.keys().limit(20).forEach(key -> fleet.callAllNodes("EXPIRE " + key + " 1000"));
+        fleet.callNode("a", "CONFIG SET maxmemory 1");
+        Waits.until(() -> fleet.callNode("a", "INFO keyspace").contains("expires=0"));
+        fleet.callNode("a", "CONFIG SET maxmemory 1gb");
+        fleet.callAllNodes("CONFIG SET maxmemory-policy " + policy);
+
+        assertThat(operator.run(0, "audit").text())
+                .contains("0 keys differ", "200 compared", "20 keys are missing")
+                .doesNotContain("--repair");
+
+        fleet.callNode("b", "SET k1 other KEEPTTL"); // the two remaining copies differ
+        fleet.callNode("b", "DEL k100"); // b has evicted nothing
+        fleet.callNode("a", "DEL k101"); // has no TTL
+        JsonNode copies = operator.run(0, "audit --repair --yes --trust-file --json")
+                .json()
+                .get("copies");
+        assertThat(copies.get("repaired").asInt()).isEqualTo(policy.startsWith("allkeys") ? 2 : 3);
+        assertThat(copies.get("evicted").asInt()).isEqualTo(policy.startsWith("allkeys") ? 20 : 19);
     }
 
     @Test

@@ -16,6 +16,10 @@ import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.mover.audit.Repair;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.history.KeyStatus;
+import dev.clockwise.mover.history.MoveHistory;
+import dev.clockwise.mover.history.MoveRecord;
+import dev.clockwise.mover.history.Originals;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
@@ -195,10 +199,23 @@ public final class AuditCommand extends ReportCommand {
         }
     }
 
-    private void warnAboutOnlyCopies(AuditReport report) {
+    /** Warns of what a removal would lose, and returns whether the last move keeps its originals on purpose. */
+    private boolean warnAboutOnlyCopies(AuditReport report) {
         if (report.strayKeysMissingOnOwner() > 0) {
             terminal.warn(AuditText.onlyCopyWarning(report));
         }
+        Revision current = report.revision();
+        boolean kept = new MoveHistory(location.readHistory())
+                .lastCutover()
+                .filter(move -> MoveRecord.equalIgnoringEpoch(move.after(), current.topology()))
+                .map(move -> Originals.read(move, move.after().nodes(), current, credentials::applyTo))
+                .filter(originals -> originals.anyIs(KeyStatus.ONLY_COPIES))
+                .isPresent();
+        if (kept) {
+            terminal.warn("warning: the last move has kept its originals, because they may be the only copies:"
+                    + " see \"A new server has lost its keys\" in docs/guides/failures.md");
+        }
+        return kept;
     }
 
     private boolean confirmRemoval(AuditReport report) {
@@ -217,9 +234,10 @@ public final class AuditCommand extends ReportCommand {
             terminal.printIgnoringBrokenPipe(
                     () -> Json.write(terminal.out(), out -> AuditJson.write(report, removal, repaired, out)));
         } else if (report.strayKeys() > 0 && !remove) {
-            warnAboutOnlyCopies(report);
-            terminal.printIgnoringBrokenPipe(() -> terminal.println(
-                    report.isReplicated() ? "Add --remove to delete the stray keys." : "Add --remove to delete them."));
+            if (!warnAboutOnlyCopies(report) && report.revision().next().isEmpty()) {
+                String keys = report.isReplicated() ? "the stray keys" : "them";
+                terminal.printIgnoringBrokenPipe(() -> terminal.println("Add --remove to delete " + keys + "."));
+            }
         } else if (report.strayKeys() > 0 && removal.stopReason() == null && repaired.stopReason() == null) {
             terminal.printIgnoringBrokenPipe(() -> AuditText.printRemoval(report, removal, terminal));
         }

@@ -34,6 +34,7 @@ final class AuditJson {
                 .number("differing", divergence.differing())
                 .number("missingAtPrimary", divergence.missingAtPrimary())
                 .number("unconfirmed", divergence.unconfirmed())
+                .number("evicted", divergence.evicted())
                 .number("repaired", repair.repaired())
                 .array("examples", divergence.examples(), json::text);
     }

@@ -67,6 +67,10 @@ final class AuditText {
         terminal.println(Styled.bold(Formatting.plural(divergence.differing(), "key differs", "keys differ")
                 + " between in-sync copies, among " + Formatting.count(divergence.compared()) + " compared"));
         divergence.examples().forEach(example -> terminal.println("  " + example));
+        if (divergence.evicted() > 0) {
+            terminal.println(Formatting.plural(divergence.evicted(), "key is", "keys are")
+                    + " missing only from servers that evict keys, which needs no repair.");
+        }
         if (divergence.unconfirmed() > 0) {
             terminal.println(Formatting.count(divergence.unconfirmed())
                     + " more may differ: run the audit again after a repair.");

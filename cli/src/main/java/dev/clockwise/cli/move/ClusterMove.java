@@ -13,6 +13,7 @@ import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.cluster.ClusterClient;
 import dev.clockwise.mover.cluster.ClusterMover;
+import dev.clockwise.mover.cluster.ClusterSnapshot;
 import dev.clockwise.mover.cluster.SlotMovePlanner;
 import dev.clockwise.mover.cluster.SlotPreflight;
 import dev.clockwise.mover.cluster.WeightChange;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -112,13 +114,18 @@ final class ClusterMove {
         }
         long bytesPerKey = 0;
         if (plan.needsPreflight()) {
-            SlotPreflight preflight = BusyIndicator.run(
+            Function<ClusterSnapshot, SlotPreflight> check = snapshot -> BusyIndicator.run(
                     terminal,
                     "checking the servers",
-                    () -> SlotPreflight.of(cluster, plan.snapshot(), plan.goal(), settings.allKeys()));
+                    () -> SlotPreflight.of(cluster, snapshot, plan.goal(), settings.allKeys()));
+            SlotPreflight preflight = check.apply(plan.snapshot());
             output.printPreflight(preflight);
             if (!confirm(preflight)) {
                 return ExitCodes.PROBLEM_FOUND;
+            }
+            if (!settings.yes()) {
+                SlotPreflight latest = check.apply(planner.requireUnchanged(plan));
+                PreflightFinding.requireConfirmed(preflight.findings(), latest.findings());
             }
             bytesPerKey = preflight.bytes() / Math.max(1, preflight.keys());
         }

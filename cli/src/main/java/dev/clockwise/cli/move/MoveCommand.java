@@ -218,7 +218,8 @@ public final class MoveCommand implements Callable<Integer> {
                     return reportNotMoved(location, preflight);
                 }
                 if (!yes) {
-                    MovePlan.requireSameServers(preflight, runPreflight(plan, options));
+                    PreflightFinding.requireConfirmed(
+                            surveyed.findings(), runPreflight(plan, options).findings());
                 }
             }
             return run(location, source, options, plan::run);

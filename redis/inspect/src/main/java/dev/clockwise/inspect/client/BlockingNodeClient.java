@@ -94,6 +94,11 @@ public final class BlockingNodeClient implements AutoCloseable {
         return await(arguments[0].toString(), async.send(RespConversions.command(arguments)));
     }
 
+    /** Keeps later reads from affecting the eviction order, if the server supports and allows that. Does not block. */
+    public void disableTouch() {
+        CompletableFuture<?> unused = async.execute("CLIENT", "NO-TOUCH", "ON");
+    }
+
     /** Sends the command once for each key, in one pipeline. */
     public List<Value> callForEachKey(String command, List<byte[]> keys) {
         List<CompletableFuture<Value>> replies =

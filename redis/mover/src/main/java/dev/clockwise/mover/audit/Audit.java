@@ -8,6 +8,7 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.copy.EvictionScope;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.identity.IdentityVerifier;
@@ -105,6 +106,9 @@ public final class Audit implements AutoCloseable {
          */
         boolean outOfSync;
 
+        /** The keys that the server may have evicted. */
+        EvictionScope evicted = EvictionScope.NONE;
+
         private @Nullable String runId;
         private long strayCount;
         private long onlyCopies;
@@ -115,6 +119,13 @@ public final class Audit implements AutoCloseable {
         private Server(BlockingNodeClient client) {
             this.client = client;
             clientsByDatabase.put(0, client);
+        }
+
+        private void connect() {
+            client.disableTouch();
+            InfoReply info = client.await("INFO", client.async().info("default"));
+            evicted = info.number("evicted_keys") > 0 ? EvictionScope.of(info) : EvictionScope.NONE;
+            runId = client.infoField("server", "run_id");
         }
 
         private long scannedKeys() {
@@ -206,8 +217,7 @@ public final class Audit implements AutoCloseable {
         all.forEach(server -> server.outOfSync = member(server.client.node())
                 .filter(member -> member.state() == Member.State.OUT_OF_SYNC)
                 .isPresent());
-        BlockingNodeClient.forEachConcurrently(
-                all, server -> server.runIfAvailable(() -> server.runId = server.client.infoField("server", "run_id")));
+        BlockingNodeClient.forEachConcurrently(all, server -> server.runIfAvailable(server::connect));
         excludeUnexpectedData(all, identities);
         Map<String, Server> byRunId = new HashMap<>();
         for (Server candidate : all) {

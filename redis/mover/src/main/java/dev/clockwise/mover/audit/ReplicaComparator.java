@@ -3,6 +3,7 @@ package dev.clockwise.mover.audit;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.Audit.Server;
+import dev.clockwise.mover.copy.EvictionScope;
 import dev.clockwise.mover.copy.ValueDigest;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * Compares the in-sync copies of keys while clients are writing. A mismatch may be caused by a write in flight, so it
@@ -49,8 +49,14 @@ final class ReplicaComparator {
     private long remainingBytes = MAX_SUSPECT_MEMORY_BYTES;
     private long compared;
     private long unconfirmed;
+    private long evicted;
 
-    private record Copy(Server server, ValueDigest content) {}
+    private record Copy(Server server, ValueDigest content) {
+        boolean mayBeEvicted(boolean expires) {
+            return content.isAbsent()
+                    && (expires ? server.evicted != EvictionScope.NONE : server.evicted == EvictionScope.ALL_KEYS);
+        }
+    }
 
     /** Creates a comparator. {@code inSyncServers} returns a key's in-sync servers, starting with the primary. */
     ReplicaComparator(NodeClientFactory clientFactory, Function<byte[], List<Server>> inSyncServers) {
@@ -59,34 +65,34 @@ final class ReplicaComparator {
     }
 
     /**
-     * Compares keys that were scanned on a server. Keys found on a replica are compared only if the primary lacks them,
+     * Compares keys that were scanned on a server. Keys found on a replica are compared only if all earlier servers lack them,
      * which avoids duplicates.
      */
     void add(Server server, List<byte[]> keys) {
-        Map<Server, List<byte[]>> byPrimary = new HashMap<>();
+        Map<List<Server>, List<byte[]>> byEarlierServers = new HashMap<>();
         for (byte[] key : keys) {
             List<Server> servers = inSyncServers.apply(key);
             if (servers.size() > 1 && servers.contains(server) && !suspects.containsKey(new Value.Text(key))) {
-                byPrimary
-                        .computeIfAbsent(servers.get(0), unused -> new ArrayList<>())
+                byEarlierServers
+                        .computeIfAbsent(servers.subList(0, servers.indexOf(server)), unused -> new ArrayList<>())
                         .add(key);
             }
         }
         Set<Value.Text> toCompare = new LinkedHashSet<>();
-        byPrimary.forEach((primary, serverKeys) -> primary.runIfAvailable(
-                () -> (primary.equals(server) ? serverKeys : findMissingKeys(primary, serverKeys))
-                        .forEach(key -> toCompare.add(new Value.Text(key)))));
+        byEarlierServers.forEach((earlier, group) -> {
+            earlier.forEach(other -> other.runIfAvailable(() -> removeExisting(other, group)));
+            if (earlier.stream().allMatch(other -> other.problem == null)) {
+                group.forEach(key -> toCompare.add(new Value.Text(key)));
+            }
+        });
         compared += toCompare.size();
         findMismatchesByElements(
                 findMismatches(toCompare, ValueDigest::readByDump).keySet(), this::addSuspect);
     }
 
-    private static List<byte[]> findMissingKeys(Server server, List<byte[]> keys) {
-        List<Value> found = server.client.callForEachKey("EXISTS", keys);
-        return IntStream.range(0, keys.size())
-                .filter(i -> server.client.requireInteger(found.get(i)) == 0)
-                .mapToObj(keys::get)
-                .toList();
+    private static void removeExisting(Server server, List<byte[]> keys) {
+        Iterator<Value> found = server.client.callForEachKey("EXISTS", keys).iterator();
+        keys.removeIf(key -> server.client.requireInteger(found.next()) > 0);
     }
 
     private void addSuspect(Value.Text key, List<Copy> copies) {
@@ -149,8 +155,15 @@ final class ReplicaComparator {
                     .map(server -> new Copy(
                             server, Objects.requireNonNull(replies.get(server)).next()))
                     .toList();
-            if (!ValueDigest.allEqual(copies.stream().map(Copy::content).toList())) {
+            boolean expires = copies.stream().anyMatch(copy -> copy.content().expires());
+            List<ValueDigest> kept = copies.stream()
+                    .filter(copy -> !copy.mayBeEvicted(expires))
+                    .map(Copy::content)
+                    .toList();
+            if (!ValueDigest.allEqual(kept)) {
                 mismatches.put(key, copies);
+            } else if (!kept.isEmpty() && kept.size() < copies.size()) {
+                evicted++;
             }
         }
         return mismatches;
@@ -168,6 +181,7 @@ final class ReplicaComparator {
                         .filter(copies -> copies.get(0).content().isAbsent())
                         .count(),
                 unconfirmed,
+                evicted,
                 suspects.entrySet().stream()
                         .limit(MAX_EXAMPLES)
                         .map(item -> describe(item.getKey().bytes(), item.getValue()))

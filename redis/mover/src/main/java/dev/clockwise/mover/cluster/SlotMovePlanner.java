@@ -105,10 +105,17 @@ public final class SlotMovePlanner {
     /** Takes the move lock, checks that the plan still applies, and records it. The mover may then run. */
     public void begin(Plan plan, ClusterMover mover, boolean force) {
         mover.acquireLock(plan.snapshot(), force);
-        if (!plan.goal().matches(readSnapshot(plan.goal().servers()))) {
+        requireUnchanged(plan);
+        record(plan, false, ClusterSeeds.change(uri, plan.missingSeeds(), List.of()));
+    }
+
+    /** Returns a new snapshot, or fails if the plan no longer applies to it. */
+    public ClusterSnapshot requireUnchanged(Plan plan) {
+        ClusterSnapshot snapshot = readSnapshot(plan.goal().servers());
+        if (!plan.goal().matches(snapshot)) {
             throw new MoveException("the slots have changed since this plan was made: run the command again");
         }
-        record(plan, false, ClusterSeeds.change(uri, plan.missingSeeds(), List.of()));
+        return snapshot;
     }
 
     /** Records that the move has completed, and removes the servers that have left from the seeds. */

@@ -124,13 +124,6 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
         return stale ? List.of(new PreflightFinding(PreflightFinding.Level.RISK, "old-document", text)) : List.of();
     }
 
-    /** Fails if another server, whose keys the move could delete, has taken an address while the prompt was waiting. */
-    public static void requireSameServers(Preflight confirmed, Preflight latest) {
-        latest.unexpectedDataSince(confirmed).ifPresent(finding -> {
-            throw refusal("a server has changed during the prompt: " + finding.text());
-        });
-    }
-
     public MoveOutcome run(Mover mover) {
         return setsReplicas ? mover.replicate(current.topology(), after) : mover.move(current.topology(), after);
     }

@@ -1,5 +1,7 @@
 package dev.clockwise.mover.preflight;
 
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.REFUSED;
+
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.PublishCheck;
@@ -11,12 +13,12 @@ import dev.clockwise.mover.copy.UnservedKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** Checks that the fleet can have the database count of the target topology. */
 public final class DatabaseChecks {
@@ -74,15 +76,16 @@ public final class DatabaseChecks {
             Topology before, Topology after, UnaryOperator<NodeOptions> options) {
         PublishCheck check = new PublishCheck(before, after);
         PublishCheck.Result result = check.run(check.nodesToAsk(), options);
-        return Stream.concat(
-                        Stream.concat(result.refusals().stream(), result.unchecked().stream())
-                                .map(DatabaseChecks::refusal),
-                        result.risks().stream()
-                                .map(text -> new PreflightFinding(PreflightFinding.Level.RISK, NAME, text)))
-                .toList();
+        List<PreflightFinding> findings = new ArrayList<>();
+        for (String text : result.refusals()) {
+            findings.add(new PreflightFinding(REFUSED, text.startsWith("router ") ? "routers" : NAME, text));
+        }
+        result.unchecked().forEach(text -> findings.add(new PreflightFinding(REFUSED, "no-answer", text)));
+        result.risks().forEach(text -> findings.add(new PreflightFinding(PreflightFinding.Level.RISK, NAME, text)));
+        return findings;
     }
 
     private static PreflightFinding refusal(String text) {
-        return new PreflightFinding(PreflightFinding.Level.REFUSED, NAME, text);
+        return new PreflightFinding(REFUSED, NAME, text);
     }
 }

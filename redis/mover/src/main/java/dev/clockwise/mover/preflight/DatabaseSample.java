@@ -77,6 +77,7 @@ final class DatabaseSample {
 
     /** Reads the first page, and returns the estimated memory of the database if all its keys are small. */
     double start() {
+        client.disableTouch();
         List<byte[]> first = client.nextKeys();
         count(first);
         meanSmallKeyBytes = measureSmallKeys(first);

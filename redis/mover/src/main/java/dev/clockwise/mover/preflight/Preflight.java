@@ -282,20 +282,6 @@ public record Preflight(
                         .toList());
     }
 
-    /**
-     * Returns a finding about a server's existing data or databases that blocks a move, and that an earlier preflight
-     * did not have.
-     */
-    public Optional<PreflightFinding> unexpectedDataSince(Preflight earlier) {
-        return findings.stream()
-                .filter(finding -> isWrongAddress(finding)
-                        || finding.name().equals(DatabaseChecks.NAME)
-                        || (finding.name().equals("not-empty") && finding.level() != PreflightFinding.Level.WARNING))
-                .filter(finding -> earlier.findings.stream()
-                        .noneMatch(known -> known.name().equals(finding.name()) && known.level() == finding.level()))
-                .findFirst();
-    }
-
     /** Returns whether any finding has this level. */
     public boolean hasFinding(PreflightFinding.Level level) {
         return findings.stream().anyMatch(finding -> finding.level() == level);

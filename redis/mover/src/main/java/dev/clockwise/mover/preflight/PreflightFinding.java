@@ -1,6 +1,7 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -54,6 +55,25 @@ public record PreflightFinding(Level level, String name, String text, List<Strin
                 nodes.stream().skip(first.nodes.size()).map(Formatting::quoted).toList();
         String text = first.text + " (also node " + Formatting.list(others, MAX_LISTED) + ")";
         return others.isEmpty() ? first : new PreflightFinding(first.level, first.name, text, nodes, text);
+    }
+
+    /** Throws {@link IllegalArgumentException} if a risk or refusal has appeared, or spread, during a prompt. */
+    public static void requireConfirmed(List<PreflightFinding> confirmed, List<PreflightFinding> latest) {
+        List<String> accepted = new ArrayList<>();
+        confirmed.forEach(finding -> accepted.addAll(finding.occurrences()));
+        for (PreflightFinding finding : latest) {
+            if (finding.level != Level.WARNING
+                    && !finding.occurrences().stream().allMatch(accepted::remove)) {
+                throw new IllegalArgumentException(
+                        "a server has changed during the prompt: " + finding.text + "; nothing was changed");
+            }
+        }
+    }
+
+    /** Identifies this finding at each node, without the text, whose figures change under traffic. */
+    private List<String> occurrences() {
+        List<String> places = nodes.isEmpty() ? List.of("") : nodes;
+        return places.stream().map(node -> level + " " + name + " " + node).toList();
     }
 
     /** The severity of a finding, from highest to lowest. */
