@@ -72,7 +72,6 @@ class RestoreStoreRunbookTest {
         assertThat(site.revision()).isEqualTo(backup);
 
         followRunbook(site, copy);
-        
     }
 
     @ParameterizedTest
@@ -143,7 +142,7 @@ class RestoreStoreRunbookTest {
 
         RunbookRun runbook = site.open(Runbook.RESTORE_STORE).set("COPY", copy);
         runbook.runNext();
-assertThat(site.revision()).isEqualTo(site.routers().get(0).revision());
+        assertThat(site.revision()).isEqualTo(site.routers().get(0).revision());
         runbook.awaitNext();
         runbook.assertFinished();
 

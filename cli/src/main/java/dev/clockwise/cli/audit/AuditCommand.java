@@ -28,6 +28,7 @@ import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.store.Store;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -239,7 +240,11 @@ public final class AuditCommand extends ReportCommand {
         } else if (report.strayKeys() > 0 && !remove) {
             if (!warnAboutOnlyCopies(report) && report.revision().next().isEmpty()) {
                 String keys = report.isReplicated() ? "the stray keys" : "them";
-                terminal.printIgnoringBrokenPipe(() -> terminal.println("Add --remove to delete " + keys + "."));
+                String advice = report.strayKeysMissingOnOwner() == 0
+                        ? "Add --remove to delete " + keys + "."
+                        : "Keys under ONLY COPY exist on no owner, so --remove would lose them. If that is unexpected, this may be the wrong topology: see "
+                                + Runbook.RESTORE_STORE + " or " + Runbook.CLONE_FLEET + ".";
+                terminal.printIgnoringBrokenPipe(() -> terminal.println(advice));
             }
         } else if (report.strayKeys() > 0 && removal.stopReason() == null && repaired.stopReason() == null) {
             terminal.printIgnoringBrokenPipe(() -> AuditText.printRemoval(report, removal, terminal));

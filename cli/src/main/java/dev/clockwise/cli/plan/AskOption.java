@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -93,8 +94,10 @@ public final class AskOption {
                 .filter(node -> hasHost(node) && shouldQuery(node))
                 .toList();
         PublishCheck.Result result = check.run(allowed, credentials::applyTo);
-        if (!result.refusals().isEmpty()) {
-            throw new CliException(summarize(result.refusals()) + "; nothing was written");
+        List<String> refusals = Stream.concat(result.serverRefusals().stream(), result.routerRefusals().stream())
+                .toList();
+        if (!refusals.isEmpty()) {
+            throw new CliException(summarize(refusals) + "; nothing was written");
         }
         if (!force && !result.risks().isEmpty()) {
             throw new CliException(summarize(result.risks()) + ", or add --force; nothing was written");

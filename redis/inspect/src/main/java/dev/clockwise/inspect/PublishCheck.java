@@ -33,11 +33,13 @@ public final class PublishCheck {
     /**
      * The outcome of a check, as lines for the user.
      *
-     * @param refusals what would fail after the publish
+     * @param routerRefusals why routers would fail after the publish
+     * @param serverRefusals why servers would fail
      * @param risks the added databases that have keys on servers which do not own them
      * @param unchecked the servers of the next topology that did not answer
      */
-    public record Result(List<String> refusals, List<String> risks, List<String> unchecked) {}
+    public record Result(
+            List<String> routerRefusals, List<String> serverRefusals, List<String> risks, List<String> unchecked) {}
 
     public PublishCheck(Topology current, Topology next) {
         newFeatures = Feature.introduced(current, next);
@@ -67,9 +69,10 @@ public final class PublishCheck {
     /** Queries some or all of {@link #nodesToAsk}. */
     public Result run(List<Node> nodes, UnaryOperator<NodeOptions> options) {
         if (nodes.isEmpty()) {
-            return new Result(List.of(), List.of(), List.of());
+            return new Result(List.of(), List.of(), List.of(), List.of());
         }
-        Set<String> refusals = new ConcurrentSkipListSet<>();
+        Set<String> routers = new ConcurrentSkipListSet<>();
+        Set<String> servers = new ConcurrentSkipListSet<>();
         Set<String> risks = new ConcurrentSkipListSet<>();
         Set<String> unchecked = new ConcurrentSkipListSet<>();
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
@@ -77,10 +80,10 @@ public final class PublishCheck {
                 boolean stays = next.nodes().contains(node);
                 try (BlockingNodeClient client = new BlockingNodeClient(factory, node, Long.MAX_VALUE)) {
                     if (stays && databases > 1) {
-                        checkServer(client, refusals);
+                        checkServer(client, servers);
                     }
                     if (concernsRouters()) {
-                        Presence.parseAll(client.clients()).forEach(router -> checkRouter(router, refusals));
+                        Presence.parseAll(client.clients()).forEach(router -> checkRouter(router, routers));
                     }
                     if (addsDatabases && current.nodes().contains(node)) {
                         checkAddedDatabases(factory, client, risks);
@@ -92,7 +95,7 @@ public final class PublishCheck {
                 }
             });
         }
-        return new Result(List.copyOf(refusals), List.copyOf(risks), List.copyOf(unchecked));
+        return new Result(List.copyOf(routers), List.copyOf(servers), List.copyOf(risks), List.copyOf(unchecked));
     }
 
     private boolean concernsRouters() {

@@ -77,9 +77,8 @@ public final class DatabaseChecks {
         PublishCheck check = new PublishCheck(before, after);
         PublishCheck.Result result = check.run(check.nodesToAsk(), options);
         List<PreflightFinding> findings = new ArrayList<>();
-        for (String text : result.refusals()) {
-            findings.add(new PreflightFinding(REFUSED, text.startsWith("router ") ? "routers" : NAME, text));
-        }
+        result.routerRefusals().forEach(text -> findings.add(new PreflightFinding(REFUSED, "routers", text)));
+        result.serverRefusals().forEach(text -> findings.add(refusal(text)));
         result.unchecked().forEach(text -> findings.add(new PreflightFinding(REFUSED, "no-answer", text)));
         result.risks().forEach(text -> findings.add(new PreflightFinding(PreflightFinding.Level.RISK, NAME, text)));
         return findings;

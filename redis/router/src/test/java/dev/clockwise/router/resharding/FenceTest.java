@@ -322,7 +322,8 @@ class FenceTest {
             direct.call("CLIENT KILL TYPE normal"); // as a mover does before cutover
             direct.call("DEL k");
             restoredStoreRead.complete(revisionAt(3));
-            await().untilAsserted(() -> assertThat(trySet(router)).contains("version 5 or higher", "DEL " + Fence.KEY));
+            await().untilAsserted(() -> assertThat(trySet(router))
+                    .contains("fenced at version 5", "only has version 3", "restore-store.md"));
             assertThat(fenceVersion()).isEqualTo(5);
             assertThat(direct.call("EXISTS k")).isEqualTo(":0\r\n");
             direct.call("DEL " + Fence.KEY);
@@ -386,7 +387,7 @@ class FenceTest {
         CompletableFuture<String> stayingKeyWrite = outcome(router.set(keyOf("a", newRevision), "1"));
         FleetLoop loop = router.fleet().controlLoop();
         await().until(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
-                .anyMatch(status -> status.waiting() == 3));
+                .anyMatch(status -> status.waiting() == 4)); // the flush is preceded by a read of the fence
         storeRead.complete(newRevision);
         assertThat(movedKeyWrite.join()).contains("TRYAGAIN");
         assertThat(flush.join()).contains("TRYAGAIN");
