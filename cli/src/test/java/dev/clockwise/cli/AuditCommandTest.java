@@ -126,7 +126,7 @@ class AuditCommandTest {
     @Tag("long")
     void suggestionToRemoveWarnsAboutOnlyCopies() {
         CommandRun found = run("audit", "");
-        assertThat(found.text()).contains("Add --remove");
+        assertThat(found.text()).contains("--remove would lose them", "clone-fleet.md");
         assertThat(found.err()).contains("3,200 stray keys are missing from the owning node");
     }
 
