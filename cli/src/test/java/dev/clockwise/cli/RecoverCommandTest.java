@@ -3,6 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -87,6 +88,62 @@ class RecoverCommandTest {
 
         operator.run(0, "recover --yes");
         operator.assertCopies(2);
+    }
+
+    @Test
+    @Tag("long")
+    void onlyCopiesInSnapshotsFromBeforeReplicationAreGivenUpOnlyWithForce() throws Exception {
+        operator.startNodes(3, 1);
+        List<String> ids = fleet.runningNodes();
+        fleet.callNode("a", "MSET other v");
+        fleet.callNode("a", "MOVE other 3");
+        for (String id : ids) {
+            fleet.snapshot(id, Files.createDirectory(fleet.folder().resolve(id)));
+        }
+        try (TestClient node = fleet.server("a").connect()) {
+            node.call("SELECT 3");
+            node.call("DEL other");
+        }
+        operator.run(0, "move --replicas 2 --weight a=3 --yes");
+        for (String id : ids) {
+            fleet.kill(id);
+            fleet.restart(id, "--dir", fleet.folder().resolve(id).toString());
+            operator.run(0, "accept --yes " + id);
+        }
+        Revision revisionBeforeRecovery = operator.revision();
+
+        CommandRun refused = operator.run(1, "recover --yes");
+
+        assertThat(refused.err()).contains("--force", "nothing was changed");
+        assertThat(refused.text()).contains("1 outside database 0").doesNotContain("restarted empty", "are empty");
+        assertThat(operator.revision()).isEqualTo(revisionBeforeRecovery);
+        long announced = operator.run(0, "recover --yes --force --json")
+                .json()
+                .at("/loss/onlyCopies")
+                .asLong();
+        assertThat(refused.text()).contains(announced + " stored keys would be lost");
+        assertThat(FleetOperator.keys()
+                        .filter(key -> fleet.callNode(operator.holders(key).get(0), "EXISTS " + key)
+                                .equals(":0\r\n"))
+                        .count())
+                .isPositive()
+                .isEqualTo(announced);
+    }
+
+    @Test
+    @Tag("long")
+    void keyThatOnlyTheNewerDiskHasNeedsForce() throws Exception {
+        operator.startNodes(2, 1);
+        operator.run(0, "move --replicas 2 --yes");
+        fleet.callNode(operator.holders("k0").get(0), "DEL k0");
+        for (String id : List.of("a", "b")) {
+            fleet.snapshot(id, Files.createDirectory(fleet.folder().resolve(id)));
+            fleet.kill(id);
+            fleet.restart(id, "--dir", fleet.folder().resolve(id).toString());
+        }
+
+        assertThat(operator.run(1, "recover --yes").text()).contains("1 stored key would be lost");
+        assertThat(fleet.callNode(operator.holders("k0").get(1), "EXISTS k0")).isEqualTo(":1\r\n");
     }
 
     private CommandRun recoverWithAnswer(String answer) {

@@ -175,7 +175,8 @@ class UnshardedKeysTest {
         assertThat(client.ask("EVAL", INCREMENT, "0")).isEqualTo(":2\r\n");
         fleet.restart("b");
         fleet.restart("a");
-        assertThat(operator.run(1, "recover").text()).contains("of the sharded keys and all unsharded keys");
+        assertThat(operator.run(1, "recover").text())
+                .contains("of the sharded keys and all unsharded keys", "the unsharded keys are lost");
     }
 
     @Test

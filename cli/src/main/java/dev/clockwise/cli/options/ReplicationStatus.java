@@ -103,7 +103,7 @@ public final class ReplicationStatus {
                     case NOTHING -> "";
                     case HINTED -> ", needs hinted handoff";
                     case UNKNOWN -> ", needs a full resync";
-                    case ALL -> ", came back empty and needs a full resync";
+                    case ALL -> ", lost its replicated data and needs a full resync";
                 };
     }
 

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
             "  clockwise recover -t topology.yaml",
             "  clockwise recover -t zk://zk-1/cache --yes --json",
             "",
-            "Exit codes: 0 if all nodes are in sync; 1 if the recovery was not confirmed; 2 if it is"
+            "Exit codes: 0 if all nodes are in sync; 1 if the recovery was not confirmed or needs --force; 2 if it is"
                     + " impossible or failed. See docs/guides/failures.md."
         })
 public final class RecoverCommand implements Callable<Integer> {
@@ -71,6 +71,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     private boolean yes;
+
+    @Option(names = "--force", description = "Recover even if keys that a server still has would be lost.")
+    private boolean force;
 
     @Option(names = "--json", description = "Print one JSON document when the recovery finishes.")
     private boolean json;
@@ -99,12 +102,18 @@ public final class RecoverCommand implements Callable<Integer> {
                 printJson("in-sync", loss, null);
                 return ExitCodes.OK;
             }
+            if (loss.onlyCopies() > 0 && !force) {
+                printJson("declined", loss, null);
+                terminal.warn(
+                        "not recovered: back up the data files, and add --force to give up the keys that would be lost; nothing was changed");
+                return ExitCodes.PROBLEM_FOUND;
+            }
             // Do not prompt with --json, because the loss report has not been shown.
             boolean interactive = terminal.stdinIsTty() && !json;
             if (!yes
                     && !(interactive
                             && terminal.confirm(
-                                    loss.affected() > 0
+                                    loss.losesData()
                                             ? "Accept this loss, and recover now?"
                                             : "Resync these nodes now?"))) {
                 printJson("declined", loss, null);

@@ -27,6 +27,7 @@ final class RecoverJson {
                 .number("restarted", loss.restarted())
                 .number("tied", loss.tied())
                 .bool("unsharded", loss.unsharded())
+                .number("onlyCopies", loss.onlyCopies())
                 .text("method", Method.COUNTED.toString())
                 .array("members", loss.members(), member -> ReplicationStatus.write(member, json));
     }

@@ -7,6 +7,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.RecoveryLoss;
+import dev.clockwise.mover.move.RecoveryLoss.StoredKeys;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
@@ -28,11 +29,13 @@ final class RecoverText {
             terminal.println(Styled.bold("Nothing to recover. "), ReplicationStatus.summary(current));
             return;
         }
-        TextTable table = new TextTable("NODE", "DATA");
-        loss.members().forEach(member -> table.addRow(member.id(), describeData(member, current)));
+        TextTable table = new TextTable("NODE", "DATA", "KEYS");
+        loss.members()
+                .forEach(member -> table.addRow(
+                        member.id(), describeData(member, current, loss), describeKeys(keysOf(member, loss))));
         table.print(terminal);
         terminal.println();
-        if (loss.affected() == 0) {
+        if (!loss.losesData()) {
             terminal.println(
                     Styled.bold("No loss was found"),
                     " in a sample of keys: each has an in-sync copy. Running routers resync these nodes"
@@ -42,18 +45,32 @@ final class RecoverText {
                     Styled.boldWarning(KeyShares.describe(current.topology(), loss.affected(), loss.unsharded())
                             + " have no in-sync copy"),
                     " (estimated from sample keys):");
-            printShare(loss.gone(), "are lost: all their nodes are empty");
+            printShare(loss.gone(), "are lost, unless the first of their nodes has loaded them from an older backup");
             printShare(loss.outdated(), "revert to the values that a node had when it fell out of sync");
             printShare(loss.restarted() - loss.tied(), "revert to the data on disk of the node that was in sync last");
             printShare(
                     loss.tied(),
                     "have nodes that failed together, and revert to the data on disk of the first of them in their"
                             + " preference list, even if another node's disk is newer");
+            Member source = loss.unshardedSource();
+            if (source != null) {
+                terminal.println("  the unsharded keys "
+                        + (keysOf(source, loss).total() == 0
+                                ? "are lost"
+                                : (source.missing() == Member.Missing.ALL
+                                                ? "are lost, except for any on node "
+                                                : "revert to the data of node ")
+                                        + Formatting.quoted(source.id())));
+            }
             terminal.println("Recovery overwrites the other copies of these keys, and deletes a key if the chosen node"
                     + " lacks it. To keep those copies, back up the servers' data files first.");
             terminal.println("Do not empty or restart any node: each may have the only copy of some keys.");
         }
-        if (loss.gone() > 0) {
+        if (loss.onlyCopies() > 0) {
+            terminal.println(
+                    Styled.boldWarning(Formatting.plural(loss.onlyCopies(), "stored key") + " would be lost"),
+                    ", because the chosen nodes lack them. If you have loaded snapshots, restore them with the topology of their time instead: see docs/guides/upgrade-and-backup.md#a-whole-fleet.");
+        } else if (loss.gone() > 0) {
             terminal.println("If an empty node has a snapshot or an append-only file that it did not load, do not"
                     + " confirm yet: see docs/guides/failures.md#all-copies-of-some-keys-are-lost.");
         }
@@ -63,9 +80,20 @@ final class RecoverText {
         terminal.println();
     }
 
-    private static String describeData(Member member, Revision current) {
+    private static StoredKeys keysOf(Member member, RecoveryLoss loss) {
+        return loss.stored().getOrDefault(member.id(), new StoredKeys(0, 0, 0));
+    }
+
+    private static String describeKeys(StoredKeys keys) {
+        String unserved = " (" + Formatting.count(keys.inOtherDatabases()) + " outside database 0: kept, not served)";
+        return Formatting.count(keys.total()) + (keys.inOtherDatabases() == 0 ? "" : unserved);
+    }
+
+    private static String describeData(Member member, Revision current, RecoveryLoss loss) {
         if (member.missing() == Member.Missing.ALL) {
-            return "none of the affected keys (restarted empty)";
+            return keysOf(member, loss).total() == 0
+                    ? "none (restarted empty)"
+                    : "restarted without its replicated data";
         }
         return member.since() > current.version()
                 ? "data loaded from disk at restart"

@@ -87,7 +87,6 @@ final class Recovery {
                 .orElseThrow(() ->
                         new MoveException("the topology is not replicated, so there are no replicas to recover from:"
                                 + " begin replication with clockwise move --replicas 2"));
-        Map<String, Incarnation> incarnations;
         try (MoveConnections servers = new MoveConnections(job, current, allActive(current))) {
             servers.findUnreachable().values().stream().findFirst().ifPresent(failure -> {
                 throw new MoveException(
@@ -97,8 +96,12 @@ final class Recovery {
                                 + " permanently lost, see docs/guides/failures.md#all-copies-of-some-keys-are-lost");
             });
             servers.requireDistinctPrimaries(Set.of());
-            incarnations = new ReplicationSteps(job, servers).claimIncarnations(current);
+            return plan(current, replicationState, servers);
         }
+    }
+
+    private Plan plan(Revision current, Replication replicationState, MoveConnections servers) {
+        Map<String, Incarnation> incarnations = new ReplicationSteps(job, servers).claimIncarnations(current);
         Function<Member, Incarnation> incarnationOf = member -> Objects.requireNonNull(incarnations.get(
                 MovingKeys.server(current.topology().node(member.id()).orElseThrow())));
         List<Member> restarted = replicationState.members().stream()
@@ -115,7 +118,11 @@ final class Recovery {
                 current.thenMembers(replicationState.withNotInSync(member -> member.withState(Member.State.JOINING))));
         boolean resynced = replicationState.outages().isEmpty()
                 && replicationState.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
-        return new Plan(current, joining, resynced, estimateLoss(joining));
+        job.waiter().setPeriodicTask(servers::keepAlive);
+        RecoveryScan scan = new RecoveryScan(job.waiter(), servers, joining);
+        Map<String, RecoveryLoss.StoredKeys> stored = new TreeMap<>();
+        joining.holders().forEach(holder -> stored.put(holder.node().id(), scan.count(holder)));
+        return new Plan(current, joining, resynced, estimateLoss(joining, stored));
     }
 
     private static Participants allActive(Revision revision) {
@@ -124,7 +131,7 @@ final class Recovery {
         return new Participants(active, active);
     }
 
-    private static RecoveryLoss estimateLoss(Membership joining) {
+    private static RecoveryLoss estimateLoss(Membership joining, Map<String, RecoveryLoss.StoredKeys> stored) {
         Placement placement = joining.placement;
         Replication replicationState = joining.replicationState();
         Map<String, Member> members = new TreeMap<>();
@@ -160,7 +167,13 @@ final class Recovery {
                 gone / KeyShares.SAMPLE,
                 tied / KeyShares.SAMPLE,
                 placement.topology().sharding().isPresent()
-                        && replicaSet.load(joining, Sharding.unshardedKey()).completeCopy() == null);
+                                && replicaSet
+                                                .load(joining, Sharding.unshardedKey())
+                                                .completeCopy()
+                                        == null
+                        ? replicaSet.entryOf(Objects.requireNonNull(replicaSet.bestCopy()))
+                        : null,
+                stored);
     }
 
     private static long countCopiesAsRecentAs(Member best, ReplicaSet replicaSet) {
@@ -174,7 +187,9 @@ final class Recovery {
         for (int tries = 1; ; tries++) {
             try {
                 Plan plan = planLatest();
-                if (plan.loss().affected() > accepted.affected() || plan.loss().gone() > accepted.gone()) {
+                if (plan.loss().affected() > accepted.affected()
+                        || plan.loss().gone() > accepted.gone()
+                        || plan.loss().onlyCopies() > accepted.onlyCopies()) {
                     throw new MoveException("the data loss is now greater than what was accepted");
                 }
                 if (!plan.loss().isFullyInSync()) {

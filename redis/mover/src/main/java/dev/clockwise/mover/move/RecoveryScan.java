@@ -1,0 +1,58 @@
+package dev.clockwise.mover.move;
+
+import static dev.clockwise.wire.reply.RespConversions.numberOf;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.route.ReplicaSet;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.reply.ScanCursor;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** Counts the keys of a server, and those among them that a recovery would lose. Writes nothing. */
+record RecoveryScan(MoveWaiter waiter, MoveConnections servers, Membership joining) {
+    private static final int PAGE_KEYS = 1_000;
+
+    /** The copies of a key do not expire at the same instant, so one with less time left is not counted as lost. */
+    private static final long MIN_TTL_MILLIS = 2_000;
+
+    RecoveryLoss.StoredKeys count(Holder holder) {
+        AsyncNodeClient server = servers.connectionTo(holder.node());
+        long onlyCopies = 0;
+        for (ScanCursor scan = ScanCursor.ofKeys(); joining.mayLackCopies() && scan.hasNext(); ) {
+            List<byte[]> keys =
+                    scan.advance(waiter.await(server.execute((Object[]) scan.nextCommand(PAGE_KEYS)))).stream()
+                            .map(RespConversions::bytesOf)
+                            .toList();
+            onlyCopies += Collections.frequency(waiter.awaitAll(keys, key -> wouldBeLost(holder, key)), true);
+        }
+        Map<Integer, Long> byDatabase = waiter.await(server.info("keyspace")).keysByDatabase();
+        long all = byDatabase.values().stream().mapToLong(Long::longValue).sum();
+        long reserved = numberOf(waiter.await(server.execute("EXISTS", ReservedKeys.ALL)));
+        return new RecoveryLoss.StoredKeys(
+                Math.max(0, all - reserved), all - byDatabase.getOrDefault(0, 0L), onlyCopies);
+    }
+
+    private CompletableFuture<Boolean> wouldBeLost(Holder holder, byte[] key) {
+        ReplicaSet replicas = ReplicaSet.threadLocal().load(joining, key);
+        Holder source = Objects.requireNonNull(replicas.bestCopy());
+        if (ReservedKeys.contains(key) || replicas.completeCopy() != null || source.equals(holder)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return ttlAt(source, key)
+                .thenCompose(atSource -> atSource == -2
+                        ? ttlAt(holder, key).thenApply(ttl -> ttl == -1 || ttl >= MIN_TTL_MILLIS)
+                        : CompletableFuture.completedFuture(false));
+    }
+
+    /** Returns -2 for a missing key, and -1 for one without expiry. */
+    private CompletableFuture<Long> ttlAt(Holder holder, byte[] key) {
+        return servers.connectionTo(holder.node()).execute("PTTL", key).thenApply(RespConversions::numberOf);
+    }
+}
