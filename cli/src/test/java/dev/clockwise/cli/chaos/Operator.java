@@ -111,6 +111,10 @@ final class Operator {
         }
         Conditions conditions = testbed.recordConditions();
         Testbed.CommandResult result = testbed.runShell(command);
+        if (command.startsWith("clockwise recover") && result.output().contains("add --force")) {
+            command += " --force";
+            result = testbed.runShell(command);
+        }
         testbed.timeline.add("advice followed with exit code " + result.exitCode() + ": " + command);
         if (result.exitCode() > 1 && !isExcused(result, conditions)) {
             List<String> lines = result.output().strip().lines().toList();

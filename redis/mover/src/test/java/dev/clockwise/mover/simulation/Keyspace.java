@@ -84,6 +84,7 @@ final class Keyspace {
                 Optional.ofNullable(fields(key).get(command.arg(2)))
                         .map(Resp::bulkString)
                         .orElse(null);
+            case "PTTL" -> Resp.integer(ttlMillis(find(key)));
             case "EXISTS" ->
                 Resp.integer(command.argsFrom(1).stream().filter(this::exists).count());
             case "HGETALL" ->
@@ -106,6 +107,8 @@ final class Keyspace {
                 throw new UnsupportedOperationException("the model server lacks the command " + command + ": add it");
         };
     }
+
+private long ttlMillis(StoredValue entry) { return entry.expiry() < 0 ? entry.expiry() : entry.expiry() - simulator.currentTimeMillis(); }
 
     void expireIfDue(String key) {
         long expiry = entries.getOrDefault(key, ABSENT).expiry();
@@ -192,7 +195,7 @@ final class Keyspace {
     List<String> take(String key) {
         StoredValue entry = find(key);
         boolean isString = entry.type().equals("string");
-        long ttlMillis = entry.expiry() < 0 ? entry.expiry() : entry.expiry() - simulator.currentTimeMillis();
+        long ttlMillis = ttlMillis(entry);
         return isString && ttlMillis == NO_EXPIRY
                 ? List.of(Resp.bulkString(entry.value()))
                 : List.of(
