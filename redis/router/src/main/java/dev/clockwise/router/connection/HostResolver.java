@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.node.NodeAddress;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.DatagramChannel;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
@@ -16,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostResolver {
     private static final int MAX_TTL_SECONDS = 1;
+    private static final int QUICK_TIMEOUT_MILLIS = 500;
+    private static final int MAX_QUERIES = 16;
 
     /** How many intervals an unused name is kept at least. Short connections need its last answer if DNS fails. */
     private static final int RETENTION_INTERVALS = 100;
@@ -41,18 +43,22 @@ public final class HostResolver {
             Duration.ofMillis(Math.max(10, Long.getLong("clockwise.dns.intervalMillis", 3000)));
     private final Map<String, HostTracker> trackers = new ConcurrentHashMap<>();
     private final EventLoop loop;
-    private final DnsNameResolverBuilder builder;
-    private @Nullable DnsNameResolver dns;
+
+    /** The settings with which a name is looked up, until one attempt succeeds. */
+    private final List<DnsNameResolverBuilder> attempts;
+
+    private final Map<DnsNameResolverBuilder, DnsNameResolver> resolvers = new HashMap<>();
     private @Nullable HostsFileEntriesProvider hosts;
     private List<Long> hostsStamp = List.of();
 
-    /** Creates a resolver that runs in the given event loop. Its socket is closed with that loop. */
-    public HostResolver(EventLoop loop, Class<? extends DatagramChannel> channelType) {
+    /** Creates a resolver that runs in the given event loop. Its sockets are closed with that loop. */
+    public HostResolver(EventLoop loop, DnsNameResolverBuilder transport) {
         this.loop = loop;
-        this.builder = new DnsNameResolverBuilder(loop)
-                .datagramChannelType(channelType)
+        DnsNameResolverBuilder builder = transport
+                .eventLoop(loop)
                 .hostsFileEntriesResolver((host, types) -> null) // Netty would read the file only once
                 .completeOncePreferredResolved(true)
+                .maxQueriesPerResolve(MAX_QUERIES) // Netty reads "attempts" as the total for all name servers
                 .ttl(0, MAX_TTL_SECONDS)
                 .negativeTtl(0);
         String server = System.getProperty("clockwise.dns.server");
@@ -60,6 +66,10 @@ public final class HostResolver {
             builder.nameServerProvider(new SingletonDnsServerAddressStreamProvider(parseNameServer(server)))
                     .searchDomains(List.of());
         }
+        this.attempts = List.of(
+                builder.copy().queryTimeoutMillis(QUICK_TIMEOUT_MILLIS), // skips a silent name server
+                builder, // waits for a slow one
+                builder.copy().ndots(1)); // with ndots:0, Netty ignores the search list
         var unused = BackgroundTasks.repeat(loop, interval.multipliedBy(RETENTION_INTERVALS), this::dropUnused);
     }
 
@@ -100,19 +110,11 @@ public final class HostResolver {
     }
 
     /** Returns a host's IP addresses, sorted so that all processes prefer the same one. Runs in the event loop. */
-    private CompletableFuture<List<String>> resolve(String host) {
+    CompletableFuture<List<String>> resolve(String host) {
         CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
         List<InetAddress> listed = findInHostsFile(host);
         if (listed.isEmpty()) {
-            dns = dns == null ? builder.build() : dns;
-            Future<List<InetAddress>> query = dns.resolveAll(host);
-            Future<?> unused = query.addListener(done -> {
-                if (done.isSuccess()) {
-                    result.complete(query.getNow());
-                } else {
-                    result.completeExceptionally(done.cause());
-                }
-            });
+            query(host, 0, result);
         } else {
             result.complete(listed);
         }
@@ -122,6 +124,28 @@ public final class HostResolver {
                 .sorted(Comparator.comparing((String ip) -> ip.contains(":") != NetUtil.isIpV6AddressesPreferred())
                         .thenComparing(Comparator.naturalOrder()))
                 .toList());
+    }
+
+    private void query(String host, int attempt, CompletableFuture<List<InetAddress>> result) {
+        Future<List<InetAddress>> query;
+        try {
+            query = resolvers
+                    .computeIfAbsent(attempts.get(attempt), DnsNameResolverBuilder::build)
+                    .resolveAll(host);
+        } catch (RuntimeException e) { // no socket could be opened
+            result.completeExceptionally(e);
+            return;
+        }
+        Future<?> unused = query.addListener(done -> {
+            if (done.isSuccess()) {
+                result.complete(query.getNow());
+            } else if (attempt + 1 == attempts.size()
+                    || (attempt > 0 && DnsNameResolver.isTransportOrTimeoutError(done.cause()))) {
+                result.completeExceptionally(done.cause());
+            } else {
+                query(host, attempt + 1, result);
+            }
+        });
     }
 
     private List<InetAddress> findInHostsFile(String host) {

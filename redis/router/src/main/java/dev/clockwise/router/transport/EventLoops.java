@@ -29,6 +29,7 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.Errors;
+import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
@@ -77,7 +78,10 @@ public final class EventLoops implements Environment, AutoCloseable {
             return handler;
         });
         this.resolver = new HostResolver(
-                (EventLoop) group.iterator().next(), epoll ? EpollDatagramChannel.class : NioDatagramChannel.class);
+                (EventLoop) group.iterator().next(),
+                new DnsNameResolverBuilder()
+                        .datagramChannelType(epoll ? EpollDatagramChannel.class : NioDatagramChannel.class)
+                        .socketChannelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class));
     }
 
     /**

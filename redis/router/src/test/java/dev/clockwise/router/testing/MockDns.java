@@ -4,15 +4,20 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.NetUtil;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +33,18 @@ public final class MockDns implements AutoCloseable {
     private static final short CLASS_IN = 1;
     private static final short FLAGS_NOERROR = (short) 0x8580;
     private static final short FLAGS_NXDOMAIN = (short) 0x8583;
+    private static final short FLAGS_TRUNCATED = (short) 0x8780;
     private static final short POINTER_TO_QUESTION = (short) 0xc00c;
 
-    private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    private final DatagramSocket socket = new DatagramSocket(listener.getLocalSocketAddress());
     private final Map<String, IntFunction<List<String>>> records = new ConcurrentHashMap<>();
     private final AtomicInteger queries = new AtomicInteger();
     private final Path hostsFile;
     private final Map<String, String> properties;
     private volatile boolean silent;
+    private volatile boolean truncates;
+    private volatile Duration delay = Duration.ZERO;
 
     /** Starts the server. Routers resolve each name once per {@code interval}. */
     public MockDns(Path folder, Duration interval) throws IOException {
@@ -60,6 +69,38 @@ public final class MockDns implements AutoCloseable {
         records.put(name, addresses);
     }
 
+    public InetSocketAddress address() {
+        return (InetSocketAddress) socket.getLocalSocketAddress();
+    }
+
+    /** Delays every answer over UDP. */
+    public void setDelay(Duration newDelay) {
+        delay = newDelay;
+    }
+
+    /** Truncates all answers over UDP, and serves them over TCP. */
+    public void answerOnlyOverTcp() {
+        truncates = true;
+        new Thread(this::serveTcp, "mock-dns-tcp").start();
+    }
+
+    private void serveTcp() {
+        while (!listener.isClosed()) {
+            try (Socket client = listener.accept()) {
+                DataInputStream in = new DataInputStream(client.getInputStream());
+                byte[] message = Arrays.copyOf(in.readNBytes(in.readUnsignedShort()), 512);
+                int length = answer(ByteBuffer.wrap(message));
+                client.getOutputStream()
+                        .write(ByteBuffer.allocate(2 + length)
+                                .putShort((short) length)
+                                .put(message, 0, length)
+                                .array());
+            } catch (IOException closed) {
+                // The client or the test has ended.
+            }
+        }
+    }
+
     public void stopAnswering() {
         silent = true;
     }
@@ -79,12 +120,17 @@ public final class MockDns implements AutoCloseable {
             while (true) {
                 DatagramPacket packet = new DatagramPacket(new byte[512], 512);
                 socket.receive(packet);
-                packet.setLength(answer(ByteBuffer.wrap(packet.getData())));
+                if (truncates) {
+                    ByteBuffer.wrap(packet.getData()).putShort(2, FLAGS_TRUNCATED);
+                } else {
+                    packet.setLength(answer(ByteBuffer.wrap(packet.getData())));
+                }
+                Thread.sleep(delay.toMillis());
                 if (!silent) {
                     socket.send(packet);
                 }
             }
-        } catch (IOException closed) {
+        } catch (IOException | InterruptedException closed) {
             // The test has ended.
         }
     }
@@ -118,8 +164,9 @@ public final class MockDns implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         properties.keySet().forEach(System::clearProperty);
         socket.close();
+        listener.close();
     }
 }
