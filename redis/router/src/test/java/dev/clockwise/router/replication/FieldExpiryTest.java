@@ -11,6 +11,9 @@ import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,31 @@ class FieldExpiryTest {
             assertThat(runScriptStep(node, "put", "a", "2", "0", "copy", kind, "-1", payload))
                     .hasToString("0");
             assertThat(fieldTime(node, "HPEXPIRETIME copy")).isEqualTo(expiry);
+        }
+    }
+
+    /** In its last millisecond, a field of a small hash is listed by HGETALL, but HPTTL reports it as missing. */
+    @Test
+    void aFieldThatExpiresWhileItsHashIsReadByElementsIsNotCopiedWithoutItsTtl() throws Exception {
+        try (RedisServer server = RedisServer.start(OtherServers.redis8());
+                TestClient node = server.connect()) {
+            runScriptStep(node, "claim");
+            node.call("HSET h lasting v");
+            for (int sequence = 1; sequence <= 20; sequence++) {
+                node.ask("EVAL", "for i = 1, 100 do redis.call('HSETEX', 'h', 'PX', i, 'FIELDS', 1, i, 'v') end", "0");
+                await().pollInterval(Duration.ofMillis(1))
+                        .until(() -> node.call("HEXISTS h 1").equals(":0\r\n"));
+                Value taken = element(runScriptStep(node, "take-elements", "0", "h"), 1);
+                String payload = new String(((Value.Text) element(taken, 2)).bytes(), ISO_8859_1);
+                runScriptStep(node, "put", "a", Integer.toString(sequence), "0", "copy", "elements", "-1", payload);
+
+                String fields =
+                        IntStream.rangeClosed(1, 100).mapToObj(i -> " " + i).collect(Collectors.joining());
+                assertThat(node.call("HPTTL copy FIELDS 101 lasting" + fields)
+                                .lines()
+                                .filter(":-1"::equals))
+                        .hasSize(1);
+            }
         }
     }
 

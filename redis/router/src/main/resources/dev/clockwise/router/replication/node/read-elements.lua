@@ -27,7 +27,8 @@ local function readElements(key)
       for i = from, math.min(from + 999, #flat), 2 do names[#names + 1] = flat[i] end
       -- A server without field expiry answers with an error, which has no elements.
       for i, ttl in ipairs(redis.pcall('HPTTL', key, 'FIELDS', #names, unpack(names))) do
-        if ttl >= 0 then add('HPEXPIRE', ttl, 'FIELDS', 1, names[i]) end
+        -- Redis reports -2 in a field's last millisecond, although HGETALL lists it. A TTL of 0 deletes the copy.
+        if ttl ~= -1 then add('HPEXPIRE', math.max(ttl, 0), 'FIELDS', 1, names[i]) end
       end
     end
   elseif kind == 'stream' then
