@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.Ensemble;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -45,6 +46,25 @@ class TopologyCommandTest {
     void fileSupportsApplyHistoryAndRollback() throws IOException {
         store = folder.resolve("new.yaml").toString();
         assertApplyHistoryAndRollback();
+    }
+
+    @Test
+    @Tag("long")
+    void znodeThatIsOpenDespiteALoginIsReported() throws Exception {
+        try (Ensemble ensemble = Ensemble.start("zk", 1);
+                RedisServer server = RedisServer.start()) {
+            write(
+                    "first.yaml",
+                    TopologyDocument.write(
+                            Revision.of(Topology.of(TestFleet.node("a", server.port()))), DocumentFormat.YAML));
+            store = ensemble.storeUri("/anonymous");
+            assertThat(run(0, "topology apply -t STORE ~/first.yaml").err()).doesNotContain("open to everyone");
+
+            store = ensemble.storeUri("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
+            assertThat(run(0, "topology apply -t STORE ~/first.yaml").err())
+                    .contains("open to everyone", "topology-stores.md#permissions")
+                    .doesNotContain(SECRET);
+        }
     }
 
     @Tag("long")

@@ -105,7 +105,7 @@ abstract class ChangeCommand extends StoreCommand {
                 target.topology(),
                 force,
                 notes::add);
-        Revision first = versions.create(draft, TopologyPublisher.commandLineForHistory(spec), force);
+        Revision first = versions.create(draft, TopologyPublisher.commandLineForHistory(spec), force, terminal::warn);
         notes.add(TopologyPublisher.appliedMessage(store, first));
         return new ChangeReport(plan, first.version(), notes);
     }

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,11 +94,14 @@ final class StoredVersions implements AutoCloseable {
     }
 
     /** Publishes a topology to a store that has no valid one. The epoch continues from the history, if any. */
-    Revision create(Revision first, String command, boolean overwriteCorrupt) {
+    Revision create(Revision first, String command, boolean overwriteCorrupt, Consumer<String> warnings) {
         try (Store store = Stores.open(location.withSecrets())) {
             Revision next =
                     lastRecorded(store).map(last -> last.then(first.topology())).orElse(first);
-            return StoreSource.create(store, first.withTopology(next.topology()), command, overwriteCorrupt);
+            Revision created =
+                    StoreSource.create(store, first.withTopology(next.topology()), command, overwriteCorrupt);
+            store.accessWarning().ifPresent(warnings);
+            return created;
         } catch (VersionConflictException | StoreException e) {
             throw new CliException(String.valueOf(e.getMessage()), e);
         } catch (DocumentException e) {

@@ -93,6 +93,11 @@ public interface Store extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns a warning if this store was opened with a login, but its document is known to need none. Does not throw. */
+    default Optional<String> accessWarning() {
+        return Optional.empty();
+    }
+
     /** Returns whether other processes may be able to reach this store while this one cannot. Defaults to true. */
     default boolean isRemote() {
         return true;

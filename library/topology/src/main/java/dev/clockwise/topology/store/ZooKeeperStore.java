@@ -33,6 +33,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.util.PemReader;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Store} that keeps the document in a znode and its history entries in child znodes. The zxid of the znode's
@@ -108,6 +109,11 @@ public final class ZooKeeperStore extends EnsembleStore {
             config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
             config.setProperty(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+            // By default, this client offers only TLS 1.3, and servers before 3.9.2 accept only TLS 1.2.
+            String protocols = "zookeeper.ssl.enabledProtocols";
+            config.setProperty(
+                    protocols,
+                    config.getProperty(protocols, config.getProperty("zookeeper.ssl.protocol", "TLSv1.3,TLSv1.2")));
             setPem(config, "zookeeper.ssl.trustStore", address.ca());
             setPem(config, "zookeeper.ssl.keyStore", address.identity());
         }
@@ -283,11 +289,30 @@ public final class ZooKeeperStore extends EnsembleStore {
     }
 
     @Override
+    public Optional<String> accessWarning() {
+        try {
+            if (!address.user().isEmpty()
+                    && session().getACL(address.path(), null).stream()
+                            .anyMatch(acl -> acl.getId().getScheme().equals("world"))) {
+                return Optional.of(
+                        name()
+                                + " is open to everyone, with any Redis passwords in it, although the URI has a login: set an ACL, see docs/reference/topology-stores.md#permissions");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | KeeperException e) {
+            // Reads report a missing or unreachable document.
+        }
+        return Optional.empty();
+    }
+
+    @Override
     long tryWatch(Watcher watcher) throws IOException, InterruptedException {
         return executeAfterSync(session -> {
             if (watchedSessionId != session.getSessionId()) {
                 session.addWatch(address.path(), event -> fetchAndNotify(session, watcher), AddWatchMode.PERSISTENT);
                 watchedSessionId = session.getSessionId();
+                accessWarning().ifPresent(LoggerFactory.getLogger(Store.class)::warn);
             }
             Stat stat = session.exists(address.path(), false);
             return stat == null ? 0 : stat.getMzxid();

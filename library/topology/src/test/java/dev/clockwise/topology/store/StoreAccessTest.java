@@ -106,6 +106,9 @@ class StoreAccessTest {
                     .withACL(Arrays.asList(acl("router", ZooDefs.Perms.READ), acl("operator", ZooDefs.Perms.ALL)))
                     .forPath("/clockwise");
             assertOnlyOperatorCanWrite(ensemble, "ZooKeeper denied access");
+            try (Store protectedStore = openAs("router:s3cret@", ensemble)) {
+                assertThat(protectedStore.accessWarning()).isEmpty();
+            }
         }
     }
 
@@ -302,6 +305,16 @@ class StoreAccessTest {
     @Test
     @Tag("long")
     void connectsToZooKeeperOverTls() throws Exception {
+        assertZooKeeperTls("TLSv1.2"); // the default of servers before 3.9.2
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void connectsToZooKeeperOverTls13() throws Exception {
+        assertZooKeeperTls("TLSv1.3");
+    }
+
+    private static void assertZooKeeperTls(String protocol) throws Exception {
         int port = FreePorts.take();
         // In this JVM, the client would see the server's settings: both read the same system properties.
         try (RunningPeer server = new RunningPeer("java")) {
@@ -313,6 +326,7 @@ class StoreAccessTest {
                             "secureClientPortAddress=127.0.0.1",
                             "secureClientPort=" + port,
                             "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                            "ssl.protocol=" + protocol,
                             "ssl.keyStore.location=" + pem("server"),
                             "ssl.trustStore.location=" + pem("client")));
             server.start(
