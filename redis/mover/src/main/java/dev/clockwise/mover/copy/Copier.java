@@ -75,6 +75,7 @@ public final class Copier implements AutoCloseable {
     private volatile CopyProgress progress = new CopyProgress(0, 0, 0, 0, Duration.ZERO, Duration.ZERO, 0);
     private volatile List<BigKey> dirtyBigKeys = List.of();
     private volatile List<BigKey> deferredBigKeys = List.of();
+    private volatile long deferredHashes;
     private volatile Duration finalCopyEstimate = Duration.ZERO;
 
     /**
@@ -150,7 +151,7 @@ public final class Copier implements AutoCloseable {
      * beyond the latency budget and a longer hold is accepted. Fails if that does not help either.
      */
     public CompletableFuture<Void> catchUp() {
-        return catchUp(0);
+        return catchUp(deferredHashes > 0 ? lastStalledRounds : 0);
     }
 
     /** Like {@link #catchUp()}, but starts with the batch size and hold length that the last catch-up reached. */
@@ -178,6 +179,7 @@ public final class Copier implements AutoCloseable {
         overrideBatchSize(
                 doublings == 0 ? 0 : Math.min(MAX_BATCH_MICROS, BatchSizer.initialBatchMicros(throttle) << doublings));
         long keys = dirtyCount();
+        long hashesBefore = expiringHashesRead();
         long start = clientFactory.nanoTime();
         return sources.runByDatabase(CopySource::copyDirty)
                 .thenCompose(unused -> {
@@ -190,7 +192,16 @@ public final class Copier implements AutoCloseable {
                         CompletableFuture.allOf(source.dirtyTracker().sync(), source.markExpiredDirty(false))))
                 .thenCompose(complete -> {
                     long remaining = dirtyCount();
-                    if (remaining <= SINGLE_BATCH_KEYS
+                    // Each expiry of a field makes its hash dirty, so further rounds would copy the same hashes again.
+                    boolean keepsExpiring = 2 * (expiringHashesRead() - hashesBefore) > keys
+                            && remaining >= 0.9 * keys
+                            && remaining * nanosPerKey > TARGET_FINAL_COPY_NANOS << MAX_DOUBLINGS;
+                    if (keepsExpiring && doublings < MAX_DOUBLINGS) {
+                        return catchUpRound(fewestDirty, MAX_DOUBLINGS * ROUNDS_PER_DOUBLING);
+                    }
+                    deferredHashes = keepsExpiring ? remaining : 0;
+                    if (keepsExpiring
+                            || remaining <= SINGLE_BATCH_KEYS
                             || remaining * nanosPerKey <= TARGET_FINAL_COPY_NANOS << doublings) {
                         lastStalledRounds = stalledRounds;
                         return done();
@@ -199,6 +210,15 @@ public final class Copier implements AutoCloseable {
                             ? catchUpRound(remaining, stalledRounds)
                             : catchUpRound(fewestDirty, stalledRounds + 1);
                 });
+    }
+
+    private long expiringHashesRead() {
+        return sources.all().stream().mapToLong(CopySource::expiringHashesRead).sum();
+    }
+
+    /** Returns about how many small hashes the last catch-up left to {@link #finish}, because their fields keep expiring. */
+    public long deferredHashes() {
+        return deferredHashes;
     }
 
     /** Passes the big keys found since the last call to a consumer. May be called while a step is running. */

@@ -64,6 +64,7 @@ final class CopySource {
 
     private long movingKeysFound;
     private long keysBeingRead;
+    private long expiringHashesRead;
     private long bytes;
 
     CopySource(
@@ -187,6 +188,7 @@ final class CopySource {
             ledger.record(snapshot);
             expiries.record(snapshot);
             sample.offer(snapshot);
+            expiringHashesRead += snapshot.hasExpiringFields() ? 1 : 0;
             if (snapshot.bigKeyDetails() != null) {
                 bigKeys.add(snapshot.key(), snapshot.bigKeyDetails());
             } else {
@@ -274,6 +276,10 @@ final class CopySource {
     /** Returns the number of keys that a running scan has found, but that have not been read yet. */
     long unreadKeyCount() {
         return scan.hasMore() ? reader.queuedKeys() + keysBeingRead : 0;
+    }
+
+    long expiringHashesRead() {
+        return expiringHashesRead;
     }
 
     long movingKeysFound() {

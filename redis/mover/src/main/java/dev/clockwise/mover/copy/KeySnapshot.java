@@ -231,6 +231,14 @@ record KeySnapshot(
         return taken;
     }
 
+    /** Returns whether this is a small hash with field TTLs. A dump starts with its RDB type, which is then 22 to 25. */
+    boolean hasExpiringFields() {
+        return type.equals("hash")
+                && (elements == null
+                        ? value.length > 0 && value[0] >= 22 && value[0] <= 25
+                        : listOf(elements.get(1)).stream().anyMatch(time -> numberOf(time) != -1));
+    }
+
     boolean isAbsent() {
         return type.equals("none");
     }

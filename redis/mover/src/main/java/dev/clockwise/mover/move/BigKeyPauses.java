@@ -105,16 +105,21 @@ final class BigKeyPauses {
     /** Announces the hashes that the hold must copy, and returns the time to allow for them. */
     Duration announceDeferredKeys(Duration roundTrip) {
         List<BigKey> keys = withRoundTrip(copier.deferredBigKeys(), roundTrip);
-        Duration time = BigKey.totalCopyTime(keys);
-        String notice = "fields of the big key " + BigKey.names(keys)
-                + " keep expiring, so all moving keys must wait for about " + Formatting.count(time.toMillis()) + " ms";
+        long hashes = copier.deferredHashes();
+        Duration time = BigKey.totalCopyTime(keys).plus(hashes > 0 ? copier.finalCopyEstimate() : Duration.ZERO);
+        String remedy = hashes > 0 ? "move fewer keys at a time" : "let the mover use MONITOR";
+        String notice = (hashes > 0
+                        ? "about " + Formatting.count(hashes)
+                                + " hashes with expiring fields change faster than they can be copied"
+                        : "fields of the big key " + BigKey.names(keys) + " keep expiring")
+                + ", so all moving keys must wait for about " + Formatting.count(time.toMillis()) + " ms";
         if (time.compareTo(MAX_HOLD) > 0) {
             throw new MoveException(notice + ", but routers allow " + MAX_HOLD.toSeconds()
-                    + " s: split the key, or let the mover use MONITOR");
+                    + (hashes > 0 ? " s: " : " s: split the key, or ") + remedy);
         } else if (time.compareTo(job.options().maxPause().orElse(job.options().maxHold())) > 0) {
-            throw new MoveException(notice + ": let the mover use MONITOR, or accept the wait with --max-pause "
+            throw new MoveException(notice + ": " + remedy + ", or accept the wait with --max-pause "
                     + (4 * time.toSeconds() + 4) + "s");
-        } else if (!keys.isEmpty()) {
+        } else if (!keys.isEmpty() || hashes > 0) {
             job.stats().reportNotice(notice);
         }
         publisher.pauseLimit().announce(keys);

@@ -215,7 +215,9 @@ final class Move implements Cutover.Copy {
     private void warmUpHold() {
         barrier.prepareHold(startRevision.version());
         waiter.await(copier.catchUp());
-        waiter.await(finishCopy(startRevision));
+        if (copier.deferredHashes() == 0) {
+            waiter.await(finishCopy(startRevision));
+        }
     }
 
     /**
