@@ -3,8 +3,8 @@ package dev.clockwise.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.topology.text.Runbook;
 import dev.clockwise.testkit.Waits;
+import dev.clockwise.topology.text.Runbook;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

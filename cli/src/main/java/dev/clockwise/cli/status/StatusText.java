@@ -91,7 +91,9 @@ final class StatusText {
                     : "see " + text(node, "countedUnder");
             table.addRow(
                     text(node, "id"),
-                    text(node, "state") + (isNull(node, "sync") ? "" : ", " + text(node, "sync")),
+                    text(node, "state").equals("flushed")
+                            ? "restarted or flushed"
+                            : text(node, "state") + (isNull(node, "sync") ? "" : ", " + text(node, "sync")),
                     textOrNone(node, "zone"),
                     percent(node, "share"),
                     isNull(node, "keys") ? noCount : count(node, "keys"),

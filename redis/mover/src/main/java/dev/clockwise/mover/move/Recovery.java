@@ -213,6 +213,12 @@ final class Recovery {
         job.stats().beginStep(Step.COPY);
         try (MoveConnections servers = new MoveConnections(job, started, allActive(started))) {
             new ReplicationSteps(job, servers).resync(joining, Resync.OnLoss.USE_BEST_COPY);
+        } catch (MoveException e) {
+            // The servers reject this version once a router has published the next one.
+            Revision latest = job.publisher().read();
+            throw e.isRetryable() && latest.version() > started.version()
+                    ? MoveException.retryable(job.publisher().describeChange(latest))
+                    : e;
         }
         job.stats().beginStep(Step.SWITCH);
         return job.publisher()

@@ -108,7 +108,9 @@ final class Keyspace {
         };
     }
 
-private long ttlMillis(StoredValue entry) { return entry.expiry() < 0 ? entry.expiry() : entry.expiry() - simulator.currentTimeMillis(); }
+    private long ttlMillis(StoredValue entry) {
+        return entry.expiry() < 0 ? entry.expiry() : entry.expiry() - simulator.currentTimeMillis();
+    }
 
     void expireIfDue(String key) {
         long expiry = entries.getOrDefault(key, ABSENT).expiry();

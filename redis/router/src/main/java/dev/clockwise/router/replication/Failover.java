@@ -74,9 +74,9 @@ final class Failover {
                 .toList();
         unreachableSinceNanos
                 .keySet()
-                .retainAll(failing.stream().map(Holder::server).toList());
+                .retainAll(failing.stream().map(Failover::incarnationAt).toList());
         for (Holder holder : failing) {
-            if (unreachableSinceNanos.putIfAbsent(holder.server(), loop.nanoTime()) == null) {
+            if (unreachableSinceNanos.putIfAbsent(incarnationAt(holder), loop.nanoTime()) == null) {
                 responding.clear();
             }
         }
@@ -85,6 +85,11 @@ final class Failover {
         if (!down.isEmpty() && publisher.canPropose(membership)) {
             failOver(membership, down);
         }
+    }
+
+    /** A recovery admits a rejected server under a new incarnation, which must get its own grace period. */
+    private static String incarnationAt(Holder holder) {
+        return holder.server() + " " + holder.member().incarnation();
     }
 
     void onPollAnswered(Holder holder) {
@@ -104,7 +109,7 @@ final class Failover {
     }
 
     private boolean isUnreachableFor(Holder holder, long nanos) {
-        return loop.nanoTime() - unreachableSinceNanos.getOrDefault(holder.server(), loop.nanoTime()) >= nanos;
+        return loop.nanoTime() - unreachableSinceNanos.getOrDefault(incarnationAt(holder), loop.nanoTime()) >= nanos;
     }
 
     private boolean hasRestarted(Holder holder) {

@@ -21,7 +21,7 @@ function sparkline({ history, commandsPerSecond }, { top, span }) {
 
 function row(node, style, scale) {
   const down = ['down', 'flushed', 'returning'].includes(node.state);
-  const state = node.state === 'up' ? SYNC[node.sync] : node.state;
+  const state = node.state === 'up' ? SYNC[node.sync] : node.state.replace('flushed', 'restarted or flushed');
   const width = times => `width:${(100 * Math.min(1, times / MAX_LOAD_RATIO)).toFixed(1)}%`;
   return html`
     <tr class=${down ? 'down' : ''}>

@@ -10,6 +10,7 @@ import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -143,10 +144,11 @@ public final class HealthHeadlines {
                         commands.needsRecovery()
                                 ? "The last in-sync servers of these keys have restarted or were flushed. Leave all"
                                         + " servers running. A recovery shows what remains, and asks before it"
-                                        + " changes anything. It needs the topology store."
+                                        + " changes anything. It needs the topology store. See "
+                                        + Runbook.RESTART_EVERYTHING + "."
                                 : "These keys return once a node with their last in-sync copy is reachable and has"
-                                        + " rejoined. Do not restart or empty a running server. If they stay"
-                                        + " unavailable, see " + GUIDE + "#all-copies-of-some-keys-are-lost.",
+                                        + " rejoined. Do not restart or empty a running server. If the servers have"
+                                        + " stopped or restarted, see " + Runbook.RESTART_EVERYTHING + ".",
                         commands.recover());
             case WRITE_QUORUM ->
                 headline(
@@ -170,7 +172,7 @@ public final class HealthHeadlines {
                         "Neither the topology store nor a majority of the in-sync nodes responds to " + reporters()
                                 + ", so reads that could be stale are refused there. Check its network to the store and the"
                                 + " nodes, and start the store if it has stopped. The servers may be healthy, so leave"
-                                + " them running.",
+                                + " them running. If they have stopped, see " + Runbook.RESTART_EVERYTHING + ".",
                         "");
             case STORE_UNWRITABLE ->
                 headline(
