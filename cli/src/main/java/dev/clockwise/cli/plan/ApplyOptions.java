@@ -79,9 +79,14 @@ final class ApplyOptions {
             Consumer<String> messages) {
         try (TopologySource source = TopologySource.open(location.withSecrets())) {
             TopologyPublisher publisher = new TopologyPublisher(location, source, askOption.credentials());
+            askOption
+                    .readSeenVersions(TopologyPublisher.nextRevision(before, after.topology()))
+                    .requireNotAhead(source);
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
                 AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());
+                askOption.requireServersKept(
+                        before, TopologyPublisher.nextRevision(before, after.topology()), messages);
             }
             askOption.requireServable(location, before.topology(), after.topology(), force, messages);
             publisher.publish(before, TopologyPublisher.nextRevision(before, after.topology()), command, messages);

@@ -12,9 +12,12 @@ import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.server.admin.status.CommandTarget;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Renders the response of the {@code /status} admin endpoint as text. */
@@ -31,16 +34,16 @@ final class StatusText {
         this.terminal = terminal;
     }
 
-    void print(String adminUrl, FleetReport report) {
+    void print(String adminUrl, FleetReport report, List<FleetReport> all) {
         Mapping cluster = report.fields();
         if (!clusterNames.isEmpty()) {
             terminal.println();
         }
         clusterNames.add(text(cluster, "cluster"));
         Mapping health = object(cluster, "health");
-        List<Mapping> headlines = items(cluster, "headlines");
-        String title = report.state().toUpperCase(Locale.ROOT) + ": " + text(headlines.get(0), "title");
-        terminal.println(report.state().equals("healthy") ? Styled.bold(title) : Styled.boldWarning(title));
+
+        String title = report.state(all).toUpperCase(Locale.ROOT) + ": " + report.title(all);
+        terminal.println(report.state(all).equals("healthy") ? Styled.bold(title) : Styled.boldWarning(title));
         terminal.println(text(cluster, "cluster") + " (" + text(cluster, "backend") + ", version "
                 + text(cluster, "version") + ") at " + adminUrl + ": " + percent(health, "readableShare")
                 + " readable, "
@@ -107,6 +110,7 @@ final class StatusText {
         if (!problems.isEmpty()) {
             terminal.println();
             TextTable table = new TextTable("CAUSE", "NODE", ">UNREADABLE", ">UNWRITABLE", "DETAIL");
+            Map<String, String> references = new HashMap<>();
             problems.stream()
                     .limit(MAX_PROBLEMS)
                     .forEach(problem -> table.addRow(
@@ -114,7 +118,10 @@ final class StatusText {
                             textOrNone(problem, "node"),
                             percent(problem, "unreadableShare"),
                             percent(problem, "unwritableShare"),
-                            text(problem, "detail")));
+                            Objects.requireNonNullElse(
+                                    references.putIfAbsent(
+                                            text(problem, "detail"), "same as " + textOrNone(problem, "node")),
+                                    text(problem, "detail"))));
             table.addNote(
                             problems.size() > MAX_PROBLEMS
                                     ? "use --json to list all " + problems.size() + " problems"

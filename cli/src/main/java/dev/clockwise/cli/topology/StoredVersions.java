@@ -83,23 +83,16 @@ final class StoredVersions implements AutoCloseable {
     /** Returns the newest revision in the history, even if the current document is missing. */
     Optional<Revision> lastRecorded() {
         try (Store store = Stores.open(location.withSecrets())) {
-            return lastRecorded(store);
+            return StoreSource.recorded(store).stream()
+                    .reduce((older, newer) -> newer)
+                    .map(HistoryEntry::revision);
         }
     }
 
-    private static Optional<Revision> lastRecorded(Store store) {
-        return StoreSource.recorded(store).stream()
-                .reduce((older, newer) -> newer)
-                .map(HistoryEntry::revision);
-    }
-
-    /** Publishes a topology to a store that has no valid one. The epoch continues from the history, if any. */
+    /** Publishes a topology to a store that has no valid one. */
     Revision create(Revision first, String command, boolean overwriteCorrupt, Consumer<String> warnings) {
         try (Store store = Stores.open(location.withSecrets())) {
-            Revision next =
-                    lastRecorded(store).map(last -> last.then(first.topology())).orElse(first);
-            Revision created =
-                    StoreSource.create(store, first.withTopology(next.topology()), command, overwriteCorrupt);
+            Revision created = StoreSource.create(store, first, command, overwriteCorrupt);
             store.accessWarning().ifPresent(warnings);
             return created;
         } catch (VersionConflictException | StoreException e) {

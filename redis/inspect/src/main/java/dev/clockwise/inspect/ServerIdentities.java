@@ -3,16 +3,19 @@ package dev.clockwise.inspect;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.identity.IdentityVerifier;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +33,7 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
         return client.infoField("server", "run_id")
                 .thenCompose(runId -> verifier.read(revision, client.node(), client, () -> runId))
                 .thenApply(identity -> {
-                    Verdict verdict = verifier.check(revision, client.node(), identity, false);
+                    Verdict verdict = verifier.check(revision, client.node(), identity, false, Purpose.CONNECT);
                     if (verdict.isTrusted()) {
                         verifier.record(revision, verdict);
                     }
@@ -43,33 +46,24 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
      *
      * @return the verdict on each server that has answered
      */
-    public Map<AsyncNodeClient, Verdict> checkAll(NodeClientFactory factory, List<AsyncNodeClient> clients) {
+    public Map<AsyncNodeClient, Verdict> checkAll(
+            NodeClientFactory factory, List<AsyncNodeClient> clients, Purpose purpose) {
         Map<AsyncNodeClient, Verdict> verdicts = checkEach(clients);
         if (verdicts.values().stream()
-                .anyMatch(verdict -> verdict.isTrusted()
-                        && isInTopology(verdict)
-                        && !checkAgainstOthers(verdict).isTrusted())) {
+                .anyMatch(first -> first.isTrusted()
+                        && isInTopology(first)
+                        && !decide(first, purpose).isTrusted())) {
             factory.delay(RESTORE_WAIT_NANOS).join();
             verdicts.putAll(checkEach(List.copyOf(verdicts.keySet())));
         }
-        verdicts.replaceAll((client, verdict) -> checkAgainstOthers(verdict));
+        verdicts.replaceAll((client, first) -> decide(first, purpose));
         return verdicts;
     }
 
-    /** Repeats a check with the knowledge of all servers that have been checked since, and of the history. Blocks. */
-    Verdict checkAgainstOthers(Verdict verdict) {
-        return verdict.status() == Verdict.Status.UNDECIDED && wasMember(verdict)
-                ? verdict.withStatus(Verdict.Status.VERIFIED)
-                : verifier.checkAgainstOthers(revision, verdict.node(), verdict.identity(), false);
-    }
-
-    /** Returns whether this fleet is replicated, and the server has keys that another fleet has replicated. Blocks. */
-    public boolean isFromAnotherFleet(Verdict verdict) {
-        // Version 0 may be from a mover of this fleet that died before it could publish the incarnation.
-        return revision.replication().isPresent()
-                && verdict.status() != Verdict.Status.VERIFIED
-                && verdict.identity().replicationVersion() > 0
-                && !wasMember(verdict);
+    /** Returns the verdict for a purpose on a server that {@link #check} has read. Blocks if it needs the history. */
+    public Verdict decide(Verdict first, Purpose purpose) {
+        boolean wasMember = first.status() != Verdict.Status.VERIFIED && wasMember(first);
+        return verifier.check(revision, first.node(), first.identity(), wasMember, purpose);
     }
 
     private boolean wasMember(Verdict verdict) {
@@ -90,19 +84,26 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
                 verdicts.put(client, verdict.join());
             }
         });
+        verifier.learnFleetIds();
         return verdicts;
     }
 
-    /** Describes why a server is not trusted, and what to do. */
-    public String describe(Verdict verdict) {
-        return isInTopology(verdict)
-                ? verdict.problemAndRemedy()
-                : verdict.problem() + ": check that address, or use an empty server for node "
-                        + verdict.node().quotedId();
+    /** Describes why some of the servers are not trusted, and what to do. */
+    public String describe(Collection<Verdict> verdicts) {
+        List<Verdict> untrusted =
+                verdicts.stream().filter(verdict -> !verdict.isTrusted()).toList();
+        Map<String, List<String>> idsByProblem = untrusted.stream()
+                .collect(Collectors.groupingBy(
+                        Verdict::problem,
+                        Collectors.mapping(verdict -> verdict.node().id(), Collectors.toList())));
+        return untrusted.stream().allMatch(this::isInTopology)
+                ? Verdict.explain(idsByProblem)
+                : Verdict.summarize(idsByProblem)
+                        + ". Check the addresses, or use an empty server as the move's target";
     }
 
     /** Returns whether the server is in the current topology, and not only the target of its move. */
-    public boolean isInTopology(Verdict verdict) {
+    private boolean isInTopology(Verdict verdict) {
         return Endpoint.of(verdict.node()).isIn(revision.topology());
     }
 }

@@ -10,6 +10,7 @@ import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.MarkWriter;
+import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.identity.Verdict.Status;
@@ -61,6 +62,7 @@ public final class IdentityGuard {
     private final Predicate<Node> needsFlush;
     private final Map<Endpoint, Replacement> replacements = new ConcurrentHashMap<>();
     private final Map<Endpoint, Long> deniedAtNanos = new ConcurrentHashMap<>();
+    private final Map<String, Verdict> lastUsedById = new ConcurrentHashMap<>();
     private volatile boolean startupComplete;
 
     /**
@@ -89,10 +91,11 @@ public final class IdentityGuard {
                     if (handshake.isDone() || handshake.isClusterNode()) {
                         return;
                     }
-                    Verdict verdict = verifier.check(revision, node, identity, isEjected(table, node));
+                    Verdict verdict = learnAndCheck(
+                            revision, node, identity, isEjected(table, node) ? Purpose.FLUSH : Purpose.CONNECT);
                     // A working address is not given up for an unverified server.
                     if (mustReject(verdict, replicated || (handshake.isAddressProbe() && expectsMark(node)))) {
-                        handshake.reject(DisconnectReason.Kind.WRONG_SERVER, verdict.problemAndRemedy());
+                        handshake.reject(DisconnectReason.Kind.WRONG_SERVER, verdict.problem());
                     } else if (handshake.role() == ConnectionRole.ROUTER && !handshake.isAddressProbe()) {
                         handshake.setBeforeAccept(() -> {
                             record(revision, verdict);
@@ -107,7 +110,7 @@ public final class IdentityGuard {
     /** Checks the server behind a connection that does not reconnect, before it is claimed for a replicated node. */
     public CompletableFuture<Verdict> checkReplicated(Revision revision, NodeConnection connection) {
         return verifier.read(revision, connection.node(), NodeClient.over(connection), connection::runId)
-                .thenApply(identity -> verifier.check(revision, connection.node(), identity, true));
+                .thenApply(identity -> learnAndCheck(revision, connection.node(), identity, Purpose.FLUSH));
     }
 
     /** Checks an unreplicated server again, and writes, confirms or restores its mark. */
@@ -128,10 +131,9 @@ public final class IdentityGuard {
                     || !connection.runId().equals(runId)) {
                 return;
             }
-            Verdict verdict = decide(table.revision(), node, identity);
+            Verdict verdict = learnAndCheck(table.revision(), node, identity, Purpose.SERVE);
             if (mustReject(verdict, false)) {
-                loop.disconnect(
-                        node, verdict.problemAndRemedy(), other -> other.runId().equals(runId));
+                loop.disconnect(node, verdict.problem(), other -> other.runId().equals(runId));
             } else {
                 record(table.revision(), verdict);
                 CompletableFuture<?> unusedUpdate =
@@ -140,19 +142,11 @@ public final class IdentityGuard {
         });
     }
 
-    /**
-     * Adopts an unmarked server if it is one of the first servers of a fleet without marks, or the target of a move, which
-     * the mover has checked.
-     */
-    private Verdict decide(Revision revision, Node node, ServerIdentity identity) {
-        Endpoint endpoint = Endpoint.of(node);
-        boolean mayBeUnmarked = !endpoint.isIn(revision.topology()) || hasStatus(node, Status.VERIFIED);
-        Verdict verdict = verifier.checkAgainstOthers(revision, node, identity, mayBeUnmarked);
-        if (verdict.status() != Status.UNDECIDED) {
-            return verdict;
+    private Verdict learnAndCheck(Revision revision, Node node, ServerIdentity identity, Purpose purpose) {
+        if (purpose != Purpose.CONNECT) {
+            verifier.learnFleetIds();
         }
-        boolean adopt = mayBeUnmarked || endpoint.isIn(initialTopology) || !identity.markReadable();
-        return verdict.withStatus(adopt ? Status.VERIFIED : Status.UNVERIFIED);
+        return verifier.check(revision, node, identity, Endpoint.of(node).isIn(initialTopology), purpose);
     }
 
     private boolean mustReject(Verdict verdict, boolean requireProof) {
@@ -182,9 +176,12 @@ public final class IdentityGuard {
                 .ifPresent(previous ->
                         replacements.put(Endpoint.of(node), new Replacement(LoopClock.nanoTime(clock), previous)));
         if (verdict.status() == Status.UNVERIFIED && !hasStatus(node, Status.UNVERIFIED) && expectsMark(node)) {
-            LOG.warn("node {} is served, but has {}", node.quotedId(), verdict.problemAndRemedy());
+            LOG.warn(
+                    "serving an unverified server for {}",
+                    Verdict.explain(Map.of(verdict.problem(), List.of(node.id()))));
         }
         verifier.record(revision, verdict);
+        lastUsedById.put(node.id(), verdict);
     }
 
     private CompletableFuture<?> updateMark(Revision revision, Verdict verdict, NodeClient client, boolean confirm) {
@@ -233,6 +230,14 @@ public final class IdentityGuard {
                 .isPresent();
     }
 
+    /** Returns whether the node is in sync on a server that this router last used at another address. */
+    public boolean wasInSyncElsewhere(Revision revision, Node node) {
+        Verdict used = lastUsedById.get(node.id());
+        return used != null
+                && !MovingKeys.server(used.node()).equals(MovingKeys.server(node))
+                && used.identity().isInSyncServerOf(node, revision);
+    }
+
     /** Returns a problem for each unreplicated node that is served although its server may be the wrong one. */
     public List<HealthProblem> problems(RoutingTable table) {
         List<HealthProblem> problems = new ArrayList<>();
@@ -241,11 +246,10 @@ public final class IdentityGuard {
             verifier.lastVerdict(node).ifPresent(last -> {
                 Node other = nodesByRunId.putIfAbsent(last.identity().runId(), node);
                 if (last.status() == Status.UNVERIFIED && expectsMark(node)) {
-                    problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, last.problemAndRemedy()));
+                    problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, last.problem()));
                 } else if (other != null && hadDistinctServers(node, other)) {
-                    String detail =
-                            "one server at the addresses of nodes " + other.quotedId() + " and " + node.quotedId()
-                                    + ", which had separate servers: correct the addresses or the DNS records";
+                    String detail = "one server at the addresses of nodes " + other.quotedId() + " and "
+                            + node.quotedId() + ", which had separate servers";
                     problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, other, detail));
                     problems.add(new HealthProblem(HealthCause.UNVERIFIED_SERVER, node, detail));
                 }
@@ -266,6 +270,7 @@ public final class IdentityGuard {
     /** Forgets the nodes that have left the topology or changed their addresses. */
     void onTableAccepted(RoutingTable table) {
         verifier.retainNodesOf(table.revision());
+        lastUsedById.keySet().removeIf(id -> table.topology().node(id).isEmpty() && !table.isMoving());
         replacements.keySet().removeIf(endpoint -> !table.has(endpoint));
         deniedAtNanos.keySet().removeIf(endpoint -> !table.has(endpoint));
     }

@@ -1,8 +1,10 @@
 package dev.clockwise.router.identity;
 
+import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
@@ -43,7 +45,7 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
                 .thenCombine(
                         readFields(client, ReservedKeys.REPLICATION + ":floors", REPLICATION_FIELDS),
                         (state, backup) -> state.isEmpty() ? backup : state)
-                .thenCombine(keys, (fields, count) -> new ServerIdentity(runId.get(), count, fields, true));
+                .thenCombine(keys, (fields, count) -> new ServerIdentity(runId.get(), count, Map.copyOf(fields), true));
     }
 
     /** Reads an unreplicated server's mark with a single command, without counting its keys. */
@@ -52,7 +54,7 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
     }
 
     /** Must be sent before the mark is read. A process that has found the server empty marks it before storing a key. */
-    private static CompletableFuture<Long> countKeys(NodeClient client) {
+    public static CompletableFuture<Long> countKeys(NodeClient client) {
         return query(client, "EXISTS", ReservedKeys.ALL)
                 .thenCombine(query(client, "INFO", "keyspace"), ServerIdentity::parseKeyCount);
     }
@@ -77,7 +79,7 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
         Map<String, String> fields = new HashMap<>();
         RespConversions.mapOf(RespConversions.listOf(mark))
                 .forEach((field, value) -> fields.put(field, value.toString()));
-        return new ServerIdentity(runId, keys, fields, !(mark instanceof Value.Nothing));
+        return new ServerIdentity(runId, keys, Map.copyOf(fields), !(mark instanceof Value.Nothing));
     }
 
     private static CompletableFuture<Map<String, String>> readFields(
@@ -153,6 +155,14 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
     /** Returns whether the incarnation was assigned since the server last started. */
     public boolean hasCurrentIncarnation() {
         return IncarnationNames.matchesRunId(incarnation(), runId);
+    }
+
+    /** Returns whether the revision has the node in sync on this very server, and not on a copy of its data. */
+    public boolean isInSyncServerOf(Node node, Revision revision) {
+        return revision.replication()
+                .flatMap(state -> state.member(node.id()))
+                .filter(member -> member.isInSync() && IncarnationNames.matchesRunId(member, runId))
+                .isPresent();
     }
 
     /** Returns the argument that makes a claim discard this replication state, unless it has changed. */

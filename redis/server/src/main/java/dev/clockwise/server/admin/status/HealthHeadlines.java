@@ -9,6 +9,7 @@ import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.topology.text.Runbook;
 import java.time.Instant;
@@ -33,6 +34,10 @@ public final class HealthHeadlines {
     private static final String GUIDE = "docs/guides/failures.md";
     private static final String IDENTITY_GUIDE = GUIDE + "#a-server-has-unexpected-data";
     private static final String CLUSTER_REPAIRS = "docs/reference/redis-cluster.md#repairs";
+
+    /** The causes whose own advice would be wrong while the store is behind. */
+    private static final Set<HealthCause> CONSEQUENCES_OF_STORE_BEHIND = Set.of(
+            HealthCause.ISOLATED, HealthCause.STORE_UNWRITABLE, HealthCause.NO_IN_SYNC_COPY, HealthCause.WRITE_QUORUM);
 
     /** A problem, and the router that reports it. */
     private record Report(RouterView view, HealthProblem problem) {}
@@ -103,6 +108,9 @@ public final class HealthHeadlines {
                         ? HealthCause.ISOLATED
                         : problem.cause();
         RouterView view = report.view();
+        if (view.storeBehind() && CONSEQUENCES_OF_STORE_BEHIND.contains(cause)) {
+            return new Topic(HealthCause.STALE_TOPOLOGY, null);
+        }
         boolean isCutOff = switch (cause) {
             case NODE_DOWN -> isReachedOnlyByOthers(problem.node().id(), view, views);
             case NO_IN_SYNC_COPY ->
@@ -144,7 +152,8 @@ public final class HealthHeadlines {
                         commands.needsRecovery()
                                 ? "The last in-sync servers of these keys have restarted or were flushed. Leave all"
                                         + " servers running. A recovery shows what remains, and asks before it"
-                                        + " changes anything. It needs the topology store. See "
+                                        + " changes anything. It needs the topology store. If addresses have changed, first see"
+                                        + " docs/reference/server-identity.md#changing-an-address. Otherwise, see "
                                         + Runbook.RESTART_EVERYTHING + "."
                                 : "These keys return once a node with their last in-sync copy is reachable and has"
                                         + " rejoined. Do not restart or empty a running server. If the servers have"
@@ -164,7 +173,8 @@ public final class HealthHeadlines {
                         "A move is stuck at cutover.",
                         "Cancel the move once the topology store and the nodes are reachable from every router.",
                         commands.cancelMove());
-            case STALE_TOPOLOGY -> staleTopology();
+            case STALE_TOPOLOGY ->
+                reports.stream().anyMatch(report -> report.view().storeBehind()) ? storeBehind() : staleTopology();
             case ISOLATED ->
                 headline(
                         "isolated",
@@ -360,6 +370,18 @@ public final class HealthHeadlines {
                         "");
     }
 
+    private Headline storeBehind() {
+        String upToDate = listRouters(
+                commands.views().stream().filter(other -> other.canUseStore() && other.version() > view.version()));
+        return headline(
+                "store",
+                "The fleet has seen a newer topology than the store has.",
+                upToDate.isEmpty()
+                        ? "Leave the routers and servers running. " + StoreBehindException.EXPLANATION + "."
+                        : "The store of " + reporters() + " is an outdated copy. Use that of " + upToDate + ".",
+                "");
+    }
+
     private Headline staleTopology() {
         if (worst.unwritable() > 0) {
             return headline(
@@ -448,15 +470,16 @@ public final class HealthHeadlines {
 
     /** Lists each server, because the correct addresses can be derived only from all of them. */
     private String describeUnexpectedData() {
-        return reports.stream()
-                .map(report -> report.problem().detail())
+        Map<String, List<String>> idsByProblem = reports.stream()
+                .map(report -> Map.entry(
+                        Formatting.truncate(report.problem().detail(), 2 * MAX_DETAIL_LENGTH),
+                        report.problem().node().id()))
                 .distinct()
-                .limit(MAX_LISTED_NAMES)
-                .map(detail -> "Found "
-                        + Formatting.truncate(detail, 2 * MAX_DETAIL_LENGTH)
-                                .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept"))
-                        + ". ")
-                .collect(Collectors.joining());
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+        return "At "
+                + Verdict.explain(idsByProblem)
+                        .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept")) + ". ";
     }
 
     private String describeBlockage() {
