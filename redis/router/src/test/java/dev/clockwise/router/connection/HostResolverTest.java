@@ -18,6 +18,7 @@ import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -99,7 +100,9 @@ class HostResolverTest {
     }
 
     private static List<String> resolve(String host, HostResolver resolver, EventLoop loop) throws Exception {
-        return loop.submit(() -> resolver.resolve(host)).get().get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return CompletableFuture.completedFuture(host)
+                .thenComposeAsync(resolver::resolve, loop)
+                .get(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Test
