@@ -131,8 +131,8 @@ abstract class ChangeCommand extends StoreCommand {
                 .map(last -> last.then(draft.topology()))
                 .orElse(draft)
                 .topology();
-        Revision first =
-                versions.create(draft.withTopology(topology), TopologyPublisher.commandLineForHistory(spec), force);
+        Revision first = versions.create(
+                draft.withTopology(topology), TopologyPublisher.commandLineForHistory(spec), force, terminal::warn);
         notes.add(TopologyPublisher.appliedMessage(store, first));
         return new ChangeReport(plan, first.version(), notes);
     }
@@ -188,7 +188,7 @@ abstract class ChangeCommand extends StoreCommand {
                 List.of("note: the store was behind the servers, so " + target.name() + " was published unchanged"));
         if (isEmpty) {
             askOption.requireServable(store, Topology.of(), document.topology(), force, notes::add);
-            versions.create(document, command, force);
+            versions.create(document, command, force, terminal::warn);
         } else {
             new TopologyPublisher(store, versions.source(), askOption.credentials())
                     .propose(
