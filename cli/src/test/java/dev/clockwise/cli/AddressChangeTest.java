@@ -49,6 +49,8 @@ class AddressChangeTest {
                 .contains("3 nodes have the wrong servers")
                 .containsOnlyOnce("restore their addresses")
                 .doesNotContain("next:"));
+        assertThat(operator.run(2, "recover --yes").err())
+                .contains("still at the former address", ":" + fleet.server("a").port());
 
         operator.run(0, planFor(before.topology().nodes()) + " --apply");
         eventually(() -> CommandRun.expecting(0, status));

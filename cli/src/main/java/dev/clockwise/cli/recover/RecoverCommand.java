@@ -11,7 +11,9 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.AddressChangeCheck;
 import dev.clockwise.inspect.SeenVersions;
+import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
@@ -20,6 +22,8 @@ import dev.clockwise.server.admin.status.CommandTarget;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Formatting;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +56,7 @@ import picocli.CommandLine.Spec;
         })
 public final class RecoverCommand implements Callable<Integer> {
 
+    private static final int MAX_LISTED_NODES = 3;
     private static final Pattern SUGGESTED_COMMAND = Pattern.compile("clockwise (recover|move --replicas 2)");
 
     private final Terminal terminal;
@@ -98,6 +103,9 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             SeenVersions.read(current, credentials::applyTo).requireNotAhead(source);
             ReplicationStatus.requireConsistent(current);
+            if (!force) {
+                requireNoServerLeftBehind(source);
+            }
             RecoveryLoss loss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
             printText(() -> text.printLoss(store, current, loss));
             if (loss.isFullyInSync()) {
@@ -125,6 +133,17 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             store.files().forEach(TopologyPublisher::requireWritable);
             return recover(source, options, loss);
+        }
+    }
+
+    private void requireNoServerLeftBehind(TopologySource source) {
+        List<String> nodes = AddressChangeCheck.findLeftBehind(source, credentials::applyTo).stream()
+                .map(AsyncNodeClient::describe)
+                .toList();
+        if (!nodes.isEmpty()) {
+            throw new CliException(
+                    "in-sync data is still at the former address of " + Formatting.list(nodes, MAX_LISTED_NODES)
+                            + ": restore those addresses with clockwise plan --address --apply, which loses nothing, or add --force; nothing was changed");
         }
     }
 

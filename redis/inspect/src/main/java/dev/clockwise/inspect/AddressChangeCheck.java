@@ -6,6 +6,7 @@ import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
@@ -19,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks that new addresses do not separate a node from a running server that it needs. An in-sync node needs its very
- * server, because routers trust no copy. Any other node's server must not pass to another node with its keys. Read-only.
+ * server, because routers trust no copy. Any other node's server must not pass to another node with its keys.
+ * Read-only.
  *
  * @param nodes the nodes that the change may affect in this way, with their current addresses
  */
@@ -37,7 +39,9 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
         return new AddressChangeCheck(current, next, nodes);
     }
 
-    /** Returns the nodes that would lose their server, or whose server is {@code reachable} but cannot be read. Blocks. */
+    /**
+     * Returns the nodes that would lose their server, or whose server is {@code reachable} but cannot be read. Blocks.
+     */
     public List<Node> findSeparated(Predicate<Node> reachable, UnaryOperator<NodeOptions> options) {
         List<Node> running = nodes.stream().filter(reachable).toList();
         if (running.isEmpty()) {
@@ -60,6 +64,21 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
                     })
                     .toList();
         }
+    }
+
+    /** Returns the in-sync nodes that the last change of addresses took off servers which still run. Blocks. */
+    public static List<Node> findLeftBehind(TopologySource store, UnaryOperator<NodeOptions> options) {
+        return store.history().stream()
+                .map(entry -> of(entry.revision(), store.current()))
+                .filter(check -> check.next.replication().isPresent() && !check.nodes.isEmpty())
+                .reduce((earlier, later) -> later)
+                .map(check -> {
+                    List<Node> running = SeenVersions.read(check.nodes, options).servers().stream()
+                            .map(SeenVersions.Server::node)
+                            .toList();
+                    return check.findSeparated(node -> running.contains(node) || !check.nodes.contains(node), options);
+                })
+                .orElse(List.of());
     }
 
     private boolean isNeeded(Verdict old) {

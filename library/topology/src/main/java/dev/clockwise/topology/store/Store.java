@@ -93,7 +93,9 @@ public interface Store extends AutoCloseable {
         return List.of();
     }
 
-    /** Returns a warning if this store was opened with a login, but its document is known to need none. Does not throw. */
+    /**
+     * Returns a warning if this store was opened with a login, but its document is known to need none. Does not throw.
+     */
     default Optional<String> accessWarning() {
         return Optional.empty();
     }

@@ -65,8 +65,8 @@ final class ReplicaComparator {
     }
 
     /**
-     * Compares keys that were scanned on a server. Keys found on a replica are compared only if all earlier servers lack them,
-     * which avoids duplicates.
+     * Compares keys that were scanned on a server. Keys found on a replica are compared only if all earlier servers
+     * lack them, which avoids duplicates.
      */
     void add(Server server, List<byte[]> keys) {
         Map<List<Server>, List<byte[]>> byEarlierServers = new HashMap<>();

@@ -216,7 +216,10 @@ public final class Copier implements AutoCloseable {
         return sources.all().stream().mapToLong(CopySource::expiringHashesRead).sum();
     }
 
-    /** Returns about how many small hashes the last catch-up left to {@link #finish}, because their fields keep expiring. */
+    /**
+     * Returns about how many small hashes the last catch-up left to {@link #finish}, because their fields keep
+     * expiring.
+     */
     public long deferredHashes() {
         return deferredHashes;
     }

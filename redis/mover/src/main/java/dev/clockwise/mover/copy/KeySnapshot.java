@@ -231,7 +231,9 @@ record KeySnapshot(
         return taken;
     }
 
-    /** Returns whether this is a small hash with field TTLs. A dump starts with its RDB type, which is then 22 to 25. */
+    /**
+     * Returns whether this is a small hash with field TTLs. A dump starts with its RDB type, which is then 22 to 25.
+     */
     boolean hasExpiringFields() {
         return type.equals("hash")
                 && (elements == null

@@ -24,11 +24,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Marks the keys in a Redis Cluster as one fleet's unfinished copy, which a mover of that fleet may delete (rule I4 in docs/design/resharding.md). It is stored in the cluster as {@code copy-of FLEET VERSION}.
+ * Marks the keys in a Redis Cluster as one fleet's unfinished copy, which a mover of that fleet may delete (rule I4 in
+ * docs/design/resharding.md). It is stored in the cluster as {@code copy-of FLEET VERSION}.
  *
  * <p>A full cache may evict that key, so the claim is also recorded as a comment in the script cache, which is not
- * subject to eviction. A script cannot be deleted, so a second script revokes it and all earlier claims. On a standalone
- * target, the fence is the claim, and has the same backup.
+ * subject to eviction. A script cannot be deleted, so a second script revokes it and all earlier claims. On a
+ * standalone target, the fence is the claim, and has the same backup.
  *
  * @param fleet a digest of the source addresses
  * @param version the topology version under which the cluster was found empty
@@ -49,7 +50,10 @@ public record CopyClaim(String fleet, long version) {
                 UUID.nameUUIDFromBytes(servers.toString().getBytes(UTF_8)).toString(), version);
     }
 
-    /** Reads the claim key. If it may have been evicted, looks for an unrevoked claim of the move at {@code lastVersion} in the script cache. */
+    /**
+     * Reads the claim key. If it may have been evicted, looks for an unrevoked claim of the move at {@code lastVersion}
+     * in the script cache.
+     */
     public static CompletableFuture<Optional<CopyClaim>> read(
             NodeClient holder, MoveHistory history, long lastVersion) {
         List<CopyClaim> candidates = history.unfinishedCopyAt(lastVersion).stream()

@@ -48,7 +48,10 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
         }
     }
 
-    /** Returns the last move if it is the requested one and its cleanup is unfinished. Only the cleanup may then run, because planning again could undo the move. */
+    /**
+     * Returns the last move if it is the requested one and its cleanup is unfinished. Only the cleanup may then run,
+     * because planning again could undo the move.
+     */
     public static Optional<MoveRecord> findUnfinished(
             TopologySource source, MoveOptions options, Predicate<MoveRecord> isRequested) {
         Revision current = source.current();

@@ -25,7 +25,9 @@ public record RecoveryLoss(
         @Nullable Member unshardedSource,
         Map<String, StoredKeys> stored) {
 
-    /** A server's keys. {@code onlyCopies} have no in-sync copy, and are missing from the node that would supply them. */
+    /**
+     * A server's keys. {@code onlyCopies} have no in-sync copy, and are missing from the node that would supply them.
+     */
     public record StoredKeys(long total, long inOtherDatabases, long onlyCopies) {}
 
     /** Creates a loss in which every key has a single best copy. */
