@@ -33,7 +33,7 @@ record FleetReport(Mapping fields, RouterView view) {
     /** Returns the summary that goes with the state. Warnings that do not affect the state are left to the advice. */
     String title(List<FleetReport> all) {
         Mapping first = items(fields, "headlines").get(0);
-        if (view.health().problems().isEmpty() && disagreesWithAny(all)) {
+        if (state(all).equals("warning") && disagreesWithAny(all)) {
             return Advice.DISAGREEMENT_TITLE;
         }
         return state(all).equals("healthy") && text(first, "level").equals("warning")
