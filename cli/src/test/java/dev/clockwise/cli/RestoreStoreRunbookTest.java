@@ -1,6 +1,8 @@
 package dev.clockwise.cli;
 
+import static dev.clockwise.testkit.TestClient.bulk;
 import static dev.clockwise.testkit.Waits.eventually;
+import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.mover.move.Step;
@@ -133,6 +135,21 @@ class RestoreStoreRunbookTest {
 
         site.assertEveryKey("v");
         new FleetOperator(fleet).assertCopies(replicas);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void withoutRoutersAStoreFromBeforeAFailoverIsRefused() throws Exception {
+        RunbookFleet site = RunbookFleet.start(fleet, "file", 2);
+        Revision backup = site.revision();
+        fleet.kill("b");
+        until(() ->
+                fleet.callNode("a", "HGET clockwise:replication version").equals(bulk("" + (backup.version() + 1))));
+        site.routers().forEach(ServedRouter::close);
+        fleet.writeTopology(backup);
+
+        assertExplained(site.run(2, "recover --yes --force").err());
+        assertExplained(site.run(1, "accept a").err());
     }
 
     private static void followRunbook(RunbookFleet site, Path copy) throws Exception {

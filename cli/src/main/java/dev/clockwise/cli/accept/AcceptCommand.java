@@ -3,6 +3,7 @@ package dev.clockwise.cli.accept;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
+import dev.clockwise.cli.options.ServerProblems;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
@@ -79,6 +80,7 @@ public final class AcceptCommand implements Callable<Integer> {
                 new ServerAcceptance(revision, store::readHistory, node, credentials::applyTo)) {
             Verdict verdict = BusyIndicator.run(terminal, "querying the nodes", acceptance::inspect);
             printText(describe(verdict, acceptance.isReplicated()));
+            ServerProblems.findStoreBehind(store, revision, credentials).ifPresent(terminal::warn);
             boolean interactive = terminal.stdinIsTty() && !json;
             boolean confirmed = yes || (interactive && terminal.confirm("Accept this server?"));
             if (confirmed) {

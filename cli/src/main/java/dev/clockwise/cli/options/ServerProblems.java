@@ -4,8 +4,9 @@ import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.StoreBehindException;
 import java.util.List;
+import java.util.Optional;
 
-/** Explains why a read-only command could not query some servers. */
+/** Explains unusable servers for the commands that continue if the store is behind. */
 public final class ServerProblems {
 
     private ServerProblems() {}
@@ -13,18 +14,20 @@ public final class ServerProblems {
     /** Returns the servers' error messages, or their common cause if the store is behind the servers. */
     public static List<String> explain(
             List<String> problems, TopologyLocation store, Revision revision, NodeCredentialOptions credentials) {
-        try {
-            if (!problems.isEmpty()) {
-                SeenVersions seen = SeenVersions.read(revision, credentials::applyTo);
-                // A failover may have been published since the command read the store.
-                if (seen.newest() > revision.version()
-                        && store.readHistory().stream().allMatch(entry -> entry.version() < seen.newest())) {
-                    seen.requireNotAhead(store.toString(), revision);
-                }
-            }
-            return problems.stream().distinct().toList();
-        } catch (StoreBehindException e) {
-            return List.of(String.valueOf(e.getMessage()));
-        }
+        return problems.isEmpty()
+                ? problems
+                : findStoreBehind(store, revision, credentials)
+                        .map(List::of)
+                        .orElse(problems.stream().distinct().toList());
+    }
+
+    /** Returns the explanation if the servers have seen a newer topology than the store has. */
+    public static Optional<String> findStoreBehind(
+            TopologyLocation store, Revision revision, NodeCredentialOptions credentials) {
+        SeenVersions seen = SeenVersions.read(revision, credentials::applyTo);
+        // A failover may have been published since the command read the store.
+        return seen.findAhead(store.toString(), revision)
+                .filter(cause -> store.readHistory().stream().allMatch(entry -> entry.version() < seen.newest()))
+                .map(StoreBehindException::getMessage);
     }
 }

@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
@@ -33,7 +34,10 @@ public record SeenVersions(List<Server> servers) {
 
     private static final int MAX_LISTED_NODES = 3;
 
-    /** One server's evidence. {@code hasKeys} covers all databases, but not the reserved keys. */
+    /**
+     * One server's evidence. {@code fence} includes the version in its replication state. {@code hasKeys} covers all
+     * databases, but not the reserved keys.
+     */
     public record Server(Node node, long fence, List<Presence> routers, boolean hasKeys) {
 
         long version() {
@@ -78,7 +82,7 @@ public record SeenVersions(List<Server> servers) {
     }
 
     private static CompletableFuture<Optional<Server>> read(AsyncNodeClient client) {
-        CompletableFuture<Long> fence = client.readFence();
+        CompletableFuture<Long> fence = client.readFence().thenCombine(readReplicationVersion(client), Math::max);
         CompletableFuture<List<Presence>> routers =
                 client.clients().thenApply(Presence::parseAll).exceptionally(denied -> List.of());
         CompletableFuture<Long> keys =
@@ -90,6 +94,13 @@ public record SeenVersions(List<Server> servers) {
                 .thenApply(done -> isCluster.join()
                         ? Optional.empty()
                         : Optional.of(new Server(client.node(), fence.join(), routers.join(), keys.join() != 0)));
+    }
+
+    /** A failover raises this version, but not the fence. */
+    private static CompletableFuture<Long> readReplicationVersion(AsyncNodeClient client) {
+        return client.execute("HGET", ReservedKeys.REPLICATION, "version")
+                .thenApply(reply -> Long.parseLong(reply.toString()))
+                .exceptionally(missing -> Fence.NONE);
     }
 
     /** Returns the highest version that any server has seen, or a negative number if there is none. */
@@ -138,11 +149,17 @@ public record SeenVersions(List<Server> servers) {
                                 .version();
     }
 
-    /** Throws {@link StoreBehindException} if a server has seen a newer version than {@code stored}. */
-    public void requireNotAhead(String storeName, Revision stored) {
+    private void requireNotAhead(String storeName, Revision stored) {
+        findAhead(storeName, stored).ifPresent(cause -> {
+            throw cause;
+        });
+    }
+
+    /** Returns the error to report if a server has seen a newer version than {@code stored}. */
+    public Optional<StoreBehindException> findAhead(String storeName, Revision stored) {
         List<Server> ahead = serversAbove(stored.version());
         if (ahead.isEmpty()) {
-            return;
+            return Optional.empty();
         }
         Set<String> fleet = stored.topology().nodes().stream()
                 .map(NodeClientFactory::hostAndPort)
@@ -151,14 +168,14 @@ public record SeenVersions(List<Server> servers) {
                 .allMatch(server -> !server.hasKeys()
                         && server.routers().isEmpty()
                         && !fleet.contains(NodeClientFactory.hostAndPort(server.node())));
-        throw error(
+        return Optional.of(error(
                 storeName,
                 "is at version " + stored.version(),
                 ahead,
                 areUnused
                         ? "An empty server keeps the fence of its former fleet: clear it with FLUSHALL directly on that server, as in "
                                 + Runbook.REUSE_SERVER
-                        : StoreBehindException.EXPLANATION);
+                        : StoreBehindException.EXPLANATION));
     }
 
     /**

@@ -4,7 +4,6 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.copy.ThrottledPacer;
-import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.Verdict;
@@ -15,6 +14,7 @@ import dev.clockwise.router.replication.Resync;
 import dev.clockwise.router.replication.RouterList;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.topology.text.Runbook;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -157,9 +157,7 @@ final class ReplicationSteps {
             throw switch (failed.kind()) {
                 case NEWER_VERSION ->
                     MoveException.retryable("a server has seen a newer topology (" + failed.text()
-                            + "); only if clockwise topology history lacks that version, the server is from another fleet: then send it DEL "
-                            + ReservedKeys.REPLICATION + " "
-                            + ReservedKeys.REPLICATION + ":floors");
+                            + "): if clockwise topology history lacks that version, see " + Runbook.RESTORE_STORE);
                 case REFUSED -> new MoveException(messagePrefix + failed.text());
                 default -> MoveException.retryable(messagePrefix + failed.text());
             };
