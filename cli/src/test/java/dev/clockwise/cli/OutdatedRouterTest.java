@@ -39,12 +39,14 @@ class OutdatedRouterTest {
 
         site.run(0, "move --yes --databases 2");
         site.run(0, "move --yes --add d --address d=" + site.startServer("d"));
+        List<Long> fences = fleet.runningNodes().stream().map(this::fenceOf).toList();
+        assertThat(fences).doesNotContain(Fence.NONE);
         for (String command : List.of("FLUSHALL", "FLUSHDB", "SELECT 1", "FLUSHALL ASYNC")) {
             assertThat(client.call(command)).startsWith("+OK");
             eventually(() -> assertThat(fleet.runningNodes())
                     .as(command)
                     .map(this::fenceOf)
-                    .containsOnly(site.revision().version()));
+                    .isEqualTo(fences));
         }
     }
 
@@ -78,8 +80,8 @@ class OutdatedRouterTest {
                 .doesNotContain("HEALTHY"));
 
         long version = site.revision().version();
-        until(() -> fleet.callNode("a", "CLIENT LIST").contains("version:" + version));
-        fleet.add(fleet.server("a").connect()).ask("SET", Fence.KEY, Fence.encode(version, "earlier"));
+
+        fleet.add(fleet.server("a").connect()).ask("SET", Fence.KEY, Fence.encode(version, "flushed"));
         TestClient client = fleet.add(outdated.openClient());
         until(() -> client.call("SET k v").contains("fenced at"));
         assertThat(fenceOf("a")).isEqualTo(version);
@@ -94,10 +96,24 @@ class OutdatedRouterTest {
 
         assertThat(fleet.add(site.routers().get(0).openClient()).call("FLUSHALL"))
                 .startsWith("+OK");
-        until(() -> fenceOf("a") == version && fenceOf("b") == version);
+        until(() -> fenceOf("a") == version - 1 && fenceOf("b") == version - 1);
 
         assertThat(site.run(1, "move --yes --remove c").err()).contains("flushed");
         assertThat(fleet.callNode("c", "DBSIZE")).isEqualTo(originals);
+    }
+
+    @Test
+    void deniedFlushLeavesTheFenceUnchanged() throws Exception {
+        site.run(0, "move --yes --remove c");
+        String fence = fleet.callNode("a", "GET " + Fence.KEY);
+        fleet.callNode("a", "ACL SETUSER default -flushall");
+        fleet.callNode("a", "CONFIG RESETSTAT");
+
+        assertThat(fleet.add(site.routers().get(0).openClient()).call("FLUSHALL"))
+                .contains("NOPERM");
+        until(() -> fleet.callNode("a", "INFO commandstats").contains("cmdstat_set:"));
+
+        assertThat(fleet.callNode("a", "GET " + Fence.KEY)).isEqualTo(fence);
     }
 
     private long connectionsReceived(String node) {

@@ -1,8 +1,6 @@
 package dev.clockwise.cli;
 
-import static dev.clockwise.testkit.TestClient.bulk;
 import static dev.clockwise.testkit.Waits.eventually;
-import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.mover.move.Step;
@@ -143,13 +141,37 @@ class RestoreStoreRunbookTest {
         RunbookFleet site = RunbookFleet.start(fleet, "file", 2);
         Revision backup = site.revision();
         fleet.kill("b");
-        until(() ->
-                fleet.callNode("a", "HGET clockwise:replication version").equals(bulk("" + (backup.version() + 1))));
+        site.routers().get(0).awaitVersion(backup.version() + 1);
+        assertThat(fleet.add(site.routers().get(0).openClient()).call("DEL k0 k1 k2"))
+                .isEqualTo(":3\r\n");
         site.routers().forEach(ServedRouter::close);
         fleet.writeTopology(backup);
 
         assertExplained(site.run(2, "recover --yes --force").err());
         assertExplained(site.run(1, "accept a").err());
+    }
+
+    @Test
+    void documentIsNotRestoredIfItIsAnotherFleetsOrNoServerAnswers() throws Exception {
+        RunbookFleet other = RunbookFleet.start(fleet.newFleet(), "file", 2);
+        FleetOperator operator = new FleetOperator(fleet);
+        operator.startNodes(1, 1);
+        Revision own = operator.revision();
+
+        assertThat(operator.run(2, "topology apply " + other.store()).err()).contains("may belong to another fleet");
+        String renumbered = write(other.revision().withVersion(99));
+        assertThat(CommandRun.expecting(
+                                2,
+                                "topology apply " + renumbered + " -t "
+                                        + fleet.folder().resolve("empty.yaml"))
+                        .err())
+                .contains("no connected router confirms");
+        fleet.callNode("a", "CONFIG SET requirepass secret");
+        assertThat(operator.run(2, "topology apply --over " + own.version() + " " + write(own.withVersion(99)))
+                        .err())
+                .contains("no server could be asked");
+
+        assertThat(operator.revision()).isEqualTo(own);
     }
 
     private static void followRunbook(RunbookFleet site, Path copy) throws Exception {

@@ -177,7 +177,9 @@ public final class MoveCommand implements Callable<Integer> {
                         options,
                         ClusterMove.uriPublisher(new TopologyPublisher(location, source, credentials), source, spec));
             }
-            SeenVersions.read(source.current(), credentials::applyTo).requireNotAhead(source);
+            SeenVersions.read(source.current(), credentials::applyTo)
+                    .ignoringRoutersIf(force && targetOptions.isCancel())
+                    .requireNotAhead(source);
             replicated = source.current().replication().isPresent();
             progressTopologies = List.of(source.current().topology());
             if (targetOptions.isCancel()) {

@@ -80,7 +80,9 @@ final class ApplyOptions {
         try (TopologySource source = TopologySource.open(location.withSecrets())) {
             TopologyPublisher publisher = new TopologyPublisher(location, source, askOption.credentials());
             askOption
-                    .readSeenVersions(TopologyPublisher.nextRevision(before, after.topology()))
+                    .readSeenVersions(
+                            TopologyPublisher.nextRevision(before, after.topology()),
+                            problem -> messages.accept("note: " + problem))
                     .requireNotAhead(source);
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {

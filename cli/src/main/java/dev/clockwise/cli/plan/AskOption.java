@@ -112,14 +112,28 @@ public final class AskOption {
         }
     }
 
-    /** Asks the nodes of a topology which versions they have seen, skipping the nodes that {@code --ask} excludes. */
-    public SeenVersions readSeenVersions(Revision revision) {
+    /**
+     * Asks the nodes which versions they have seen, skipping those that {@code --ask} excludes.
+     *
+     * @param onNoAnswer receives a message if there are nodes to ask, and none answers
+     */
+    public SeenVersions readSeenVersions(Revision revision, Consumer<String> onNoAnswer) {
         requireValidScope();
-        return SeenVersions.read(
-                findListening(SeenVersions.witnessesOf(revision).stream()
-                        .filter(node -> hasHost(node) && shouldQuery(node))
-                        .toList()),
+        List<Node> nodes = SeenVersions.witnessesOf(revision).stream()
+                .filter(node -> hasHost(node) && shouldQuery(node))
+                .toList();
+        List<Node> listening = findListening(nodes);
+        // The probe reaches only a node's first Sentinel.
+        SeenVersions seen = SeenVersions.read(
+                nodes.stream()
+                        .filter(node ->
+                                listening.contains(node) || NodeAddress.of(node).sentinelAddress() != null)
+                        .toList(),
                 credentials::applyTo);
+        if (!nodes.isEmpty() && seen.servers().isEmpty()) {
+            onNoAnswer.accept("no server could be asked whether it has seen a newer topology");
+        }
+        return seen;
     }
 
     /** An id without a port is probably a name, and not the host of a server. */

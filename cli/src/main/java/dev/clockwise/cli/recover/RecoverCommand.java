@@ -101,11 +101,11 @@ public final class RecoverCommand implements Callable<Integer> {
                 throw new CliException("a Redis Cluster manages its own replicas, so there is nothing to recover:"
                         + " see docs/reference/redis-cluster.md#repairs");
             }
-            SeenVersions.read(current, credentials::applyTo).requireNotAhead(source);
+            SeenVersions.read(current, credentials::applyTo)
+                    .ignoringRoutersIf(force)
+                    .requireNotAhead(source);
             ReplicationStatus.requireConsistent(current);
-            if (!force) {
-                requireNoServerLeftBehind(source);
-            }
+            checkFormerAddresses(source);
             RecoveryLoss loss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
             printText(() -> text.printLoss(store, current, loss));
             if (loss.isFullyInSync()) {
@@ -136,13 +136,19 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private void requireNoServerLeftBehind(TopologySource source) {
+    private void checkFormerAddresses(TopologySource source) {
         List<String> nodes = AddressChangeCheck.findLeftBehind(source, credentials::applyTo).stream()
                 .map(AsyncNodeClient::describe)
                 .toList();
-        if (!nodes.isEmpty()) {
+        if (nodes.isEmpty()) {
+            return;
+        }
+        String problem = "in-sync data is still at the former address of " + Formatting.list(nodes, MAX_LISTED_NODES);
+        if (force) {
+            terminal.warn("warning: " + problem);
+        } else {
             throw new CliException(
-                    "in-sync data is still at the former address of " + Formatting.list(nodes, MAX_LISTED_NODES)
+                    problem
                             + ": restore those addresses with clockwise plan --address --apply, which loses nothing, or add --force; nothing was changed");
         }
     }

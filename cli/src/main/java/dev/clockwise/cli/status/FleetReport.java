@@ -49,6 +49,7 @@ record FleetReport(Mapping fields, RouterView view) {
         return isStable()
                 && all.stream()
                         .anyMatch(other -> other.isStable()
+                                && text(fields, "cluster").equals(text(other.fields, "cluster"))
                                 && view.sharesNodeWith(other.view)
                                 && (!text(fields, FINGERPRINT).equals(text(other.fields, FINGERPRINT))
                                         || (view.version() != other.view.version()

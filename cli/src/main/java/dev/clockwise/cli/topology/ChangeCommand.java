@@ -72,7 +72,13 @@ abstract class ChangeCommand extends StoreCommand {
         NamedTopology target = target(versions);
         TopologyOptions.requireActiveNode(target.topology());
         AddressValidator.requireEmbeddedOnlyInFile(store, target.topology());
-        SeenVersions seen = askOption.readSeenVersions(target.revision());
+        SeenVersions seen = askOption.readSeenVersions(target.revision(), problem -> {
+            if (!force && expectedVersion != null && target.revision().version() - 1 > expectedVersion) {
+                throw new CliException("skipping versions could undo a change, and " + problem
+                        + ": check the network and the nodes' credentials, or add --force; nothing was written");
+            }
+            terminal.printErr("note: " + problem);
+        });
         ChangeReport report = isBehind(versions, seen) ? restore(versions, target, seen) : change(versions, target);
         try {
             print(report);
@@ -176,16 +182,26 @@ abstract class ChangeCommand extends StoreCommand {
         boolean isEmpty = versions.loadError() != null;
         seen.requireNewest(target.name(), document);
         TopologyPublisher.requireValidReplication(document);
+        if (!force
+                && !isEmpty
+                && !askOption
+                        .readSeenVersions(versions.source().current(), problem -> {})
+                        .isAheadOf(versions.source())) {
+            throw new CliException(target.name() + " may belong to another fleet: its servers have seen version "
+                    + seen.newest() + ", but none that " + store
+                    + " lists has; check both names, or add --force; nothing was written");
+        }
         // A fleet that is restored or cloned as a whole starts with an empty store, and without routers.
-        if (!seen.confirms(document) && !isEmpty && !force) {
+        if (!force && !seen.confirms(document) && (!isEmpty || seen.hasRouters())) {
             throw new CliException("the servers have seen a newer topology than the store (version " + seen.newest()
                     + "), and no connected router confirms " + target.name()
                     + ": add --force only if it is a router's latest copy; nothing was written. "
                     + StoreBehindException.EXPLANATION);
         }
         String command = TopologyPublisher.commandLineForHistory(spec);
-        List<String> notes = new ArrayList<>(
-                List.of("note: the store was behind the servers, so " + target.name() + " was published unchanged"));
+        List<String> notes = new ArrayList<>(List.of("note: the store was behind the servers, so " + target.name()
+                + " was published unchanged"
+                + (seen.confirms(document) ? "" : ", although no router confirms that it is the latest topology")));
         if (isEmpty) {
             askOption.requireServable(store, Topology.of(), document.topology(), force, notes::add);
             versions.create(document, command, force, terminal::warn);

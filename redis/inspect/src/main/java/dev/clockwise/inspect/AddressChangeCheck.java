@@ -6,13 +6,16 @@ import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -55,8 +58,11 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
                     .filter(node -> {
                         Verdict old = before.get(node.id());
                         Verdict target = after.get(node.id());
+                        // Without a scheme, an unreadable server may not be Redis.
                         return old == null
-                                || (isNeeded(old)
+                                ? next.replication().isPresent()
+                                        || String.valueOf(node.address()).startsWith("redis")
+                                : (isNeeded(old)
                                         && (target == null
                                                 || !target.identity()
                                                         .runId()
@@ -66,19 +72,19 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
         }
     }
 
-    /** Returns the in-sync nodes that the last change of addresses took off servers which still run. Blocks. */
+    /** Returns the in-sync nodes that changes of address have taken off servers which still run. Blocks. */
     public static List<Node> findLeftBehind(TopologySource store, UnaryOperator<NodeOptions> options) {
-        return store.history().stream()
-                .map(entry -> of(entry.revision(), store.current()))
-                .filter(check -> check.next.replication().isPresent() && !check.nodes.isEmpty())
-                .reduce((earlier, later) -> later)
-                .map(check -> {
-                    List<Node> running = SeenVersions.read(check.nodes, options).servers().stream()
-                            .map(SeenVersions.Server::node)
-                            .toList();
-                    return check.findSeparated(node -> running.contains(node) || !check.nodes.contains(node), options);
-                })
-                .orElse(List.of());
+        Revision current = store.current();
+        Map<Node, Revision> former = new LinkedHashMap<>();
+        for (HistoryEntry entry : current.replication().isPresent() ? store.history() : List.<HistoryEntry>of()) {
+            of(entry.revision(), current).nodes.forEach(node -> former.put(node, entry.revision()));
+        }
+        return SeenVersions.read(List.copyOf(former.keySet()), options).servers().stream()
+                .map(SeenVersions.Server::node)
+                .flatMap(
+                        node -> new AddressChangeCheck(Objects.requireNonNull(former.get(node)), current, List.of(node))
+                                .findSeparated(any -> true, options).stream())
+                .toList();
     }
 
     private boolean isNeeded(Verdict old) {

@@ -119,6 +119,19 @@ public record SeenVersions(List<Server> servers) {
                         && newestRouters().findAny().isPresent());
     }
 
+    public boolean hasRouters() {
+        return routers().findAny().isPresent();
+    }
+
+    /** Returns only the stored evidence if {@code ignored} is true. A router may be dead, or belong to another fleet. */
+    public SeenVersions ignoringRoutersIf(boolean ignored) {
+        return ignored
+                ? new SeenVersions(servers.stream()
+                        .map(server -> new Server(server.node(), server.fence(), List.of(), server.hasKeys()))
+                        .toList())
+                : this;
+    }
+
     private Stream<Presence> routers() {
         return servers.stream().flatMap(server -> server.routers().stream());
     }

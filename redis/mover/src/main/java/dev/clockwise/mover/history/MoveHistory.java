@@ -47,6 +47,13 @@ public final class MoveHistory {
         return moves.stream();
     }
 
+    /** Returns whether versions since the last completed move are missing, as they are after a restore of the store. */
+    public boolean hasGapSinceLastCutover() {
+        NavigableMap<Long, Revision> since = revisions.tailMap(
+                lastCutoverOfKeys().map(move -> move.last().version()).orElse(0L), true);
+        return !since.isEmpty() && since.lastKey() - since.firstKey() >= since.size();
+    }
+
     public Optional<MoveRecord> moveAt(long version) {
         return moves().filter(move -> move.includes(version)).findFirst();
     }

@@ -189,7 +189,8 @@ final class Recovery {
                 Plan plan = planLatest();
                 if (plan.loss().affected() > accepted.affected()
                         || plan.loss().gone() > accepted.gone()
-                        || plan.loss().onlyCopies() > accepted.onlyCopies()) {
+                        || // The count changes in a live cache, so --force accepts any.
+                        (plan.loss().onlyCopies() > 0 && accepted.onlyCopies() == 0)) {
                     throw new MoveException("the data loss is now greater than what was accepted");
                 }
                 if (!plan.loss().isFullyInSync()) {

@@ -73,7 +73,10 @@ final class OnlyCopyCheck {
                     + ": look for an application that uses it without a router");
         }
         if (history.ownersChangedWithoutMove(current.topology(), after)) {
-            return Optional.of("the last topology change did not move any data" + ROLLBACK_HINT);
+            return Optional.of(
+                    history.hasGapSinceLastCutover()
+                            ? "the history is incomplete: count them with clockwise audit"
+                            : "the last topology change did not move any data" + ROLLBACK_HINT);
         }
         if (history.lastCutoverOfKeys().isEmpty() && !wasCopiedTo()) {
             return Optional.of("no earlier move is known to have left them there: check that the routers follow "

@@ -9,6 +9,7 @@ import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,5 +44,16 @@ class KeyStatusTest {
         assertThat(history.cleanableAt(end.withVersion(15)))
                 .as("version 14 is unknown")
                 .isEmpty();
+        assertThat(history.hasGapSinceLastCutover()).isFalse();
+    }
+
+    @Test
+    void restoredStoreHasAGap() {
+        Topology topology = Topology.of(Node.of("a"));
+        MoveHistory history = new MoveHistory(Stream.of(1, 5)
+                .map(version -> new HistoryEntry(Optional.empty(), "", "", Revision.of(version, topology)))
+                .toList());
+
+        assertThat(history.hasGapSinceLastCutover()).isTrue();
     }
 }

@@ -244,13 +244,13 @@ public final class NodeConnection {
     public void maintain() {
         Handshake handshake = connector.handshake();
         if (isReady() && handshake != null && database() == 0 && maintenance.isDone()) {
-            maintenance = lastStep().maintain(handshake);
+            maintenance = dialer.lastStep().maintain(handshake);
         }
     }
 
     /** Returns the final handshake step. */
     public Handshake.Step lastStep() {
-        return dialer.lastStep().forServer(NodeAddress.of(node()));
+        return dialer.lastStep();
     }
 
     DisconnectReason disconnectReason() {

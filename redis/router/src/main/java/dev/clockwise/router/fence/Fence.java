@@ -32,6 +32,9 @@ public final class Fence {
     /** The prefix of the placeholder value that is stored while a lost fence is being restored. */
     static final String CLAIM_PREFIX = "claim ";
 
+    /** Replaces the run id in a fence that a router has restored after its flush. */
+    static final String RESTORED_RUN_ID = "flushed";
+
     private static final Pattern FORMAT = Pattern.compile("((0|[1-9][0-9]{0,18}) [!-~]+) (\\S+)");
 
     /**
@@ -117,20 +120,25 @@ public final class Fence {
 
     /**
      * Restores the fence that a flush is about to delete, if there is one. The caller must send the flush next on
-     * {@code flushed}. The new fence has the store's version, so a cleanup does not mistake it for that of its cutover.
+     * {@code flushed}. The fence keeps its version but not its run id, like one loaded from disk: it is only a lower
+     * bound, and a cleanup still detects the flush. {@link #raise} would need the store, and leave a claim meanwhile.
      *
      * @param database0 a connection to database 0 of the same server, which may be {@code flushed}
      * @return a future that never fails, because a missing fence only causes reads of the store
      */
-    public static CompletableFuture<?> restoreAfterFlush(
-            NodeConnection flushed, NodeConnection database0, long version) {
+    public static CompletableFuture<?> restoreAfterFlush(NodeConnection flushed, NodeConnection database0) {
         NodeClient client = NodeClient.over(flushed);
         return client.execute(
                         flushed.database() == 0 ? readCommand() : RespConversions.command("EVAL", READ_SCRIPT, 1, KEY))
-                .thenCompose(before -> versionOf(textOf(before)) == NONE
-                        ? CompletableFuture.completedFuture(NONE)
-                        : client.execute("PING").thenCompose(afterFlush -> raise(database0, version)))
-                .exceptionally(error -> NONE);
+                .thenCompose(before -> {
+                    long version = versionOf(textOf(before));
+                    return version == NONE
+                            ? CompletableFuture.completedFuture(before)
+                            : client.execute("PING")
+                                    .thenCompose(afterFlush -> NodeClient.over(database0)
+                                            .execute("SET", KEY, encode(version, RESTORED_RUN_ID), "NX"));
+                })
+                .exceptionally(error -> new Value.Nothing());
     }
 
     /** Raises the fence of one server. */

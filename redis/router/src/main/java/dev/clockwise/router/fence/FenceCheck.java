@@ -55,10 +55,19 @@ final class FenceCheck {
 
     /** Rewrites the fence over an established connection if it was flushed, evicted or forged. */
     static CompletableFuture<?> repair(Fencing fencing, Handshake handshake) {
-        return read(fencing, handshake)
-                .thenCompose(check -> check.isHealthy()
-                        ? CompletableFuture.completedFuture(check.fence)
-                        : fencing.readStoreVersion().thenCompose(check::reconcile));
+        return read(fencing, handshake).thenCompose(FenceCheck::repairIfNeeded);
+    }
+
+    private CompletableFuture<Long> repairIfNeeded() {
+        if (fence > handshake.currentVersion()
+                && !fencing.hasRemoteStore()
+                && rawValue.equals(Fence.encode(fence, Fence.RESTORED_RUN_ID))) {
+            fencing.onMissedMove(fence); // this router was admitted between a flush and the fence's return
+            return CompletableFuture.completedFuture(fence);
+        }
+        return isHealthy()
+                ? CompletableFuture.completedFuture(fence)
+                : fencing.readStoreVersion().thenCompose(this::reconcile);
     }
 
     private boolean isHealthy() {
@@ -103,7 +112,7 @@ final class FenceCheck {
     }
 
     /**
-     * Lowers the fence if no mover, and no router with its version, is connected. A topology file may be an outdated
+     * Lowers the fence if no mover is connected. A topology file may be an outdated
      * copy, so its version alone does not prove that lowering is safe. Checking for movers is sufficient: a mover stays
      * connected from raising the fence until it has killed outdated connections, and a mover that connects later raises
      * the fence again before its cutover.
@@ -113,10 +122,7 @@ final class FenceCheck {
             if (clients.stream().anyMatch(client -> client.name().isMover())) {
                 return CompletableFuture.completedFuture(fence);
             }
-            if (hasRouterAt(fence, clients)) {
-                fencing.onMissedMove(fence);
-                return CompletableFuture.completedFuture(fence);
-            }
+
             String lower = Fence.encode(version, handshake.runId());
             return handshake
                     .client()

@@ -6,6 +6,7 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Selects the {@link ConnectionPolicy} and credentials for each server. During a move into a Redis Cluster, a router has connections to both standalone servers and cluster members. Thread-safe.
@@ -37,12 +38,16 @@ record ConnectionPolicies(ConnectionPolicy defaultPolicy, ClusterResolver resolv
         return new Handshake.Step() {
             @Override
             public void run(Handshake handshake) {
-                forServer(handshake.address()).run(handshake);
+                stepFor(handshake).run(handshake);
             }
 
             @Override
-            public Handshake.Step forServer(NodeAddress address) {
-                return clusterOf(address)
+            public CompletableFuture<?> maintain(Handshake handshake) {
+                return stepFor(handshake).maintain(handshake);
+            }
+
+            private Handshake.Step stepFor(Handshake handshake) {
+                return clusterOf(handshake.address())
                         .map(cluster -> cluster.connectionPolicy().handshakeStep(loop))
                         .orElse(defaultStep);
             }

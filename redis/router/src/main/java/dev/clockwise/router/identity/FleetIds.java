@@ -36,10 +36,6 @@ final class FleetIds {
         return List.copyOf(known);
     }
 
-    synchronized boolean isEmpty() {
-        return known.isEmpty();
-    }
-
     synchronized void addAll(Collection<String> ids) {
         known.addAll(ids);
     }

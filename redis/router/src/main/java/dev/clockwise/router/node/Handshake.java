@@ -49,11 +49,6 @@ public final class Handshake {
         default CompletableFuture<?> maintain(Handshake handshake) {
             return CompletableFuture.completedFuture(null);
         }
-
-        /** Returns the step to which this one delegates for a server. */
-        default Step forServer(NodeAddress address) {
-            return this;
-        }
     }
 
     /**

@@ -219,8 +219,7 @@ final class ReroutedWrites {
         }
         CompletableFuture<?> deleted = flush
                 ? CompletableFuture.allOf(
-                        Fence.restoreAfterFlush(
-                                connection, connection, loop.table().version()),
+                        Fence.restoreAfterFlush(connection, connection),
                         NodeClient.over(connection).execute(FLUSHALL))
                 : delete(connection, trackedKeys(allFallbackIds()));
         return deleted.thenRun(() -> clear(flush));

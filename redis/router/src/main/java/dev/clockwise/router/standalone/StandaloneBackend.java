@@ -48,8 +48,8 @@ public class StandaloneBackend extends AbstractBackend {
     private void flush(Command command, ReplyJoiner joiner) {
         RoutePlan plan = plan(command);
         for (RoutePlan.Part part : plan.parts()) {
-            CompletableFuture<?> unused = Fence.restoreAfterFlush(
-                    command.session().connection(part.node()), loop.connectionTo(part.node()), table.version());
+            CompletableFuture<?> unused =
+                    Fence.restoreAfterFlush(command.session().connection(part.node()), loop.connectionTo(part.node()));
         }
         sendPlan(command, plan, joiner);
     }
