@@ -113,6 +113,12 @@ class RestoreStoreRunbookTest {
         assertExplained(site.run(2, "topology apply --over " + backup.version() + " " + write(backup.withVersion(99)))
                 .err());
 
+        assertExplained(CommandRun.expecting(
+                        2,
+                        "topology apply " + write(backup.withVersion(99)) + " -t "
+                                + fleet.folder().resolve("wiped.yaml"))
+                .err());
+
         site.run(0, "topology apply --force " + write(latest));
         site.startRouter(site.store());
         site.assertEveryKey("v");
@@ -172,6 +178,22 @@ class RestoreStoreRunbookTest {
                 .contains("no server could be asked");
 
         assertThat(operator.revision()).isEqualTo(own);
+    }
+
+    @Test
+    void lostFileIsNotRestoredWithoutItsPasswords() throws Exception {
+        FleetOperator operator = new FleetOperator(fleet);
+        operator.startNodes(1, 1);
+        String redacted = write(operator.revision());
+        operator.run(
+                0,
+                "plan --apply --address a=redis://:secret@127.0.0.1:"
+                        + fleet.server("a").port());
+        fleet.callNode("a", "CONFIG SET requirepass secret");
+        Files.delete(fleet.topologyFile());
+
+        assertThat(operator.run(2, "topology apply " + redacted).err()).contains("correct its addresses and passwords");
+        assertThat(fleet.topologyFile()).doesNotExist();
     }
 
     private static void followRunbook(RunbookFleet site, Path copy) throws Exception {

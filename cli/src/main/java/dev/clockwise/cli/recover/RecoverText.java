@@ -69,7 +69,7 @@ final class RecoverText {
         if (loss.onlyCopies() > 0) {
             terminal.println(
                     Styled.boldWarning(Formatting.plural(loss.onlyCopies(), "stored key") + " would be lost"),
-                    ", because the chosen nodes lack them. If you have loaded snapshots, restore them with the topology of their time instead: see docs/guides/upgrade-and-backup.md#a-whole-fleet.");
+                    ", because the chosen nodes lack them. That is normal for a cache that evicts, or for snapshots taken during writes. If the snapshots predate a move, restore them with the topology of their time instead: see docs/guides/upgrade-and-backup.md#a-whole-fleet.");
         } else if (loss.gone() > 0) {
             terminal.println("If an empty node has a snapshot or an append-only file that it did not load, do not"
                     + " confirm yet: see docs/guides/failures.md#all-copies-of-some-keys-are-lost.");

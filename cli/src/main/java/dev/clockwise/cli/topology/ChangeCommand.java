@@ -72,13 +72,8 @@ abstract class ChangeCommand extends StoreCommand {
         NamedTopology target = target(versions);
         TopologyOptions.requireActiveNode(target.topology());
         AddressValidator.requireEmbeddedOnlyInFile(store, target.topology());
-        SeenVersions seen = askOption.readSeenVersions(target.revision(), problem -> {
-            if (!force && expectedVersion != null && target.revision().version() - 1 > expectedVersion) {
-                throw new CliException("skipping versions could undo a change, and " + problem
-                        + ": check the network and the nodes' credentials, or add --force; nothing was written");
-            }
-            terminal.printErr("note: " + problem);
-        });
+        SeenVersions seen =
+                askOption.readSeenVersions(target.revision(), problem -> onNoAnswer(versions, target, problem));
         ChangeReport report = isBehind(versions, seen) ? restore(versions, target, seen) : change(versions, target);
         try {
             print(report);
@@ -87,6 +82,26 @@ abstract class ChangeCommand extends StoreCommand {
             throw e;
         }
         return report.version() == null ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
+    }
+
+    /** Refuses the two changes that are likely mistakes if no server of the target answers. */
+    private void onNoAnswer(StoredVersions versions, NamedTopology target, String problem) {
+        if (!force && expectedVersion != null && target.revision().version() - 1 > expectedVersion) {
+            throw new CliException("skipping versions could undo a change, and " + problem
+                    + ": check the network and the nodes' credentials, or add --force; nothing was written");
+        }
+        if (!force
+                && versions.loadError() != null
+                && versions.lastRecorded()
+                        .filter(last -> !askOption
+                                .readSeenVersions(last, unused -> {})
+                                .servers()
+                                .isEmpty())
+                        .isPresent()) {
+            throw new CliException("the servers answer at the addresses in the history, but not at those in "
+                    + target.name() + ": correct its addresses and passwords, or add --force; nothing was written");
+        }
+        terminal.printErr("note: " + problem);
     }
 
     private static boolean isBehind(StoredVersions versions, SeenVersions seen) {
@@ -191,8 +206,8 @@ abstract class ChangeCommand extends StoreCommand {
                     + seen.newest() + ", but none that " + store
                     + " lists has; check both names, or add --force; nothing was written");
         }
-        // A fleet that is restored or cloned as a whole starts with an empty store, and without routers.
-        if (!force && !seen.confirms(document) && (!isEmpty || seen.hasRouters())) {
+        // A fleet that is restored or cloned as a whole starts with an empty store and restarted servers.
+        if (!force && !seen.confirms(document) && (!isEmpty || seen.isAnyInUse())) {
             throw new CliException("the servers have seen a newer topology than the store (version " + seen.newest()
                     + "), and no connected router confirms " + target.name()
                     + ": add --force only if it is a router's latest copy; nothing was written. "
@@ -204,6 +219,7 @@ abstract class ChangeCommand extends StoreCommand {
                 + (seen.confirms(document) ? "" : ", although no router confirms that it is the latest topology")));
         if (isEmpty) {
             askOption.requireServable(store, Topology.of(), document.topology(), force, notes::add);
+            printUnlessJson(() -> ShowReport.printTopology(document.topology(), terminal));
             versions.create(document, command, force, terminal::warn);
         } else {
             new TopologyPublisher(store, versions.source(), askOption.credentials())

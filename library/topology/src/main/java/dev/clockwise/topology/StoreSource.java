@@ -6,6 +6,7 @@ import dev.clockwise.topology.secret.Reloadable;
 import dev.clockwise.topology.store.Scheduler;
 import dev.clockwise.topology.store.SchedulerThread;
 import dev.clockwise.topology.store.Store;
+import dev.clockwise.topology.text.Runbook;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -117,8 +118,9 @@ public final class StoreSource implements TopologySource {
         }
 
         private StoreSource fromStore(@Nullable LocalCopy copy) {
-            Store.Content content =
-                    store.read().orElseThrow(() -> store.missing("publish one with clockwise topology apply"));
+            Store.Content content = store.read()
+                    .orElseThrow(() -> store.missing(
+                            "publish one with clockwise topology apply; if it was lost, see " + Runbook.RESTORE_STORE));
             Revision initial = StoreFollower.validate(store, store.parse(content, 0), validator);
             if (copy != null) {
                 copy.save(initial.version(), content.bytes());

@@ -38,7 +38,7 @@ public record SeenVersions(List<Server> servers) {
      * One server's evidence. {@code fence} includes the version in its replication state. {@code hasKeys} covers all
      * databases, but not the reserved keys.
      */
-    public record Server(Node node, long fence, List<Presence> routers, boolean hasKeys) {
+    public record Server(Node node, long fence, boolean fencedSinceRestart, List<Presence> routers, boolean hasKeys) {
 
         long version() {
             return routers.stream().mapToLong(Presence::version).reduce(fence, Math::max);
@@ -82,7 +82,10 @@ public record SeenVersions(List<Server> servers) {
     }
 
     private static CompletableFuture<Optional<Server>> read(AsyncNodeClient client) {
-        CompletableFuture<Long> fence = client.readFence().thenCombine(readReplicationVersion(client), Math::max);
+        CompletableFuture<Long> storedFence = client.readFence();
+        CompletableFuture<Boolean> sinceRestart =
+                storedFence.thenCompose(client::hasFenceSinceRestart).exceptionally(denied -> false);
+        CompletableFuture<Long> fence = storedFence.thenCombine(readReplicationVersion(client), Math::max);
         CompletableFuture<List<Presence>> routers =
                 client.clients().thenApply(Presence::parseAll).exceptionally(denied -> List.of());
         CompletableFuture<Long> keys =
@@ -90,10 +93,11 @@ public record SeenVersions(List<Server> servers) {
         CompletableFuture<Boolean> isCluster = client.info("cluster")
                 .thenApply(info -> info.number("cluster_enabled") == 1)
                 .exceptionally(denied -> false);
-        return CompletableFuture.allOf(fence, routers, keys, isCluster)
+        return CompletableFuture.allOf(fence, sinceRestart, routers, keys, isCluster)
                 .thenApply(done -> isCluster.join()
                         ? Optional.empty()
-                        : Optional.of(new Server(client.node(), fence.join(), routers.join(), keys.join() != 0)));
+                        : Optional.of(new Server(
+                                client.node(), fence.join(), sinceRestart.join(), routers.join(), keys.join() != 0)));
     }
 
     /** A failover raises this version, but not the fence. */
@@ -119,15 +123,25 @@ public record SeenVersions(List<Server> servers) {
                         && newestRouters().findAny().isPresent());
     }
 
-    public boolean hasRouters() {
-        return routers().findAny().isPresent();
+    /** Returns whether a server has a router, or has been fenced since it last started. */
+    public boolean isAnyInUse() {
+        return servers.stream()
+                .anyMatch(server ->
+                        server.fencedSinceRestart() || !server.routers().isEmpty());
     }
 
-    /** Returns only the stored evidence if {@code ignored} is true. A router may be dead, or belong to another fleet. */
+    /**
+     * Returns only the stored evidence if {@code ignored} is true. A router may be dead, or belong to another fleet.
+     */
     public SeenVersions ignoringRoutersIf(boolean ignored) {
         return ignored
                 ? new SeenVersions(servers.stream()
-                        .map(server -> new Server(server.node(), server.fence(), List.of(), server.hasKeys()))
+                        .map(server -> new Server(
+                                server.node(),
+                                server.fence(),
+                                server.fencedSinceRestart(),
+                                List.of(),
+                                server.hasKeys()))
                         .toList())
                 : this;
     }

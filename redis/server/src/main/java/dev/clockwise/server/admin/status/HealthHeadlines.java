@@ -134,8 +134,8 @@ public final class HealthHeadlines {
                 headline(
                         "flushed",
                         describeNodes("has restarted or was flushed.", "have restarted or were flushed."),
-                        "The routers do not trust such a server's data, even if it was loaded from disk. Leave it"
-                                + " running: it is resynced from the in-sync copies, if there are any."
+                        "The routers do not trust such a server's data, even if it was loaded from disk. Leave each"
+                                + " one running: it is resynced from the in-sync copies, if there are any."
                                 + describeBlockage(),
                         "");
             case NODE_REFUSES ->
