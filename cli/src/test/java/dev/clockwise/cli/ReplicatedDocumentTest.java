@@ -83,7 +83,7 @@ class ReplicatedDocumentTest {
                                 "old.yaml",
                                 allInSync.withTopology(readdressedTopology).withVersion(9)));
         assertSectionKept(9);
-        run(0, "topology apply --over 9 " + write("bare.yaml", Revision.of(20, TOPOLOGY)));
+        run(0, "topology apply --ask none --over 9 " + write("bare.yaml", Revision.of(20, TOPOLOGY)));
         assertSectionKept(20);
     }
 
@@ -123,7 +123,7 @@ class ReplicatedDocumentTest {
     void aRestoredStoreDoesNotOvertakeTheRoutersWithItsOldSection() throws IOException {
         Path restoredStore = write("restored.yaml", allInSync);
         Path newestDraft = write("newest.yaml", failedOver.withVersion(10));
-        assertThat(CommandRun.expecting(2, "topology apply --over 5 -t " + restoredStore + " " + newestDraft)
+        assertThat(CommandRun.expecting(2, "topology apply --ask none --over 5 -t " + restoredStore + " " + newestDraft)
                         .err())
                 .contains("docs/runbooks/restore-store.md");
 

@@ -8,6 +8,8 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -79,11 +81,9 @@ final class ApplyOptions {
             Consumer<String> messages) {
         try (TopologySource source = TopologySource.open(location.withSecrets())) {
             TopologyPublisher publisher = new TopologyPublisher(location, source, askOption.credentials());
-            askOption
-                    .readSeenVersions(
-                            TopologyPublisher.nextRevision(before, after.topology()),
-                            problem -> messages.accept("note: " + problem))
-                    .requireNotAhead(source);
+            Revision next = TopologyPublisher.nextRevision(before, after.topology());
+            List<String> unchecked = new ArrayList<>();
+            askOption.readSeenVersions(next, unchecked::add).requireNotAhead(source);
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
                 AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());
@@ -91,7 +91,8 @@ final class ApplyOptions {
                         before, TopologyPublisher.nextRevision(before, after.topology()), messages);
             }
             askOption.requireServable(location, before.topology(), after.topology(), force, messages);
-            publisher.publish(before, TopologyPublisher.nextRevision(before, after.topology()), command, messages);
+            unchecked.forEach(problem -> messages.accept("note: " + problem));
+            publisher.publish(before, next, command, messages);
         }
     }
 

@@ -17,6 +17,7 @@ import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.StoreBehindException;
+import dev.clockwise.topology.text.Runbook;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +33,8 @@ abstract class ChangeCommand extends StoreCommand {
 
     /** Routers that were started with a list of nodes have at most this version, and no store to restore. */
     private static final long FIRST_VERSION = 1;
+
+    private final List<String> notes = new ArrayList<>();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -88,7 +91,8 @@ abstract class ChangeCommand extends StoreCommand {
     private void onNoAnswer(StoredVersions versions, NamedTopology target, String problem) {
         if (!force && expectedVersion != null && target.revision().version() - 1 > expectedVersion) {
             throw new CliException("skipping versions could undo a change, and " + problem
-                    + ": check the network and the nodes' credentials, or add --force; nothing was written");
+                    + ": check the network and the nodes' credentials, see " + Runbook.RESTORE_STORE
+                    + ", or add --force; nothing was written");
         }
         if (!force
                 && versions.loadError() != null
@@ -101,7 +105,7 @@ abstract class ChangeCommand extends StoreCommand {
             throw new CliException("the servers answer at the addresses in the history, but not at those in "
                     + target.name() + ": correct its addresses and passwords, or add --force; nothing was written");
         }
-        terminal.printErr("note: " + problem);
+        notes.add("note: " + problem);
     }
 
     private static boolean isBehind(StoredVersions versions, SeenVersions seen) {
@@ -140,7 +144,7 @@ abstract class ChangeCommand extends StoreCommand {
         if (!(plan == null ? confirm() : reviewPlan(plan))) {
             return new ChangeReport(plan, null, List.of());
         }
-        List<String> notes = new ArrayList<>();
+
         askOption.requireServable(
                 store,
                 lastRecorded.map(Revision::topology).orElse(Topology.of()),
@@ -214,9 +218,9 @@ abstract class ChangeCommand extends StoreCommand {
                     + StoreBehindException.EXPLANATION);
         }
         String command = TopologyPublisher.commandLineForHistory(spec);
-        List<String> notes = new ArrayList<>(List.of("note: the store was behind the servers, so " + target.name()
+        notes.add("note: the store was behind the servers, so " + target.name()
                 + " was published unchanged"
-                + (seen.confirms(document) ? "" : ", although no router confirms that it is the latest topology")));
+                + (seen.confirms(document) ? "" : ", although no router confirms that it is the latest topology"));
         if (isEmpty) {
             askOption.requireServable(store, Topology.of(), document.topology(), force, notes::add);
             printUnlessJson(() -> ShowReport.printTopology(document.topology(), terminal));
@@ -254,7 +258,7 @@ abstract class ChangeCommand extends StoreCommand {
         if (hasChanges && !reviewPlan(plan)) {
             return new ChangeReport(plan, null, List.of());
         }
-        List<String> notes = new ArrayList<>();
+
         askOption.requireServable(store, current.topology(), next.topology(), force, notes::add);
         if (!force) {
             askOption.requireServersKept(current, next, notes::add);

@@ -153,12 +153,15 @@ class StoreSourceTest {
         put(at(7).withVersion(20));
         RecordingListener runningListener = start();
         store.content = Optional.empty();
-        assertThat(start().problems()).singleElement().asString().contains("contains no topology", "above 20");
+        assertThat(start().problems())
+                .singleElement()
+                .asString()
+                .contains("contains no topology", "content of version 20");
         put("nonsense");
         assertThat(start().versions()).containsExactly(20L);
         put(at(5));
         RecordingListener restartedListener = start();
-        assertThat(restartedListener.problems()).singleElement().asString().contains("set the version to 21");
+        assertThat(restartedListener.problems()).singleElement().asString().contains("content of version 20");
         StoreSource.builder(store).scheduler(scheduler).open().propose(5, at(5).withVersion(21), "restore");
         scheduler.run();
         assertThat(runningListener.versions()).containsExactly(20L, 21L).isEqualTo(restartedListener.versions());
