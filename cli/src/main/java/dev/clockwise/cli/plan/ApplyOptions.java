@@ -87,8 +87,7 @@ final class ApplyOptions {
             publisher.requireNextVersion(before, after, "the second document");
             if (!force) {
                 AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());
-                askOption.requireServersKept(
-                        before, TopologyPublisher.nextRevision(before, after.topology()), messages);
+                askOption.requireServersKept(before, next, messages);
             }
             askOption.requireServable(location, before.topology(), after.topology(), force, messages);
             unchecked.forEach(problem -> messages.accept("note: " + problem));
