@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +104,8 @@ final class History {
             @Nullable Revision previous,
             Revision next,
             byte[] document,
-            String command) {
+            String command,
+            BooleanSupplier isNeeded) {
         author = author == null ? resolveAuthor() : author;
         byte[] entry =
                 pack(new HistoryEntry(Optional.of(Instant.now()), author, redactSecrets(command), next), document);
@@ -115,6 +118,9 @@ final class History {
         }
         Set<Long> dropped =
                 isOwnMoveStep(previous) ? Set.of() : versionsToPrune(added.keySet(), next.version(), entry.length);
+        if (!isNeeded.getAsBoolean()) {
+            throw new CancellationException("version " + next.version() + " is no longer needed");
+        }
         boolean replaced = store.replace(expected, document, added, dropped);
         lastPublished = replaced ? next : null;
         return replaced;

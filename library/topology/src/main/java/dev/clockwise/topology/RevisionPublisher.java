@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.store.Store;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Validates a proposed revision and writes it to a topology store with compare-and-set. Thread-safe. */
@@ -42,14 +43,16 @@ final class RevisionPublisher {
             }
             Revision next = first.withVersion(
                     store.versions().stream().map(old -> old + 1).reduce(first.version(), Math::max));
-            if (history.publish(content, null, next, new DocumentCache().serialize(next, content), command)) {
+            if (history.publish(
+                    content, null, next, new DocumentCache().serialize(next, content), command, () -> true)) {
                 return next;
             }
         }
     }
 
     /** Blocking implementation of {@link TopologySource#propose}. */
-    Revision propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
+    Revision propose(
+            long expectedVersion, Revision next, String command, NoActiveNode noActiveNode, BooleanSupplier isNeeded) {
         if (next.version() <= expectedVersion) {
             throw new IllegalArgumentException(
                     "a proposed topology must have a version above the expected version " + expectedVersion + " (was "
@@ -61,10 +64,10 @@ final class RevisionPublisher {
         }
         next.requireReplicationFits();
         validator.accept(next);
-        return publish(expectedVersion, next, command);
+        return publish(expectedVersion, next, command, isNeeded);
     }
 
-    private Revision publish(long expectedVersion, Revision next, String command) {
+    private Revision publish(long expectedVersion, Revision next, String command, BooleanSupplier isNeeded) {
         synchronized (follower.lock) {
             while (true) {
                 // Skip the read while continuing our own move. If the cached snapshot is stale, the compare-and-set
@@ -86,7 +89,7 @@ final class RevisionPublisher {
                 requireValidEpoch(previous.topology(), next.topology());
                 next.requireReplicationKept(previous);
                 byte[] document = follower.serialize(next, snapshot.content());
-                if (history.publish(snapshot.content(), previous, next, document, command)) {
+                if (history.publish(snapshot.content(), previous, next, document, command, isNeeded)) {
                     follower.adopt(next, document);
                     return next;
                 }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -242,7 +243,13 @@ public final class StoreSource implements TopologySource {
     @Override
     public CompletionStage<Revision> propose(
             long expectedVersion, Revision next, String command, NoActiveNode noActiveNode) {
-        return submit(() -> publisher.propose(expectedVersion, next, command, noActiveNode));
+        return submit(() -> publisher.propose(expectedVersion, next, command, noActiveNode, () -> true));
+    }
+
+    @Override
+    public CompletionStage<Revision> proposeIf(
+            long expectedVersion, Revision next, String command, BooleanSupplier isNeeded) {
+        return submit(() -> publisher.propose(expectedVersion, next, command, NoActiveNode.REFUSED, isNeeded));
     }
 
     /** Runs a task on the scheduler. Listeners are notified before the returned stage completes. */

@@ -8,8 +8,10 @@ import dev.clockwise.topology.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * Provides the current topology, notifies listeners of changes, and publishes new versions.
@@ -160,6 +162,15 @@ public interface TopologySource extends AutoCloseable {
      * @param command the cause to record in the history; passwords are removed from it
      */
     CompletionStage<Revision> propose(long expectedVersion, Revision next, String command, NoActiveNode noActiveNode);
+
+    /**
+     * Proposes a revision that may become unnecessary while the store is slow. A source may test the condition, in any
+     * thread, just before it writes. If it is false, the stage fails with a {@link CancellationException}.
+     */
+    default CompletionStage<Revision> proposeIf(
+            long expectedVersion, Revision next, String command, BooleanSupplier isNeeded) {
+        return propose(expectedVersion, next, command);
+    }
 
     /** Stops watching the store and notifying listeners. {@link #current()} keeps its last value. Idempotent. */
     @Override

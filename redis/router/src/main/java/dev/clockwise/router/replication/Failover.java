@@ -243,8 +243,12 @@ final class Failover {
     private void publish(Membership membership, List<Holder> down) {
         String description = describe(membership, down, "out of sync")
                 + (startsOutage(membership, down) ? "; keys that have no other copy are unavailable" : "");
-        publisher.propose(
-                membership, withNodesFailed(membership, down), description, () -> meter.failovers.add(down.size()));
+        publisher.proposeIf(
+                membership,
+                withNodesFailed(membership, down),
+                description,
+                () -> down.stream().allMatch(holder -> loop.connectFailure(holder.node()) != null),
+                () -> meter.failovers.add(down.size()));
     }
 
     private static String describe(Membership membership, List<Holder> nodes, String state) {

@@ -5,8 +5,10 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.VersionConflictException;
 import dev.clockwise.topology.document.Replication;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,14 +46,27 @@ final class MembershipPublisher {
      * on success.
      */
     void propose(Membership membership, Replication replicationState, String description, Runnable onPublished) {
+        proposeIf(membership, replicationState, description, () -> true, onPublished);
+    }
+
+    /**
+     * Like {@link #propose}, but withdraws the change if the thread-safe condition has ended when the store responds.
+     */
+    void proposeIf(
+            Membership membership,
+            Replication replicationState,
+            String description,
+            BooleanSupplier isNeeded,
+            Runnable onPublished) {
         if (!canPropose(membership)) {
             return;
         }
         proposedVersion = membership.version();
-        CompletionStage<?> unused = source.propose(
+        CompletionStage<?> unused = source.proposeIf(
                         membership.version(),
                         membership.revision().thenMembers(replicationState),
-                        "router: " + description)
+                        "router: " + description,
+                        isNeeded)
                 .whenCompleteAsync(
                         (revision, error) -> {
                             if (error == null) {
@@ -65,7 +80,9 @@ final class MembershipPublisher {
     }
 
     private void onPublishFailed(Membership membership, String description, Throwable error) {
-        reportPublishFailure(description, ReplicationException.of(error).text());
+        if (!(ReplicationException.unwrap(error) instanceof CancellationException)) {
+            reportPublishFailure(description, ReplicationException.of(error).text());
+        }
         loop.schedule(
                 RETRY_DELAY_NANOS,
                 () -> proposedVersion = proposedVersion == membership.version() ? -1 : proposedVersion);
