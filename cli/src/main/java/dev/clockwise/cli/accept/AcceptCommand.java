@@ -131,7 +131,7 @@ public final class AcceptCommand implements Callable<Integer> {
                         + " data, give that node this address instead.";
         };
         String effect = replicated
-                ? "a resync overwrites or deletes every key that this node should store. Unless the data is a replicated backup of this node, recover counts the server as empty."
+                ? "a resync overwrites or deletes every key that this node should store. Unless the data is a replicated backup of this node, recover does not use it."
                 : "the server's keys are served as this node's, and move, audit and reroute may delete them.";
         return "The server of node " + verdict.node().quotedId() + " at " + NodeAddress.of(verdict.node()) + " has "
                 + Formatting.plural(verdict.identity().keys(), "key") + " in all databases.\n" + origin

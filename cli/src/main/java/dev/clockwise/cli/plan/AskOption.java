@@ -119,7 +119,7 @@ public final class AskOption {
      */
     public SeenVersions readSeenVersions(Revision revision, Consumer<String> onNoAnswer) {
         requireValidScope();
-        List<Node> nodes = SeenVersions.witnessesOf(revision).stream()
+        List<Node> nodes = SeenVersions.nodesToQuery(revision).stream()
                 .filter(node -> hasHost(node) && shouldQuery(node))
                 .toList();
         List<Node> listening = findListening(nodes);

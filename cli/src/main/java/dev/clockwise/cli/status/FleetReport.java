@@ -41,14 +41,11 @@ record FleetReport(Mapping fields, RouterView view) {
                 : text(first, "title");
     }
 
-    /**
-     * Returns whether another router of this fleet sends some keys to other servers. A move or a cluster may do so
-     * safely.
-     */
+    /** Returns whether another router of this fleet sends some keys to other servers. */
     boolean disagreesWithAny(List<FleetReport> all) {
-        return isStable()
+        return isComparable()
                 && all.stream()
-                        .anyMatch(other -> other.isStable()
+                        .anyMatch(other -> other.isComparable()
                                 && text(fields, "cluster").equals(text(other.fields, "cluster"))
                                 && view.sharesNodeWith(other.view)
                                 && (!text(fields, FINGERPRINT).equals(text(other.fields, FINGERPRINT))
@@ -56,7 +53,8 @@ record FleetReport(Mapping fields, RouterView view) {
                                                 && !addresses().equals(other.addresses()))));
     }
 
-    private boolean isStable() {
+    /** Routers may safely have different owners during a move, and in a Redis Cluster, which redirects them. */
+    private boolean isComparable() {
         return fields.find(FINGERPRINT) != null
                 && !view.moving()
                 && !view.backend().equals("cluster");

@@ -48,7 +48,7 @@ public record SeenVersions(List<Server> servers) {
     /**
      * Returns the nodes to query. Out-of-sync nodes are omitted, because another fleet may have taken their addresses.
      */
-    public static List<Node> witnessesOf(Revision revision) {
+    public static List<Node> nodesToQuery(Revision revision) {
         return revision.topology().nodes().stream()
                 .filter(node -> node.isActive()
                         && revision.replication()
@@ -59,7 +59,7 @@ public record SeenVersions(List<Server> servers) {
     }
 
     public static SeenVersions read(Revision revision, UnaryOperator<NodeOptions> options) {
-        return read(witnessesOf(revision), options);
+        return read(nodesToQuery(revision), options);
     }
 
     /** Queries the nodes, and omits those that are not standalone servers or do not answer. Read-only. */
@@ -113,7 +113,7 @@ public record SeenVersions(List<Server> servers) {
     }
 
     /**
-     * Returns whether a connected router vouches for a document that has passed {@link #requireNewest}. Routers do not
+     * Returns whether a connected router confirms a document that has passed {@link #requireNewest}. Routers do not
      * announce which replicas are in sync, and embedded ones announce only their version, so then the version must
      * match.
      */
