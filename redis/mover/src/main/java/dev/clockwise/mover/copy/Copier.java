@@ -8,10 +8,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,18 +45,14 @@ public final class Copier implements AutoCloseable {
     /** Number of dirty keys that fit in one batch. Catch-up stops once no more than this remain. */
     private static final int SINGLE_BATCH_KEYS = 32;
 
-    private static final int SOURCE_SAMPLE_KEYS = 125;
     private static final int ROUNDS_PER_DOUBLING = 3;
     private static final int MAX_DOUBLINGS = 7;
     static final int MAX_BATCH_MICROS = 2_000;
     private static final int MAX_PAUSED_ATTEMPTS = 10;
     private static final long RETRY_DELAY_NANOS = 20_000_000;
 
-    /** Maximum number of unexpected target keys that are kept for verification. */
-    private static final int MAX_UNEXPECTED_KEYS = 1_000;
-
     private final NodeClientFactory clientFactory;
-    private final MovingKeys moving;
+    private final CopySource.Shared shared;
     private final Throttle throttle;
     private final AbortSignal abortSignal = new AbortSignal();
     private final CopyRateLimiter rateLimiter;
@@ -107,13 +101,14 @@ public final class Copier implements AutoCloseable {
             Throttle throttle,
             long memoryBytes) {
         this.clientFactory = clientFactory;
-        this.moving = moving;
+
         this.throttle = throttle;
         this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         long memoryPerSet = memoryBytes / 2 / Math.max(1, sources.size());
-        CopySource.Shared shared = new CopySource.Shared(
+        this.shared = new CopySource.Shared(
                 clientFactory,
                 moving,
+                new KeyLocator(moving),
                 this.targets,
                 throttle,
                 rateLimiter,
@@ -277,64 +272,9 @@ public final class Copier implements AutoCloseable {
      * Verifies the names of all keys and the values of a sample, while the sources are serving. Fails on a mismatch.
      */
     public CompletableFuture<VerificationResult> compare() {
-        AtomicLong counted = new AtomicLong();
-        AtomicLong sampled = new AtomicLong();
-        return runStep(() -> sequentially(sources.databases(), database -> {
-                    List<Key> unexpected = new ArrayList<>();
-                    return concurrently(
-                                    targets.entrySet(),
-                                    target -> countAtTarget(
-                                            target.getKey(),
-                                            target.getValue().connection(database),
-                                            counted,
-                                            unexpected))
-                            .thenCompose(ignored -> concurrently(
-                                    sources.inDatabase(database).values(),
-                                    source -> compareAt(source, unexpected).thenAccept(sampled::addAndGet)));
-                })
-                .thenApply(unused -> new VerificationResult(copiedKeyCount(), counted.get(), sampled.get())));
-    }
-
-    /**
-     * Scans a target and marks each moving key as seen in its source's {@link KeyLedger}, which avoids a second scan of
-     * the sources.
-     */
-    private CompletableFuture<Void> countAtTarget(
-            String targetServer, CopyConnection target, AtomicLong counted, List<Key> unexpected) {
-        BatchScheduler scheduler = BatchSizer.newScheduler(clientFactory, throttle);
-        KeyScanner scan = new KeyScanner(target, scheduler, throttle);
-        Map<String, CopySource> byServer = sources.inDatabase(target.database());
-        return scheduler.run(() -> scan.startPage(name -> {
-            String from = moving.fromServer(name);
-            CopySource source = byServer.get(from);
-            if (source != null
-                    && !from.equals(targetServer)
-                    && moving.toServer(name).equals(targetServer)) {
-                counted.incrementAndGet();
-                Key key = new Key(name);
-                if (!source.ledger().markSeen(key) && unexpected.size() < MAX_UNEXPECTED_KEYS) {
-                    unexpected.add(key);
-                }
-            }
-        }));
-    }
-
-    private CompletableFuture<Long> compareAt(CopySource source, List<Key> unexpected) {
-        Set<Key> keys = source.sample().keys();
-        keys.addAll(source.ledger().drainUnseen());
-        unexpected.stream().filter(key -> source.isMovingOut(key.bytes())).forEach(keys::add);
-        // Also sample directly from the source, to detect keys that the copier has missed entirely.
-        KeyScanner scan = source.newScan();
-        return source.scheduler()
-                .run(() -> scan.scannedKeys() >= SOURCE_SAMPLE_KEYS
-                        ? null
-                        : scan.startPage(name -> {
-                            if (source.isMovingOut(name) && !source.bigKeys().isBig(new Key(name))) {
-                                keys.add(new Key(name));
-                            }
-                        }))
-                .thenCompose(page -> source.copyDirty())
-                .thenCompose(unused -> new CopyVerifier(source).compare(keys));
+        KeyspaceVerifier verifier = new KeyspaceVerifier(shared, sources);
+        return runStep(() -> sequentially(sources.databases(), verifier::verify)
+                .thenApply(unused -> verifier.result(copiedKeyCount())));
     }
 
     /**
@@ -382,7 +322,7 @@ public final class Copier implements AutoCloseable {
      * Returns all moving keys of a source database after {@link #finish}, so that they can be deleted without a scan.
      * Empty if their names did not fit in memory, or if that database was not copied.
      */
-    public Optional<List<byte[]>> keysAt(Node source, int database) {
+    public Optional<Iterable<PackedStrings>> keysAt(Node source, int database) {
         return Optional.ofNullable(sources.inDatabase(database).get(MovingKeys.server(source)))
                 .flatMap(found -> found.ledger().all());
     }

@@ -10,6 +10,7 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.wire.resp.PackedStrings;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,6 +71,21 @@ final class CopyConnection implements NodeClient {
     CompletableFuture<List<Value>> pipeline(List<byte[][]> commands) {
         prepareToSend();
         return client.pipeline(commands);
+    }
+
+    /** Returns a view that sends each command as a pipeline, whose arrays are decoded as {@link PackedStrings}. */
+    NodeClient withPackedReplies() {
+        return new NodeClient() {
+            @Override
+            public CompletableFuture<Value> send(byte[]... arguments) {
+                return pipeline(List.<byte[][]>of(arguments)).thenApply(replies -> replies.get(0));
+            }
+
+            @Override
+            public MoveException toException(String commandName, String errorReply) {
+                return CopyConnection.this.toException(commandName, errorReply);
+            }
+        };
     }
 
     private void prepareToSend() {

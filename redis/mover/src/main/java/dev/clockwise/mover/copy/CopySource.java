@@ -9,8 +9,8 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.batch.CopyWindow;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +33,7 @@ final class CopySource {
     record Shared(
             NodeClientFactory clientFactory,
             MovingKeys moving,
+            KeyLocator locator,
             Map<String, CopyTarget> targets,
             Throttle throttle,
             CopyRateLimiter rateLimiter,
@@ -109,13 +110,21 @@ final class CopySource {
         return sourceServer.isMovingOut(key);
     }
 
+    List<Key> movingOut(PackedStrings page) {
+        return sourceServer.movingOut(page);
+    }
+
     /** Returns the same database on a target. */
     CopyConnection connectionTo(CopyTarget target) {
         return target.connection(database());
     }
 
     CopyTarget targetOf(Key key) {
-        CopyTarget target = shared.targets().get(shared.moving().toServer(key.bytes()));
+        return targetAt(shared.moving().toServer(key.bytes()), key);
+    }
+
+    private CopyTarget targetAt(String address, Key key) {
+        CopyTarget target = shared.targets().get(address);
         if (target == null) {
             throw new MoveException("no node of this move receives the key \"" + key + "\"");
         }
@@ -140,11 +149,10 @@ final class CopySource {
         return page;
     }
 
-    private void onScanned(byte[] key) {
-        if (isMovingOut(key)) {
-            movingKeysFound++;
-            reader.add(new Key(key));
-        }
+    private void onScanned(PackedStrings page) {
+        List<Key> keys = movingOut(page);
+        movingKeysFound += keys.size();
+        keys.forEach(reader::add);
     }
 
     /** Copies the small keys that are currently dirty. */
@@ -180,29 +188,36 @@ final class CopySource {
 
     private CompletableFuture<Void> store(List<KeySnapshot> snapshots, boolean readByElements) {
 
-        Map<CopyTarget, List<KeySnapshot>> small = new LinkedHashMap<>();
-        List<Key> shrunk = new ArrayList<>();
-        for (KeySnapshot snapshot : snapshots) {
-
-            dirtyTracker.recordType(snapshot);
-            ledger.record(snapshot);
-            expiries.record(snapshot);
-            sample.offer(snapshot);
-            expiringHashesRead += snapshot.hasExpiringFields() ? 1 : 0;
-            if (snapshot.bigKeyDetails() != null) {
-                bigKeys.add(snapshot.key(), snapshot.bigKeyDetails());
-            } else {
-                if (bigKeys.remove(snapshot.key())) {
-                    shrunk.add(snapshot.key());
+        PackedStrings names =
+                PackedStrings.of(snapshots, snapshot -> snapshot.key().bytes());
+        ledger.record(snapshots, names);
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        shared.locator().forEachTarget(names, (address, indexes) -> {
+            CopyTarget target = targetAt(address, snapshots.get(indexes[0]).key());
+            List<KeySnapshot> small = new ArrayList<>(indexes.length);
+            for (int index : indexes) {
+                KeySnapshot snapshot = snapshots.get(index);
+                track(snapshot);
+                if (snapshot.bigKeyDetails() != null) {
+                    bigKeys.add(snapshot.key(), snapshot.bigKeyDetails());
+                    continue;
                 }
-                small.computeIfAbsent(targetOf(snapshot.key()), unused -> new ArrayList<>())
-                        .add(snapshot);
+                if (bigKeys.remove(snapshot.key())) {
+                    // Overwriting a big value would block the target, whereas UNLINK frees it in the background.
+                    writes.add(connectionTo(target).execute("UNLINK", snapshot.key()));
+                }
+                small.add(snapshot);
             }
-        }
-        // Overwriting a big value would block the target, whereas UNLINK frees it in the background.
-        return CompletableFuture.allOf(
-                concurrently(shrunk, key -> connectionTo(targetOf(key)).execute("UNLINK", key)),
-                concurrently(small.entrySet(), batch -> writeSmall(batch.getKey(), batch.getValue(), readByElements)));
+            writes.add(writeSmall(target, small, readByElements));
+        });
+        return concurrently(writes, write -> write);
+    }
+
+    private void track(KeySnapshot snapshot) {
+        dirtyTracker.recordType(snapshot);
+        expiries.record(snapshot);
+        sample.offer(snapshot);
+        expiringHashesRead += snapshot.hasExpiringFields() ? 1 : 0;
     }
 
     /**

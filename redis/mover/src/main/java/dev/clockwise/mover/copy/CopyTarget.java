@@ -23,6 +23,7 @@ final class CopyTarget {
     private static final long EVICTION_CHECK_INTERVAL_BYTES = 1 << 20;
 
     private static final byte[] SET = RespConversions.toArgument("SET");
+    private static final byte[] MSET = RespConversions.toArgument("MSET");
     private static final byte[] PXAT = RespConversions.toArgument("PXAT");
 
     private final CopyConnection server;
@@ -57,7 +58,9 @@ final class CopyTarget {
     /** Returns the commands that write small keys. {@code clockOffsetMillis} is added to their expiries. */
     static List<byte[][]> commands(List<KeySnapshot> snapshots, long clockOffsetMillis) {
         List<byte[][]> commands = new ArrayList<>();
-        List<byte[]> strings = new ArrayList<>(2 * snapshots.size());
+        byte[][] mset = new byte[1 + 2 * snapshots.size()][];
+        mset[0] = MSET;
+        int msetLength = 1;
         List<Key> absent = new ArrayList<>();
         for (KeySnapshot snapshot : snapshots) {
             long expiry = snapshot.expiry() < 0 ? 0 : snapshot.expiry() + clockOffsetMillis;
@@ -76,12 +79,12 @@ final class CopyTarget {
                     SET, snapshot.key().bytes(), snapshot.value(), PXAT, RespConversions.toArgument(expiry)
                 });
             } else {
-                strings.add(snapshot.key().bytes());
-                strings.add(snapshot.value());
+                mset[msetLength++] = snapshot.key().bytes();
+                mset[msetLength++] = snapshot.value();
             }
         }
-        if (!strings.isEmpty()) {
-            commands.add(command("MSET", strings));
+        if (msetLength > 1) {
+            commands.add(Arrays.copyOf(mset, msetLength));
         }
         if (!absent.isEmpty()) {
             commands.add(command("UNLINK", absent));

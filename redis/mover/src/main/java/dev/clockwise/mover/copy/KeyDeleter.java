@@ -7,54 +7,55 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.util.ArrayDeque;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes keys on one server in throttled batches. Reserved keys are never deleted. */
 public final class KeyDeleter {
     private static final int MICROS_PER_KEY = 2;
+    private static final byte[] UNLINK = RespConversions.toArgument("UNLINK");
 
     private final CopyConnection server;
     private final BatchScheduler scheduler;
     private final BatchSizer batchSizer;
     private final CopyRateLimiter rateLimiter;
-    private final Predicate<byte[]> shouldDelete;
+    private final UnaryOperator<PackedStrings> selector;
     private final LongConsumer progress;
-    private final Queue<Key> queue = new ArrayDeque<>();
+    private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
     private long removed;
 
     private KeyDeleter(
             NodeClientFactory clientFactory,
             AsyncNodeClient client,
-            Predicate<byte[]> shouldDelete,
+            UnaryOperator<PackedStrings> selector,
             Throttle throttle,
             LongConsumer progress) {
         this.server = new CopyConnection(client, new AbortSignal());
         this.scheduler = BatchSizer.newScheduler(clientFactory, throttle);
         this.batchSizer = new BatchSizer(server, throttle);
         this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
-        this.shouldDelete = shouldDelete;
+        this.selector = selector;
         this.progress = progress;
     }
 
     /**
      * Scans the server, deletes the matching keys, and returns their number.
      *
+     * @param selector returns the keys of a page that are to be deleted
      * @param progress called with 0 before each batch and with the number of deleted keys after it; may throw to abort
      */
     public static CompletableFuture<Long> remove(
             NodeClientFactory clientFactory,
             AsyncNodeClient client,
-            Predicate<byte[]> shouldDelete,
+            UnaryOperator<PackedStrings> selector,
             Throttle throttle,
             LongConsumer progress) {
-        KeyDeleter deleter = new KeyDeleter(clientFactory, client, shouldDelete, throttle, progress);
+        KeyDeleter deleter = new KeyDeleter(clientFactory, client, selector, throttle, progress);
         KeyScanner scan = new KeyScanner(deleter.server, deleter.scheduler, throttle);
         return clientFactory.runOnEventLoop(() -> deleter.run(() ->
                 deleter.hasFullBatch() || !scan.hasMore() ? deleter.startBatch() : scan.startPage(deleter::offer)));
@@ -64,12 +65,12 @@ public final class KeyDeleter {
     public static CompletableFuture<Long> remove(
             NodeClientFactory clientFactory,
             AsyncNodeClient client,
-            List<byte[]> keys,
-            Predicate<byte[]> shouldDelete,
+            Iterable<PackedStrings> keys,
+            UnaryOperator<PackedStrings> selector,
             Throttle throttle,
             LongConsumer progress) {
-        KeyDeleter deleter = new KeyDeleter(clientFactory, client, shouldDelete, throttle, progress);
-        Iterator<byte[]> remaining = keys.iterator();
+        KeyDeleter deleter = new KeyDeleter(clientFactory, client, selector, throttle, progress);
+        Iterator<PackedStrings> remaining = keys.iterator();
         return clientFactory.runOnEventLoop(() -> deleter.run(() -> {
             while (remaining.hasNext() && !deleter.hasFullBatch()) {
                 deleter.offer(remaining.next());
@@ -82,9 +83,10 @@ public final class KeyDeleter {
         return scheduler.run(batches).thenApply(ignored -> removed);
     }
 
-    private void offer(byte[] key) {
-        if (!ReservedKeys.contains(key) && shouldDelete.test(key)) {
-            queue.add(new Key(key));
+    private void offer(PackedStrings keys) {
+        PackedStrings selected = ReservedKeys.excludeFrom(selector.apply(keys));
+        for (int i = 0; i < selected.size(); i++) {
+            queue.add(selected.copyOf(i));
         }
     }
 
@@ -101,10 +103,14 @@ public final class KeyDeleter {
             return null;
         }
         progress.accept(0);
-        List<Key> batch = KeySnapshot.take(queue, batchKeys());
-        scheduler.pauseUntil(rateLimiter.acquire(batch.size(), 0));
+        byte[][] command = new byte[1 + Math.min(queue.size(), batchKeys())][];
+        command[0] = UNLINK;
+        for (int i = 1; i < command.length; i++) {
+            command[i] = queue.remove();
+        }
+        scheduler.pauseUntil(rateLimiter.acquire(command.length - 1, 0));
         return scheduler.track(batchSizer.runBatch(micros -> AsyncLoops.concurrently(
-                server.splitForCluster(RespConversions.command("UNLINK", batch)),
+                server.splitForCluster(command),
                 unlink -> server.execute(unlink).thenAccept(count -> {
                     removed += numberOf(count);
                     progress.accept(numberOf(count));

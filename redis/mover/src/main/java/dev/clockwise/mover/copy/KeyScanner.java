@@ -1,13 +1,11 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.wire.reply.RespConversions.bytesOf;
-
 import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.batch.ParallelScan;
+import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.reply.ScanCursor;
-import dev.clockwise.wire.resp.Value;
-import java.util.List;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** One SCAN pass over a server, with adaptive page sizes. It skips reserved keys and may return duplicates. */
 final class KeyScanner {
 
-    private final CopyConnection server;
+    private final NodeClient server;
     private final BatchScheduler scheduler;
     private final BatchSizer batchSizer;
     private final ParallelScan scan = new ParallelScan(ScanCursor.ofKeys());
     private long scannedKeys;
 
     KeyScanner(CopyConnection server, BatchScheduler scheduler, Throttle throttle) {
-        this.server = server;
+        this.server = server.withPackedReplies();
         this.scheduler = scheduler;
         this.batchSizer = new BatchSizer(server, throttle);
     }
@@ -37,22 +35,15 @@ final class KeyScanner {
 
     /** Starts to read a page. Returns null if the scan is finished or must wait for the pages in flight. */
     @Nullable
-    CompletableFuture<Void> startPage(Consumer<byte[]> keys) {
+    CompletableFuture<Void> startPage(Consumer<PackedStrings> consumer) {
         // A key takes about a microsecond to scan, so the time budget serves as the COUNT.
         return scan.canRequest()
                 ? scheduler
                         .track(batchSizer.runBatch(micros -> scan.next(server, micros)))
-                        .thenAccept(page -> consume(page, keys))
+                        .thenAccept(page -> {
+                            scannedKeys += page.size();
+                            consumer.accept(ReservedKeys.excludeFrom(PackedStrings.of(page)));
+                        })
                 : null;
-    }
-
-    private void consume(List<Value> page, Consumer<byte[]> keys) {
-        scannedKeys += page.size();
-        for (int i = 0; i < page.size(); i++) {
-            byte[] key = bytesOf(page.get(i));
-            if (!ReservedKeys.contains(key)) {
-                keys.accept(key);
-            }
-        }
     }
 }

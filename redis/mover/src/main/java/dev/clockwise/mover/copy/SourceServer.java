@@ -4,6 +4,7 @@ import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,16 @@ final class SourceServer {
     boolean isMovingOut(byte[] key) {
         return !shared.moving().toServer(key).equals(address)
                 && shared.moving().fromServer(key).equals(address);
+    }
+
+    /** Returns the keys of a page that are {@linkplain #isMovingOut moving out}. */
+    List<Key> movingOut(PackedStrings page) {
+        PackedStrings names = shared.locator().leaving(address, page);
+        List<Key> keys = new ArrayList<>(names.size());
+        for (int i = 0; i < names.size(); i++) {
+            keys.add(new Key(names.copyOf(i)));
+        }
+        return keys;
     }
 
     /** Starts tracking writes, and reads the server's key counts, eviction policy and clock. */

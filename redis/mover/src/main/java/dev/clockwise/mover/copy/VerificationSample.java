@@ -2,6 +2,7 @@ package dev.clockwise.mover.copy;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -13,31 +14,42 @@ import java.util.TreeMap;
  */
 final class VerificationSample {
     private final int perKind;
-    private final Map<String, NavigableMap<Long, Key>> kinds = new LinkedHashMap<>();
+    private final Map<String, Stratum> persistent = new LinkedHashMap<>();
+    private final Map<String, Stratum> expiring = new LinkedHashMap<>();
+    private final Map<String, Stratum> big = new LinkedHashMap<>();
+
+    /** The chosen keys of one kind, by their hashes. */
+    private static final class Stratum {
+        final NavigableMap<Long, Key> keys = new TreeMap<>();
+        long maxHash = Long.MAX_VALUE;
+
+        void offer(Key key, int limit) {
+            long hash = key.sampleHash();
+            if (hash <= maxHash) {
+                keys.put(hash, key);
+                if (keys.size() > limit) {
+                    maxHash = keys.lastKey();
+                    keys.remove(maxHash);
+                }
+            }
+        }
+    }
 
     VerificationSample(int perKind) {
         this.perKind = perKind;
     }
 
     void offer(KeySnapshot snapshot) {
-        boolean big = snapshot.bigKeyDetails() != null;
-        String kind = big
-                ? "big " + snapshot.type()
-                : snapshot.expiry() < 0 ? snapshot.type() : "expiring " + snapshot.type();
-        int limit = big ? 1 : perKind;
-        NavigableMap<Long, Key> chosen = kinds.computeIfAbsent(kind, unused -> new TreeMap<>());
-        long hash = snapshot.key().sampleHash();
-        if (chosen.size() < limit || hash < chosen.lastKey()) {
-            chosen.put(hash, snapshot.key());
-            if (chosen.size() > limit) {
-                chosen.pollLastEntry();
-            }
-        }
+        boolean isBig = snapshot.bigKeyDetails() != null;
+        Map<String, Stratum> byType = isBig ? big : snapshot.expiry() < 0 ? persistent : expiring;
+        byType.computeIfAbsent(snapshot.type(), type -> new Stratum()).offer(snapshot.key(), isBig ? 1 : perKind);
     }
 
     Set<Key> keys() {
         Set<Key> keys = new LinkedHashSet<>();
-        kinds.values().forEach(chosen -> keys.addAll(chosen.values()));
+        for (Map<String, Stratum> byType : List.of(persistent, expiring, big)) {
+            byType.values().forEach(stratum -> keys.addAll(stratum.keys.values()));
+        }
         return keys;
     }
 }

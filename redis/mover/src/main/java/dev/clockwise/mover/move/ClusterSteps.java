@@ -18,6 +18,7 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.PackedStrings;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.List;
@@ -194,7 +195,7 @@ final class ClusterSteps {
                         primary -> KeyDeleter.remove(
                                 servers.clientFactory(),
                                 primary,
-                                key -> job.publisher().isCurrent(revision),
+                                keys -> job.publisher().isCurrent(revision) ? keys : PackedStrings.EMPTY,
                                 job.options().throttle(),
                                 batch -> {}))
                 .stream()

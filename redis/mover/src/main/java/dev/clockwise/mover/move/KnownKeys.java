@@ -1,7 +1,7 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
-import java.util.List;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.util.Optional;
 
 /** The names of the keys that have moved off each server, if known. They allow cleanup without a scan. */
@@ -9,5 +9,5 @@ import java.util.Optional;
 interface KnownKeys {
     KnownKeys NONE = (server, database) -> Optional.empty();
 
-    Optional<List<byte[]>> movedFrom(Node server, int database);
+    Optional<Iterable<PackedStrings>> movedFrom(Node server, int database);
 }

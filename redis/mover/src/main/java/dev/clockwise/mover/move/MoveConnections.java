@@ -8,6 +8,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.copy.KeyDeleter;
+import dev.clockwise.mover.copy.KeyLocator;
 import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.router.fence.Fence;
@@ -18,6 +19,7 @@ import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * One connection to each server of a move. The connections are opened at the start and kept open, because they cannot
@@ -172,12 +174,13 @@ final class MoveConnections implements AutoCloseable {
                 AsyncNodeClient client =
                         database == serverClient.database() ? serverClient : clientFactory.newClient(node, database);
                 String server = MovingKeys.server(node);
-                Predicate<byte[]> shouldDelete =
-                        key -> leaving.leaves(key, server) && job.publisher().isCurrent(revision);
+                KeyLocator locator = new KeyLocator(leaving);
+                UnaryOperator<PackedStrings> selector = keys ->
+                        job.publisher().isCurrent(revision) ? locator.leaving(server, keys) : PackedStrings.EMPTY;
                 Throttle throttle = job.options().throttle();
                 return known.movedFrom(node, database)
-                        .map(keys -> KeyDeleter.remove(clientFactory, client, keys, shouldDelete, throttle, onDeleted))
-                        .orElseGet(() -> KeyDeleter.remove(clientFactory, client, shouldDelete, throttle, onDeleted))
+                        .map(keys -> KeyDeleter.remove(clientFactory, client, keys, selector, throttle, onDeleted))
+                        .orElseGet(() -> KeyDeleter.remove(clientFactory, client, selector, throttle, onDeleted))
                         .whenComplete((deleted, error) -> {
                             if (!client.equals(serverClient)) {
                                 client.close();

@@ -62,7 +62,7 @@ class CopierTest extends TwoServers {
                                 nodes,
                                 nodes.newClient(from),
                                 copier.keysAt(from, 0).orElseThrow(),
-                                key -> true,
+                                keys -> keys,
                                 Throttle.DEFAULT,
                                 count -> {})
                         .join())
@@ -113,7 +113,12 @@ class CopierTest extends TwoServers {
                     .contains(movingKeys.from(toArgument("k" + i)).id());
         }
         // The filter selects k10 to k49.
-        assertThat(KeyDeleter.remove(nodes, nodes.newClient(from), key -> key.length > 2, Throttle.DEFAULT, count -> {})
+        assertThat(KeyDeleter.remove(
+                                nodes,
+                                nodes.newClient(from),
+                                keys -> keys.filter(i -> keys.length(i) > 2),
+                                Throttle.DEFAULT,
+                                count -> {})
                         .join())
                 .isEqualTo(40);
         assertThat(atSource.call("GET clockwise:fence")).endsWith("0\r\n");

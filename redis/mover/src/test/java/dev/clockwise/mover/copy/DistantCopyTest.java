@@ -68,7 +68,7 @@ class DistantCopyTest extends TwoServers {
                         nodes,
                         nodes.newClient(distantSource),
                         distantCopier.keysAt(distantSource, 0).orElseThrow(),
-                        key -> true,
+                        keys -> keys,
                         SMALL_BATCHES,
                         count -> {}));
         assertBatchesOverlap(
@@ -76,7 +76,7 @@ class DistantCopyTest extends TwoServers {
                 toTarget,
                 atTarget,
                 () -> KeyDeleter.remove(
-                        nodes, nodes.newClient(distantTarget), key -> true, SMALL_BATCHES, count -> {}));
+                        nodes, nodes.newClient(distantTarget), keys -> keys, SMALL_BATCHES, count -> {}));
         assertThat(number(atSource, "DBSIZE") + number(atTarget, "DBSIZE")).isZero();
     }
 

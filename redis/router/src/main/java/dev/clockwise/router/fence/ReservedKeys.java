@@ -1,6 +1,7 @@
 package dev.clockwise.router.fence;
 
 import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.util.Arrays;
 import java.util.List;
 
@@ -30,11 +31,29 @@ public final class ReservedKeys {
 
     /** Returns whether the key in the first {@code length} bytes of an array is reserved. */
     public static boolean contains(byte[] key, int length) {
-        if (length < NAMES[0].length || key[0] != 'c') {
+        return isReserved(key, 0, length);
+    }
+
+    /** Returns the keys that are not reserved. */
+    public static PackedStrings excludeFrom(PackedStrings keys) {
+        for (int i = 0; i < keys.size(); i++) {
+            if (isReserved(keys, i)) {
+                return keys.filter(index -> !isReserved(keys, index));
+            }
+        }
+        return keys;
+    }
+
+    private static boolean isReserved(PackedStrings keys, int index) {
+        return isReserved(keys.array(), keys.offset(index), keys.length(index));
+    }
+
+    private static boolean isReserved(byte[] bytes, int offset, int length) {
+        if (length < NAMES[0].length || bytes[offset] != 'c') {
             return false;
         }
         for (byte[] name : NAMES) {
-            if (Arrays.equals(key, 0, length, name, 0, name.length)) {
+            if (Arrays.equals(bytes, offset, offset + length, name, 0, name.length)) {
                 return true;
             }
         }

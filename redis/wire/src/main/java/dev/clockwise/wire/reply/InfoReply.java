@@ -18,9 +18,12 @@ public record InfoReply(Map<String, String> fields) {
     /** Parses the text of a reply. If a field is repeated, the first value is used. */
     public static InfoReply parse(String text) {
         Map<String, String> fields = new LinkedHashMap<>();
-        parseSections(text)
-                .values()
-                .forEach(section -> section.forEach((name, values) -> fields.putIfAbsent(name, values.get(0))));
+        text.lines().forEach(line -> {
+            int colon = line.indexOf(':');
+            if (colon > 0 && !line.startsWith("#")) {
+                fields.putIfAbsent(line.substring(0, colon), line.substring(colon + 1));
+            }
+        });
         return new InfoReply(fields);
     }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes a frame into a {@link Value}, skipping attributes. The frame must come from {@link ReplyReader}, which
@@ -31,21 +32,23 @@ public final class ValueParser {
     /** A copy of the frame. Copying the ByteBuf once is much cheaper than reading it byte by byte. */
     private final byte[] in;
 
+    private final boolean packsStrings;
     private int position;
     private final Deque<OpenAggregate> openAggregates = new ArrayDeque<>(1);
 
-    private ValueParser(byte[] in) {
+    private ValueParser(byte[] in, boolean packsStrings) {
         this.in = in;
+        this.packsStrings = packsStrings;
     }
 
     /** Decodes a complete frame without changing its indexes. */
     public static Value parse(ByteBuf frame) {
-        return new ValueParser(ByteBufUtil.getBytes(frame)).readValue();
+        return new ValueParser(ByteBufUtil.getBytes(frame), false).readValue();
     }
 
-    /** Parses the consecutive values in a frame. */
+    /** Parses the consecutive values in a frame. An aggregate of bulk strings has {@link PackedStrings} as its list. */
     public static List<Value> parseAll(ByteBuf frame) {
-        ValueParser parser = new ValueParser(ByteBufUtil.getBytes(frame));
+        ValueParser parser = new ValueParser(ByteBufUtil.getBytes(frame), true);
         List<Value> values = new ArrayList<>();
         while (parser.position < parser.in.length) {
             values.add(parser.readValue());
@@ -114,6 +117,10 @@ public final class ValueParser {
     }
 
     private Value readValue() {
+        if (isBulkStringNext()) {
+            position++;
+            return readBulk();
+        }
         Value outermost = readNext();
         for (OpenAggregate parent = openAggregates.peek(); parent != null; parent = openAggregates.peek()) {
             if (parent.values.size() == parent.size) {
@@ -154,18 +161,45 @@ public final class ValueParser {
         }
     }
 
-    /** Reads a bulk string. This is the most common type, so its length is parsed without creating a String. */
     private Value readBulk() {
         if (in[position] == '-') {
             readLine();
             return new Value.Nothing();
         }
+        return new Value.Text(readBytes(readBulkLength()));
+    }
+
+    /** Parses a length without creating a String, because bulk strings are the most common type. */
+    private int readBulkLength() {
         int length = 0;
-        while (in[position] != '\r') {
-            length = 10 * length + in[position++] - '0';
+        int end = position;
+        while (in[end] != '\r') {
+            length = 10 * length + in[end++] - '0';
         }
-        position += 2;
-        return new Value.Text(readBytes(length));
+        position = end + 2;
+        return length;
+    }
+
+    private boolean isBulkStringNext() {
+        return in[position] == '$' && in[position + 1] != '-';
+    }
+
+    /** Reads bulk strings without copying them. If any value has another type, returns null and consumes nothing. */
+    private @Nullable PackedStrings readPacked(int count) {
+        int start = position;
+        int[] offsets = new int[count];
+        int[] lengths = new int[count];
+        for (int i = 0; i < count; i++) {
+            if (!isBulkStringNext()) {
+                position = start;
+                return null;
+            }
+            position++;
+            lengths[i] = readBulkLength();
+            offsets[i] = position;
+            position += lengths[i] + 2;
+        }
+        return new PackedStrings(in, offsets, lengths);
     }
 
     /** Reads a verbatim string without its format prefix, such as {@code txt:}. */
@@ -187,6 +221,10 @@ public final class ValueParser {
             return new Value.Nothing();
         }
         long size = valuesPerEntry * Long.parseLong(count);
+        PackedStrings packed = packsStrings ? readPacked((int) size) : null;
+        if (packed != null) {
+            return new Value.Values(type, packed);
+        }
         List<Value> values = new ArrayList<>((int) Math.min(size, MAX_INITIAL_CAPACITY));
         // Most aggregates contain only bulk strings, which need no stack.
         while (values.size() < size && in[position] == '$') {

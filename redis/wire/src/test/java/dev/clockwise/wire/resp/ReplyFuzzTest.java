@@ -27,7 +27,7 @@ class ReplyFuzzTest {
         assertThat(Outcome.ofReplies(LIMITS, bytes, cuts)).isEqualTo(unfragmentedOutcome);
         for (String frame : unfragmentedOutcome.frames()) {
             ByteBuf in = Unpooled.wrappedBuffer(Escaped.bytes(frame));
-            assertThat(ValueParser.parse(in)).isNotNull();
+            assertThat(ValueParser.parseAll(in)).containsExactly(ValueParser.parse(in));
             for (ByteBuf element : ValueParser.elements(in)) {
                 assertThat(ValueParser.parse(element)).isNotNull();
             }
