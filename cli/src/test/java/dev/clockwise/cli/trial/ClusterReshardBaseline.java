@@ -10,6 +10,7 @@ import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -51,25 +52,56 @@ final class ClusterReshardBaseline {
     static MoveTiming timeValkeyMigration(StringDataset dataset) throws Exception {
         try (Deployment deployment = new Deployment()) {
             List<Integer> ports = startCluster(deployment, OtherServers.valkey(), dataset);
-            String targetId = nodeId(ports.get(4));
-            return MoveTiming.measure(deployment, () -> {
-                long startNanos = System.nanoTime();
-                for (int server = 0; server < 4; server++) {
-                    int firstSlot = server * SLOTS_PER_SOURCE;
-                    call(
-                            ports.get(server),
-                            "CLUSTER MIGRATESLOTS SLOTSRANGE " + firstSlot + " "
-                                    + (firstSlot + SLOTS_PER_SOURCE / 5 - 1) + " NODE " + targetId);
-                }
-                for (int port : ports.subList(0, 4)) {
-                    ChildProcess.waitUntil(
-                            "the slots have moved",
-                            () -> RespCalls.flatten(call(port, "CLUSTER GETSLOTMIGRATIONS"))
-                                    .contains("success"));
-                }
-                return new LatencyProbe.Interval(startNanos, System.nanoTime());
-            });
+            return migrateToFifthNode(deployment, ports);
         }
+    }
+
+    /** Like {@link #timeValkeyMigration}, but then also moves the slots back. Returns the timings of both moves. */
+    static List<MoveTiming> timeValkeyAddAndRemove(StringDataset dataset) throws Exception {
+        try (Deployment deployment = new Deployment()) {
+            List<Integer> ports = startCluster(deployment, OtherServers.valkey(), dataset);
+            return List.of(migrateToFifthNode(deployment, ports), migrateFromFifthNode(deployment, ports));
+        }
+    }
+
+    private static MoveTiming migrateToFifthNode(Deployment deployment, List<Integer> ports) throws Exception {
+        return MoveTiming.measure(deployment, () -> {
+            long startNanos = System.nanoTime();
+            for (int server = 0; server < 4; server++) {
+                call(ports.get(server), "CLUSTER MIGRATESLOTS" + movingSlots(server, ports.get(4)));
+            }
+            for (int port : ports.subList(0, 4)) {
+                awaitMigrations(port, 1);
+            }
+            return new LatencyProbe.Interval(startNanos, System.nanoTime());
+        });
+    }
+
+    private static MoveTiming migrateFromFifthNode(Deployment deployment, List<Integer> ports) throws Exception {
+        StringBuilder command = new StringBuilder("CLUSTER MIGRATESLOTS");
+        for (int server = 0; server < 4; server++) {
+            command.append(movingSlots(server, ports.get(server)));
+        }
+        return MoveTiming.measure(deployment, () -> {
+            long startNanos = System.nanoTime();
+            call(ports.get(4), command.toString());
+            awaitMigrations(ports.get(4), 8); // the four imports and the four exports
+            return new LatencyProbe.Interval(startNanos, System.nanoTime());
+        });
+    }
+
+    /** Returns the arguments that move a fifth of a server's initial slots to a target. */
+    private static String movingSlots(int server, int targetPort) throws IOException {
+        int firstSlot = server * SLOTS_PER_SOURCE;
+        return " SLOTSRANGE " + firstSlot + " " + (firstSlot + SLOTS_PER_SOURCE / 5 - 1) + " NODE "
+                + nodeId(targetPort);
+    }
+
+    private static void awaitMigrations(int port, int count) {
+        ChildProcess.waitUntil(
+                "the slots have moved",
+                () -> Collections.frequency(RespCalls.flatten(call(port, "CLUSTER GETSLOTMIGRATIONS")), "success")
+                        == count);
     }
 
     /** Starts a five-node cluster in which four nodes own all slots and keys. Returns the ports. */

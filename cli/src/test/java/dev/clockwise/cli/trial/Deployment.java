@@ -147,11 +147,16 @@ final class Deployment implements AutoCloseable {
 
     /** Starts a {@code clockwise move} that adds the fifth node if {@code nodeCount} is 5, and otherwise removes it. */
     ChildProcess startMove(String topologyUri, int nodeCount, String... options) throws IOException {
-        List<String> change = nodeCount == 5
+        return startMove(
+                topologyUri,
+                ChildProcess.withArguments(changeTo(nodeCount), options).toArray(String[]::new));
+    }
+
+    /** Returns the options that add the fifth node if {@code nodeCount} is 5, and otherwise remove it. */
+    List<String> changeTo(int nodeCount) {
+        return nodeCount == 5
                 ? List.of("--add", FIFTH_NODE_ID, "--address", FIFTH_NODE_ID + "=" + fifthNodeAddress())
                 : List.of("--remove", FIFTH_NODE_ID);
-        return startMove(
-                topologyUri, ChildProcess.withArguments(change, options).toArray(String[]::new));
     }
 
     /** Starts {@code clockwise move} with the given options. */

@@ -105,18 +105,27 @@ class MoveScaleMeasures {
         }
     }
 
+    /** Returns the launcher of each build that is measured, by the build's name. */
+    static Map<String, List<String>> builds() {
+        Map<String, List<String>> builds = new LinkedHashMap<>();
+        String oldLauncher = System.getProperty("clockwise.oldLauncher", "");
+        if (!oldLauncher.isEmpty()) {
+            builds.put("old", List.of(oldLauncher));
+        }
+        builds.put("new", Deployment.clockwiseCommand());
+        return builds;
+    }
+
     /** Returns the results by build and scenario. */
     private static Map<String, Map<Scenario, List<Result>>> runInterleaved(Scenario... scenarios) throws Exception {
-        String oldLauncher = System.getProperty("clockwise.oldLauncher", "");
+
         Map<String, Map<Scenario, List<Result>>> results = new LinkedHashMap<>();
         for (int round = 0; round < ROUNDS; round++) {
             for (Scenario scenario : scenarios) {
-                for (String build : oldLauncher.isEmpty() ? List.of("new") : List.of("old", "new")) {
-                    results.computeIfAbsent(build, unused -> new LinkedHashMap<>())
+                for (var build : builds().entrySet()) {
+                    results.computeIfAbsent(build.getKey(), unused -> new LinkedHashMap<>())
                             .computeIfAbsent(scenario, unused -> new ArrayList<>())
-                            .add(run(
-                                    scenario,
-                                    build.equals("old") ? List.of(oldLauncher) : Deployment.clockwiseCommand()));
+                            .add(run(scenario, build.getValue()));
                 }
             }
         }
@@ -212,7 +221,7 @@ class MoveScaleMeasures {
         return copies;
     }
 
-    private static double numberField(String report, String name) {
+    static double numberField(String report, String name) {
         Matcher value = Pattern.compile("\"" + name + "\": ?([0-9.]+)").matcher(report);
         assertThat(value.find()).as("%s in %s", name, report).isTrue();
         return Double.parseDouble(value.group(1));
